@@ -2,10 +2,10 @@ package io.canvass.kv;
 
 import java.nio.file.Path;
 
-import io.canvass.kv.cluster.RaftAccess;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.MemoryPlan;
+import io.canvass.kv.replica.RaftAccess;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.boot.context.event.ApplicationReadyEvent;

@@ -6,8 +6,8 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 
-import io.canvass.kv.cluster.FakeRaft;
-import io.canvass.kv.cluster.Statuses;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.core.RoundSummary;
 import io.canvass.raft.runtime.RaftListener;

@@ -5,7 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.canvass.kv.cluster.PeerAccess;
+import io.canvass.kv.replica.PeerAccess;
 import io.canvass.proto.kv.v1.AdminGrpc;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;

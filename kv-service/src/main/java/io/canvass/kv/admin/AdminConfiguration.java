@@ -1,11 +1,11 @@
 package io.canvass.kv.admin;
 
-import io.canvass.kv.cluster.NodeAlarms;
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.PeerAccess;
-import io.canvass.kv.cluster.RaftAccess;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.NodeAlarms;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.transport.PeerSecurity;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
-import io.canvass.kv.cluster.NodeAlarms;
+import io.canvass.kv.replica.NodeAlarms;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.AlarmsGrpc;
 import io.canvass.proto.kv.v1.AlarmsRequest;

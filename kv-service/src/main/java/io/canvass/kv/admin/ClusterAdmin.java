@@ -2,7 +2,7 @@ package io.canvass.kv.admin;
 
 import java.time.Duration;
 
-import io.canvass.kv.cluster.ReplicationException;
+import io.canvass.kv.replica.ReplicationException;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.ClusterDescription;

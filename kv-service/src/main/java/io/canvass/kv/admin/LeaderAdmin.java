@@ -9,8 +9,8 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-import io.canvass.kv.cluster.RaftAccess;
-import io.canvass.kv.cluster.ReplicationException;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.ReplicationException;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;

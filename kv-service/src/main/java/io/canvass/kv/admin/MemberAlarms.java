@@ -12,11 +12,11 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.admin.ClusterAlarms.Member;
-import io.canvass.kv.cluster.NodeAlarms;
-import io.canvass.kv.cluster.PeerAccess;
-import io.canvass.kv.cluster.RaftAccess;
-import io.canvass.kv.cluster.ReplicationException;
-import io.canvass.kv.cluster.ReplicationException.Reason;
+import io.canvass.kv.replica.NodeAlarms;
+import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.proto.kv.v1.AlarmsGrpc;
 import io.canvass.proto.kv.v1.AlarmsRequest;
 import io.canvass.proto.kv.v1.AlarmsResponse;

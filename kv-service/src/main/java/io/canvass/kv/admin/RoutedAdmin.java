@@ -6,11 +6,11 @@ import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.RaftAccess;
-import io.canvass.kv.cluster.ReplicationException;
-import io.canvass.kv.cluster.ReplicationException.Reason;
 import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;

@@ -15,7 +15,7 @@ final class AlarmList {
 
     /**
      * @param seenMessages how many refused messages an operator has seen
-     * @param others each a code, a colon and a sentence ({@link io.canvass.kv.cluster.Alarms})
+     * @param others each a code, a colon and a sentence ({@link io.canvass.kv.replica.Alarms})
      */
     static List<Alarm> of(Condition condition, long seenMessages, List<String> others) {
         RaftStatus status = condition.status();

@@ -2,9 +2,9 @@ package io.canvass.kv.health;
 
 import java.util.Optional;
 
-import io.canvass.kv.cluster.NodeGate;
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Removal;
+import io.canvass.kv.replica.NodeGate;
 import io.canvass.raft.runtime.RaftStatus;
 
 /** What a status means: the questions that the probe table of OPERATIONS.md, section 3, asks of one. */

@@ -1,21 +1,20 @@
 package io.canvass.kv.health;
 
 import java.nio.file.Path;
-import java.util.Map;
 
-import io.canvass.kv.cluster.Alarms;
-import io.canvass.kv.cluster.ExpiryListener;
-import io.canvass.kv.cluster.LeaseTimes;
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.PeerAccess;
-import io.canvass.kv.cluster.QueueWatch;
-import io.canvass.kv.cluster.RaftAccess;
-import io.canvass.kv.cluster.WriteOutcomes;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.Exposure;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.members.Members;
+import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.replica.ExpiryListener;
+import io.canvass.kv.replica.LeaseTimes;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.QueueWatch;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.WriteOutcomes;
 import io.canvass.kv.store.KvReader;
 import io.canvass.raft.runtime.RaftListener;
 import io.micrometer.core.instrument.Gauge;

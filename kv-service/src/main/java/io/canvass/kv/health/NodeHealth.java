@@ -6,11 +6,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.canvass.kv.cluster.Alarms;
-import io.canvass.kv.cluster.NodeAlarms;
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.RaftAccess;
 import io.canvass.kv.members.Members;
+import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.replica.NodeAlarms;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.store.KvReader;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.runtime.Election;

@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import java.util.function.ToDoubleFunction;
 
-import io.canvass.kv.cluster.RaftAccess;
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.runtime.RaftStatus;

@@ -4,7 +4,7 @@ import java.util.OptionalDouble;
 import java.util.function.Function;
 import java.util.function.ToDoubleFunction;
 
-import io.canvass.kv.cluster.RaftAccess;
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.runtime.ReplicaQueues;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;

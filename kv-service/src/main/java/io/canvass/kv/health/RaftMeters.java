@@ -6,9 +6,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.ToDoubleFunction;
 import java.util.function.ToLongFunction;
 
-import io.canvass.kv.cluster.PeerAccess;
-import io.canvass.kv.cluster.RaftAccess;
-import io.canvass.kv.cluster.WriteOutcomes;
+import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.WriteOutcomes;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.core.RoundSummary;
 import io.canvass.raft.runtime.RaftStatus;

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-import io.canvass.kv.cluster.NodeGate;
+import io.canvass.kv.replica.NodeGate;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.runtime.RaftStatus;

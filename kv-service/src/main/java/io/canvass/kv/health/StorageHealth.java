@@ -3,8 +3,8 @@ package io.canvass.kv.health;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-import io.canvass.kv.cluster.RaftAccess;
 import io.canvass.kv.disk.FreeSpace;
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.runtime.RaftStatus;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;

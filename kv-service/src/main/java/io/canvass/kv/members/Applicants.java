@@ -341,7 +341,7 @@ final class Applicants {
         keyOf(change).ifPresent(key -> applicants.computeIfPresent(key, (_, known) -> known.told(known.verified(), "not now: " + why)));
     }
 
-    /** Returns alarms in the format of {@link io.canvass.kv.cluster.Alarms}. */
+    /** Returns alarms in the format of {@link io.canvass.kv.replica.Alarms}. */
     List<String> alarms() {
         return alarms.current();
     }

@@ -4,12 +4,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
 
-import io.canvass.kv.cluster.Alarms;
-import io.canvass.kv.cluster.Begin;
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.Replica;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.replica.Begin;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.Replica;
 import io.canvass.raft.transport.PeerSecurity;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;

@@ -13,9 +13,9 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.RaftAccess;
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.raft.core.Configuration;
@@ -148,7 +148,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         }
     }
 
-    /** Returns alarms in the format of {@link io.canvass.kv.cluster.Alarms}. */
+    /** Returns alarms in the format of {@link io.canvass.kv.replica.Alarms}. */
     List<String> alarms() {
         List<String> alarms = new ArrayList<>();
         if (parts.board().state() instanceof MemberState.Outside(String why)) {

@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
-import io.canvass.kv.cluster.RaftAccess;
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**

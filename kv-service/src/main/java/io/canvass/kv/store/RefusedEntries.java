@@ -23,7 +23,7 @@ final class RefusedEntries {
         seen = Optional.of(new Seen(first.count() + 1, first.firstIndex(), index, String.valueOf(fault.getCause())));
     }
 
-    /** Returns the alarm in the format of {@link io.canvass.kv.cluster.Alarms}. */
+    /** Returns the alarm in the format of {@link io.canvass.kv.replica.Alarms}. */
     List<String> alarms() {
         return seen.map(entries -> "ENTRY_REFUSED: " + entries.count() + " log entries could not be applied because of a fault in"
                         + " Canvass, and all replicas left them out: first index " + entries.firstIndex() + ", last index "

@@ -3,7 +3,7 @@ package io.canvass.kv.admin;
 import java.util.List;
 import java.util.Map;
 
-import io.canvass.kv.cluster.Statuses;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 

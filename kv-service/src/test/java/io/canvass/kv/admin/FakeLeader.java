@@ -10,8 +10,8 @@ import java.util.OptionalDouble;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 
-import io.canvass.kv.cluster.RaftAccess;
 import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.replica.RaftAccess;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;

@@ -6,9 +6,9 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.canvass.kv.admin.ClusterAlarms.Member;
-import io.canvass.kv.cluster.LoopbackPeers;
-import io.canvass.kv.cluster.NodeAlarms;
-import io.canvass.kv.cluster.Statuses;
+import io.canvass.kv.replica.LoopbackPeers;
+import io.canvass.kv.replica.NodeAlarms;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.transport.PeerSecurity;
 import org.junit.jupiter.api.AfterEach;

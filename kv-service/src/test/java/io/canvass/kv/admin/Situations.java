@@ -3,7 +3,7 @@ package io.canvass.kv.admin;
 import java.time.Duration;
 import java.util.List;
 
-import io.canvass.kv.cluster.Statuses;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Configuration.Promotion;

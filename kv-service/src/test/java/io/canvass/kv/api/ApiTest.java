@@ -3,7 +3,7 @@ package io.canvass.kv.api;
 import java.util.Optional;
 import java.util.Set;
 
-import io.canvass.kv.api.problem.ProblemType;
+import io.canvass.kv.http.problem.ProblemType;
 import org.junit.jupiter.api.BeforeEach;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -4,7 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.canvass.kv.admin.ClusterAlarms;
-import io.canvass.kv.cluster.ReplicationException;
+import io.canvass.kv.replica.ReplicationException;
 import io.canvass.proto.kv.v1.Alarm;
 
 /** Members that have the alarms that they were given, and forget those that are only remembered. */

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-import io.canvass.kv.api.server.SlowHeads;
+import io.canvass.kv.server.SlowHeads;
 import io.canvass.kv.store.Right;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterAll;

@@ -14,7 +14,7 @@ import static org.awaitility.Awaitility.await;
 /** The id that a client, or a proxy before it, gives its request. */
 class RequestIdHeaderTest extends ApiTest {
     private static final String ULID = "[0-9A-HJKMNP-TV-Z]{26}";
-    private static final String ERRORS = "io.canvass.kv.api.error.ProblemResolver";
+    private static final String ERRORS = "io.canvass.kv.http.error.ProblemResolver";
 
     @Test
     void theClientsIdIsTheRequests() {

@@ -2,7 +2,7 @@ package io.canvass.kv.docs;
 
 import java.io.IOException;
 
-import io.canvass.kv.api.problem.ProblemType;
+import io.canvass.kv.http.problem.ProblemType;
 import org.junit.jupiter.api.Test;
 
 /** Generates {@code docs/errors.md} from {@link ProblemType}. */

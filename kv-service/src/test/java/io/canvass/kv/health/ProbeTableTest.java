@@ -6,12 +6,12 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
-import io.canvass.kv.cluster.FakeRaft;
-import io.canvass.kv.cluster.Gates;
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.Statuses;
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Removal;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.Gates;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Promotion;

@@ -5,10 +5,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-import io.canvass.kv.cluster.Gates;
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.Statuses;
 import io.canvass.kv.members.MemberState;
+import io.canvass.kv.replica.Gates;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.core.RoundId;

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.canvass.kv.cluster.Statuses;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinReply.Answer;
 import io.canvass.proto.kv.v1.JoinRequest;
@@ -17,11 +17,11 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.kv.cluster.Statuses.replica;
 import static io.canvass.kv.members.Told.connected;
 import static io.canvass.kv.members.Told.described;
 import static io.canvass.kv.members.Told.gone;
 import static io.canvass.kv.members.Told.joined;
+import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

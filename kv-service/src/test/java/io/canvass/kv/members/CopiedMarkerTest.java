@@ -4,9 +4,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-import io.canvass.kv.cluster.Begin;
 import io.canvass.kv.config.ConfigConfiguration;
 import io.canvass.kv.config.InvalidSettingException;
+import io.canvass.kv.replica.Begin;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.transport.PeerSecurity;
 import org.junit.jupiter.api.Test;

@@ -12,10 +12,10 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-import io.canvass.kv.cluster.FakeRaft;
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.Statuses;
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.raft.bootstrap.BootstrapDecision;

@@ -6,17 +6,17 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.canvass.kv.cluster.Statuses;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.kv.cluster.Statuses.replica;
 import static io.canvass.kv.members.Told.connected;
 import static io.canvass.kv.members.Told.described;
 import static io.canvass.kv.members.Told.gone;
+import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** kv-1 of kv-0, kv-1 and kv-2; another cluster has a node in common with it. */

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-import io.canvass.kv.cluster.FakeRaft;
-import io.canvass.kv.cluster.Statuses;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinReply.Answer;
 import io.canvass.proto.kv.v1.JoinRequest;
@@ -18,9 +18,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.canvass.kv.cluster.Statuses.replica;
 import static io.canvass.kv.members.Told.connected;
 import static io.canvass.kv.members.Told.described;
+import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** kv-1, which knows of kv-0 and kv-2. */

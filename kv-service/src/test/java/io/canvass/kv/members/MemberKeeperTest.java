@@ -7,8 +7,8 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 
-import io.canvass.kv.cluster.FakeRaft;
-import io.canvass.kv.cluster.Statuses;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Configuration.Promotion;
@@ -18,13 +18,13 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.kv.cluster.Statuses.replica;
 import static io.canvass.kv.members.Told.connected;
 import static io.canvass.kv.members.Told.described;
 import static io.canvass.kv.members.Told.founder;
 import static io.canvass.kv.members.Told.gone;
 import static io.canvass.kv.members.Told.joined;
 import static io.canvass.kv.members.Told.unnamed;
+import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What a leader, kv-1, makes of its members; the last entry of its log is 5120. */

@@ -7,10 +7,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 
-import io.canvass.kv.cluster.FakeRaft;
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.Statuses;
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.ReplicaKey;
@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
 
-import static io.canvass.kv.cluster.Statuses.replica;
+import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** kv-1, which was there from the beginning. */

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.canvass.kv.cluster.FakeRaft;
-import io.canvass.kv.cluster.NodeGate;
-import io.canvass.kv.cluster.Statuses;
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.Configuration.Promotion;

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.canvass.kv.cluster.NodeOnDisk;
+import io.canvass.kv.replica.NodeOnDisk;
 import io.canvass.kv.store.KvStore;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;

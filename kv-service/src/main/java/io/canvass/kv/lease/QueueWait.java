@@ -1,0 +1,313 @@
+package io.canvass.kv.lease;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.Waits;
+import io.canvass.kv.http.problem.Problem;
+import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.replica.LeaseDeadlines;
+import io.canvass.kv.replica.QueueWatch;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.KvQueries.LockQueue;
+import io.canvass.kv.store.Need;
+import io.canvass.kv.store.Right;
+import io.canvass.proto.kv.v1.LeaseInfo;
+import io.canvass.proto.kv.v1.LockTaken;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.proto.kv.v1.Ticket;
+import io.canvass.raft.core.Bytes;
+import jakarta.servlet.http.HttpServletRequest;
+
+/**
+ * One claim of a lock or election, from its first place in the queue to its end. It is taken only when the log says so: a request
+ * that waited claims it again and believes {@code LockTaken}, never what a queue looked like. For the request's own thread.
+ *
+ * <p>A place that has a lease of its own outlives its TTL by {@link #PLACE_TIME} at most, and is renewed while its request waits: the
+ * places of a node that crashed are free soon.
+ */
+final class QueueWait {
+    /** So much longer than its TTL the lease of a place runs while it waits. */
+    static final Duration PLACE_TIME = Duration.ofSeconds(30);
+
+    private static final long RENEWAL_NANOS = PLACE_TIME.dividedBy(3).toNanos();
+    private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
+
+    private final QueueClaim claim;
+    private final Parts parts;
+    private final Waits.Wait rule;
+    private final long deadlineNanos;
+    /** What the claimant has in the queue: from then on a failure is not a sure "nothing happened". */
+    private Optional<Place> place = Optional.empty();
+
+    private long askedNanos;
+    /** When the lease of the place is to be renewed. */
+    private long renewNanos;
+
+    /** What claims need. */
+    record Parts(ClusterCalls cluster, KvQueries reader, QueueWatch watch, LeaseDeadlines deadlines, Waits waits) {}
+
+    /**
+     * @param renewed whether the claimant had it before this request
+     * @param askedNanos when the last claim was sent: its lease runs at least from then
+     */
+    record Taken(Ticket ticket, boolean renewed, long revision, long askedNanos) {}
+
+    /**
+     * @param revision of the answer that gave it: what this node has applied before says nothing of it
+     * @param renewals of its lease when this node had applied that; empty before
+     */
+    private record Place(Ticket ticket, long revision, OptionalLong renewals) {}
+
+    QueueWait(HttpServletRequest request, QueueClaim claim, Parts parts) {
+        this.claim = claim;
+        this.parts = parts;
+        this.rule = parts.waits().begin(request, Need.on(Right.LOCK, claim.name()));
+        this.deadlineNanos = System.nanoTime() + claim.patience().toNanos();
+    }
+
+    /** @throws ProblemException if it was not taken: 404, 409, 503 or 504; 401 or 403 */
+    Taken take() {
+        if (claim.patience().isZero()) {
+            Result result = acquire(Duration.ZERO);
+            return taken(result, result.getLockTaken().getRenewed());
+        }
+        QueueWatch.Waiting waiting = parts.watch().enter(claim.queue())
+                .orElseThrow(() -> QueueProblems.tooManyWait(parts.watch().maxWaiting()).asException());
+        try (waiting) {
+            return waited(waiting);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw QueueProblems.standingUnknown(claim.kind(), "This node stopped.").asException();
+        }
+    }
+
+    private Taken waited(QueueWatch.Waiting waiting) throws InterruptedException {
+        // Of a place that waits, the lease runs longer.
+        Duration longer = looksFree() ? Duration.ZERO : placeTime();
+        Result result = acquire(longer);
+        boolean renewed = result.getLockTaken().getRenewed();
+        while (!result.hasLockTaken()) {
+            if (!result.hasLockQueued()) {
+                throw notTaken(result);
+            }
+            boolean isTurn = (!longer.isZero() || claim.lease().isPresent()) && awaitTurn(waiting);
+            longer = isTurn ? Duration.ZERO : placeTime();
+            result = isTurn ? acquire(longer) : renew(longer, result);
+        }
+        if (!longer.isZero() && claim.lease().isEmpty()) {
+            result = acquire(Duration.ZERO);
+        }
+        return taken(result, renewed);
+    }
+
+    private Taken taken(Result result, boolean renewed) {
+        if (!result.hasLockTaken()) {
+            throw notTaken(result);
+        }
+        LockTaken taken = result.getLockTaken();
+        return new Taken(taken.getTicket(), renewed, result.getRevision(), askedNanos);
+    }
+
+    private ProblemException notTaken(Result result) {
+        if (result.hasLockQueued()) {
+            // It was taken a moment ago, and the lease has ended since.
+            return QueueProblems.standingUnknown(claim.kind(), "It waits again.").asException();
+        }
+        if (!result.hasRefused()) {
+            throw new IllegalStateException("The store answered a claim with " + result.getOutcomeCase());
+        }
+        Refused refused = result.getRefused();
+        Optional<Ticket> holder = refused.hasHolder() ? Optional.of(refused.getHolder()) : Optional.empty();
+        return (switch (refused.getReason()) {
+            case LOCK_HELD -> QueueProblems.held(claim.kind(), holder, left(holder), refused.getDetail());
+            case QUEUE_FULL -> QueueProblems.full(claim.kind(), refused, left(holder));
+            default -> LeaseProblems.of(refused);
+        }).asException();
+    }
+
+    private Result acquire(Duration longer) {
+        askedNanos = System.nanoTime();
+        Result result;
+        try {
+            result = parts.cluster().write(claim.acquire(longer), Problem.Repeat.SAFE);
+        } catch (ProblemException e) {
+            throw place.isEmpty() ? e : afterFailure(e);
+        }
+        if (result.hasLockQueued() || result.hasLockTaken()) {
+            Ticket ticket = result.hasLockTaken()
+                    ? result.getLockTaken().getTicket()
+                    : result.getLockQueued().getTicket();
+            place = Optional.of(new Place(ticket, result.getRevision(), OptionalLong.empty()));
+            renewNanos = askedNanos + RENEWAL_NANOS;
+        }
+        return result;
+    }
+
+    /** With a place in the queue, also a command that surely was not applied leaves the claim's outcome unknown. */
+    private ProblemException afterFailure(ProblemException failure) {
+        if (isDenial(failure)) {
+            giveUp();
+            return failure;
+        }
+        return QueueProblems.standingUnknown(claim.kind(), failure.problem().detail()).asException();
+    }
+
+    private static boolean isDenial(ProblemException failure) {
+        int status = failure.problem().status();
+        return status == ProblemType.FORBIDDEN.status() || status == ProblemType.UNAUTHENTICATED.status();
+    }
+
+    /** Without an answer the place stays as it is: while there is no leader, no lease ends. */
+    private Result renew(Duration longer, Result before) {
+        try {
+            return acquire(longer);
+        } catch (ProblemException e) {
+            if (isDenial(e)) {
+                throw e;
+            }
+            renewNanos = System.nanoTime() + RETRY_NANOS;
+            return before;
+        }
+    }
+
+    /** By what this node has applied, which may be old: wrong is only slower. */
+    private boolean looksFree() {
+        return parts.reader().lock(claim.kind().space(), claim.name(), 1).holder()
+                .map(holder -> holder.getOwner().toStringUtf8().equals(claim.claimant()))
+                .orElse(true);
+    }
+
+    /**
+     * Waits with a place in the queue.
+     *
+     * @return whether it seems to be this place's turn; if not, its lease must be renewed
+     * @throws ProblemException when the waiting is over; the place is given up then
+     */
+    private boolean awaitTurn(QueueWatch.Waiting waiting) throws InterruptedException {
+        while (true) {
+            // Before the queue is read, which asks for the right.
+            Optional<Waits.End> end = rule.end();
+            if (end.isPresent()) {
+                throw over(end.get());
+            }
+            boolean isTurn = isTurn();
+            end = isTurn ? rule.endNow() : Optional.empty();
+            if (end.isPresent()) {
+                throw over(end.get());
+            }
+            if (isTurn) {
+                return true;
+            }
+            long left = deadlineNanos - System.nanoTime();
+            if (left <= 0) {
+                throw timeIsOver(giveUp());
+            }
+            if (claim.lease().isEmpty() && System.nanoTime() - renewNanos >= 0) {
+                return false;
+            }
+            waiting.await(rule.step(left));
+        }
+    }
+
+    /** @throws ProblemException if the place is gone */
+    private boolean isTurn() {
+        Place own = place.orElseThrow();
+        LockQueue queue = parts.reader().lock(claim.kind().space(), claim.name(), 1);
+        if (queue.revision() < own.revision()) {
+            return false;
+        }
+        long token = own.ticket().getToken();
+        if (parts.reader()
+                .ticket(claim.kind().space(), claim.name(), Bytes.ofUtf8(claim.claimant()))
+                .filter(ticket -> ticket.getToken() == token)
+                .isEmpty()) {
+            throw placeIsGone(queue.holder());
+        }
+        if (own.renewals().isEmpty()) {
+            place = Optional.of(new Place(own.ticket(), own.revision(), renewals(own)));
+        }
+        return queue.holder().filter(holder -> holder.getToken() == token).isPresent();
+    }
+
+    private OptionalLong renewals(Place own) {
+        return parts.reader().lease(own.ticket().getLease()).stream().mapToLong(LeaseInfo::getRenewals).findFirst();
+    }
+
+    /** Its lease has ended, which a client that brought one is told, or it was released by its token. */
+    private ProblemException placeIsGone(Optional<Ticket> holder) {
+        if (claim.lease().isPresent() && !isUsable(claim.lease().getAsLong())) {
+            return LeaseProblems.notFound(claim.lease().getAsLong()).asException();
+        }
+        return QueueProblems.held(claim.kind(), holder, left(holder),
+                        "The place in the queue is gone: it was released by its token, or its lease was revoked.")
+                .asException();
+    }
+
+    private boolean isUsable(long lease) {
+        return parts.reader().lease(lease).filter(found -> !found.getEnding()).isPresent();
+    }
+
+    private ProblemException over(Waits.End end) {
+        return switch (end) {
+            case CLIENT_LEFT -> timeIsOver(isContinued() ? Optional.empty() : giveUp());
+            case NODE_STOPS -> {
+                giveUp();
+                yield QueueProblems.draining(claim.kind()).asException();
+            }
+            case RIGHT_LOST, NOT_A_MEMBER -> {
+                giveUp();
+                yield rule.problem(end);
+            }
+        };
+    }
+
+    /** Whether the same claimant has asked again since, as after a broken connection: then the place is that request's. */
+    private boolean isContinued() {
+        Place own = place.orElseThrow();
+        // A lease that the client brought is renewed by its keep-alives, too.
+        return claim.lease().isEmpty()
+                && own.renewals().isPresent()
+                && renewals(own).orElse(0) > own.renewals().getAsLong();
+    }
+
+    /** Who holds it now. No right is asked for: the place of a caller that has lost its rights is given up, too. */
+    private Optional<Ticket> giveUp() {
+        Result result;
+        try {
+            long token = place.orElseThrow().ticket().getToken();
+            result = parts.cluster().giveUp(QueueClaim.release(claim.kind(), claim.name(), token));
+        } catch (ProblemException e) {
+            throw QueueProblems.standingUnknown(claim.kind(), e.problem().detail()).asException();
+        }
+        if (result.hasLockReleased()) {
+            return result.getLockReleased().hasHolder()
+                    ? Optional.of(result.getLockReleased().getHolder())
+                    : Optional.empty();
+        }
+        return result.getRefused().hasHolder() ? Optional.of(result.getRefused().getHolder()) : Optional.empty();
+    }
+
+    private ProblemException timeIsOver(Optional<Ticket> holder) {
+        return QueueProblems.held(claim.kind(), holder, left(holder), "It did not come free within "
+                        + Durations.format(claim.patience()) + "; the place in the queue was given up.")
+                .asException();
+    }
+
+    /** At most as long as the request may wait. */
+    private Duration placeTime() {
+        Duration left = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
+        return left.compareTo(PLACE_TIME) < 0 ? left : PLACE_TIME;
+    }
+
+    private Map<Long, Long> left(Optional<Ticket> holder) {
+        return parts.deadlines().remainingMillis(
+                holder.stream().map(Ticket::getLease).toList(), LeaseDeadlines.Whom.LEADER);
+    }
+}

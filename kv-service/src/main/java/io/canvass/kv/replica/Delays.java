@@ -1,0 +1,22 @@
+package io.canvass.kv.replica;
+
+/** The clock and scheduler for replication, which tests replace. */
+interface Delays {
+    /** Like {@link System#nanoTime}. */
+    long nanoTime();
+
+    /** Runs a task soon, on a thread that may call into gRPC. */
+    void execute(Runnable task);
+
+    /** Runs a short task after at least this delay, unless it is cancelled first. */
+    Delayed after(long nanos, Runnable task);
+
+    /** A scheduled task. */
+    @FunctionalInterface
+    interface Delayed {
+        /** Has no effect once the task has started. */
+        void cancel();
+
+        Delayed NONE = () -> {};
+    }
+}

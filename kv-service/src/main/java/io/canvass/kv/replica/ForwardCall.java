@@ -1,0 +1,62 @@
+package io.canvass.kv.replica;
+
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+
+/** One write that is being forwarded to the leader. */
+final class ForwardCall {
+    private final ForwardStream stream;
+    private final long id;
+    private final ByteString command;
+    private final long deadlineNanos;
+    private final String requestId;
+    private final String traceparent;
+    private final CompletableFuture<Forwarded> result = new CompletableFuture<>();
+
+    ForwardCall(ForwardStream stream, long id, ByteString command, long deadlineNanos, String requestId, String traceparent) {
+        this.stream = stream;
+        this.id = id;
+        this.command = command;
+        this.deadlineNanos = deadlineNanos;
+        this.requestId = requestId;
+        this.traceparent = traceparent;
+    }
+
+    long id() {
+        return id;
+    }
+
+    ByteString command() {
+        return command;
+    }
+
+    /** Measured on the clock of {@link Delays}. */
+    long deadlineNanos() {
+        return deadlineNanos;
+    }
+
+    /** The client's request ID; empty for an internal write. */
+    String requestId() {
+        return requestId;
+    }
+
+    /** The forwarding span; empty if the request is not traced. */
+    String traceparent() {
+        return traceparent;
+    }
+
+    /** Never fails. It is completed on whichever thread ends the call. */
+    CompletableFuture<Forwarded> result() {
+        return result;
+    }
+
+    /** Abandons the call and ignores any later response. Returns true if the request was definitely never sent. */
+    boolean withdraw() {
+        return stream.withdraw(this);
+    }
+
+    void end(Forwarded how) {
+        result.complete(how);
+    }
+}

@@ -1,0 +1,68 @@
+package io.canvass.kv.replica;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.raft.core.Bytes;
+
+/** Forwards writes to the leader over one stream per peer, which is opened on demand. Thread-safe. */
+final class ForwardClient implements AutoCloseable {
+    private final PeerAccess peers;
+    private final ByteString clusterId;
+    private final Bounds bounds;
+    private final Delays delays;
+    private final ConcurrentHashMap<String, ForwardStream> streams = new ConcurrentHashMap<>();
+
+    /**
+     * The limits per peer.
+     *
+     * @param maxInFlight maximum number of requests, including those not yet sent
+     * @param maxInFlightBytes maximum total size of their commands
+     */
+    record Bounds(int maxInFlight, long maxInFlightBytes) {}
+
+    ForwardClient(PeerAccess peers, UUID clusterId, Bounds bounds, Delays delays) {
+        this.peers = peers;
+        this.clusterId = UnsafeByteOperations.unsafeWrap(ByteBuffer.allocate(2 * Long.BYTES)
+                .putLong(clusterId.getMostSignificantBits())
+                .putLong(clusterId.getLeastSignificantBits())
+                .array());
+        this.bounds = bounds;
+        this.delays = delays;
+    }
+
+    /**
+     * Forwards a command with the calling thread's request ID.
+     *
+     * @param deadlineNanos on the clock of {@link Delays}; the caller must withdraw the call at that time
+     */
+    ForwardCall send(String leaderId, Bytes command, long deadlineNanos) {
+        return send(leaderId, command, deadlineNanos, "");
+    }
+
+    /** @param traceparent the forwarding span; empty if the request is not traced */
+    ForwardCall send(String leaderId, Bytes command, long deadlineNanos, String traceparent) {
+        return streams
+                .computeIfAbsent(leaderId, id -> new ForwardStream(id, peers, clusterId, bounds, delays))
+                .send(command, deadlineNanos, traceparent);
+    }
+
+    /** The number of requests sent to this peer and not yet answered. */
+    int sentTo(String leaderId) {
+        return Optional.ofNullable(streams.get(leaderId)).map(ForwardStream::sent).orElse(0);
+    }
+
+    /** Whether there is a stream to this peer that is not known to be broken. */
+    boolean isDialled(String leaderId) {
+        return Optional.ofNullable(streams.get(leaderId)).map(ForwardStream::isDialled).orElse(false);
+    }
+
+    @Override
+    public void close() {
+        streams.values().forEach(ForwardStream::close);
+    }
+}

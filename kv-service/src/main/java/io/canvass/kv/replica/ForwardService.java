@@ -1,0 +1,58 @@
+package io.canvass.kv.replica;
+
+import java.util.Optional;
+import java.util.function.ToLongFunction;
+
+import io.canvass.kv.tracing.Spans;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.ForwardGrpc;
+import io.canvass.proto.kv.v1.WriteRequest;
+import io.canvass.proto.kv.v1.WriteResponse;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+
+/** Receives forwarded writes. It proposes or refuses them but never forwards them again, so requests cannot loop. */
+public final class ForwardService extends ForwardGrpc.ForwardImplBase {
+    private final int maxInFlight;
+    private final VersionGate versions;
+    private final SpaceGuard space;
+    private final KeepAlives keepAlives;
+    private final Spans spans;
+    private volatile Optional<RaftAccess> raft = Optional.empty();
+    private volatile ForwardSession.Results results = ForwardSession.Results.UNLIMITED;
+
+    /** Creates an instance without tracing. */
+    ForwardService(int maxInFlight, VersionGate versions, SpaceGuard space, KeepAlives keepAlives) {
+        this(maxInFlight, versions, space, keepAlives, Spans.OFF);
+    }
+
+    /** @param maxInFlight maximum unanswered requests per stream; gRPC's flow control holds back the rest */
+    ForwardService(int maxInFlight, VersionGate versions, SpaceGuard space, KeepAlives keepAlives, Spans spans) {
+        this.maxInFlight = maxInFlight;
+        this.versions = versions;
+        this.space = space;
+        this.keepAlives = keepAlives;
+        this.spans = spans;
+    }
+
+    /**
+     * Limits the memory for results, which is otherwise unlimited. Call it before {@link #attach}.
+     *
+     * @param sizes estimates the size of a command's result
+     */
+    void limitResults(ToLongFunction<Command> sizes, ResultMemory memory) {
+        results = command -> memory.reserveNow(sizes.applyAsLong(command));
+    }
+
+    /** Called once, when the replica is open. Requests that arrive earlier are refused. */
+    public void attach(RaftAccess access) {
+        raft = Optional.of(access);
+    }
+
+    @Override
+    public StreamObserver<WriteRequest> write(StreamObserver<WriteResponse> responses) {
+        return new ForwardSession(
+                raft, (ServerCallStreamObserver<WriteResponse>) responses, maxInFlight, versions, space, keepAlives, spans,
+                results);
+    }
+}

@@ -1,0 +1,316 @@
+package io.canvass.kv.replica;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.store.Commands;
+import io.canvass.kv.tracing.Spans;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.proto.kv.v1.WriteRequest;
+import io.canvass.proto.kv.v1.WriteResponse;
+import io.canvass.proto.kv.v1.WriteResponse.Refusal;
+import io.canvass.raft.core.Bytes;
+import io.canvass.raft.runtime.Applied;
+import io.canvass.raft.runtime.RaftException;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One incoming stream of forwarded writes. It limits the number of unanswered requests, and reads further requests only
+ * while the peer is reading its responses.
+ */
+final class ForwardSession implements StreamObserver<WriteRequest> {
+    private static final Logger LOG = LoggerFactory.getLogger(ForwardSession.class);
+
+    private final Optional<RaftAccess> raft;
+    private final SpaceGuard space;
+    private final Optional<UUID> clusterId;
+    private final ServerCallStreamObserver<WriteResponse> responses;
+    private final VersionGate versions;
+    private final KeepAlives keepAlives;
+    private final Spans spans;
+    private final Results results;
+
+    // Guards the fields below and the response observer, which both the apply thread and gRPC's threads use. Sending
+    // only enqueues, so the lock is held briefly.
+    private final ReentrantLock lock = new ReentrantLock();
+    private int unanswered;
+    private int owedRequests;
+    /** Memory reserved for responses that the peer may not have read yet. */
+    private final List<ResultMemory.Hold> unread = new ArrayList<>();
+    private boolean peerIsDone;
+    private boolean closed;
+
+    /** Reserves memory for a command's result, or returns empty if there is not enough. */
+    interface Results {
+        Results UNLIMITED = _ -> Optional.of(ResultMemory.NOTHING);
+
+        Optional<ResultMemory.Hold> reserve(Command command);
+    }
+
+    /** @param raft empty while this node is starting */
+    ForwardSession(
+            Optional<RaftAccess> raft,
+            ServerCallStreamObserver<WriteResponse> responses,
+            int maxInFlight,
+            VersionGate versions,
+            SpaceGuard space,
+            KeepAlives keepAlives,
+            Spans spans,
+            Results results) {
+        this.raft = raft;
+        this.results = results;
+        this.keepAlives = keepAlives;
+        this.spans = spans;
+        this.versions = versions;
+        this.space = space;
+        this.clusterId = raft.map(access -> access.status().clusterId());
+        this.responses = responses;
+        responses.disableAutoRequest();
+        responses.setOnCancelHandler(this::close);
+        responses.setOnReadyHandler(this::requestMore);
+        responses.request(maxInFlight);
+    }
+
+    @Override
+    public void onNext(WriteRequest request) {
+        locked(() -> unanswered++);
+        try (RequestScope _ = RequestScope.openIfSound(request.getRequestId())) {
+            take(request, spans.serve("forwarded write", request.getTraceparent()));
+        }
+    }
+
+    private void take(WriteRequest request, Spans.Work work) {
+        Optional<WriteResponse> misdirected = refusal(request);
+        if (misdirected.isPresent()) {
+            ended(misdirected.get(), work, ResultMemory.NOTHING);
+            return;
+        }
+        Bytes bytes = Bytes.wrap(request.getCommand().toByteArray());
+        Command command;
+        try {
+            // Parse as strictly as the state machine, because an invalid entry would halt every replica.
+            command = Commands.parse(bytes);
+        } catch (IllegalArgumentException e) {
+            ended(refused(request, Refusal.TOO_NEW, "The leader's version cannot apply it: " + Failures.messageOf(e)), work, ResultMemory.NOTHING);
+            return;
+        }
+        if (needsDisk(command)) {
+            // Leave gRPC's thread: it also carries heartbeats, and the disk may hang.
+            Thread.ofVirtual().name("kv-forwarded").start(RequestScope.carried(() -> admit(request, command, bytes, work)));
+        } else {
+            admit(request, command, bytes, work);
+        }
+    }
+
+    /** Whether the command's result size or leases must be read from the store before it is proposed. */
+    private static boolean needsDisk(Command command) {
+        return command.hasTxn()
+                || command.hasAdd()
+                || command.hasLockAcquire()
+                || command.getPut().getReturnPrevious()
+                || command.getDelete().getReturnPrevious();
+    }
+
+    private void admit(WriteRequest request, Command command, Bytes bytes, Spans.Work work) {
+        Optional<WriteResponse> refused;
+        Optional<ResultMemory.Hold> hold;
+        try {
+            refused = refusal(request, command);
+            hold = refused.isPresent() ? Optional.empty() : results.reserve(command);
+        } catch (RuntimeException e) {
+            ended(failed(request, e), work, ResultMemory.NOTHING);
+            return;
+        }
+        if (refused.isPresent()) {
+            ended(refused.get(), work, ResultMemory.NOTHING);
+            return;
+        }
+        if (hold.isEmpty()) {
+            // SUPERSEDED makes the peer retry until its client's deadline.
+            String why = "The results of other requests take all the memory that the leader has for results";
+            ended(refused(request, Refusal.SUPERSEDED, why), work, ResultMemory.NOTHING);
+            return;
+        }
+        LOG.debug("A peer hands over a write ({})", command.getKindCase());
+        raft.ifPresent(access -> propose(access, request, command, bytes, work, hold.get()));
+    }
+
+    @Override
+    public void onError(Throwable failure) {
+        close();
+    }
+
+    @Override
+    public void onCompleted() {
+        locked(() -> peerIsDone = true);
+        completeIfDone();
+    }
+
+    private void propose(
+            RaftAccess access,
+            WriteRequest request,
+            Command command,
+            Bytes bytes,
+            Spans.Work work,
+            ResultMemory.Hold hold) {
+        CompletableFuture<Applied<Result>> proposal = keepAlives.concern(command)
+                ? keepAlives.during(command, () -> proposed(access, bytes))
+                : proposed(access, PrincipalKeys.proposed(command, bytes, access.configuration()));
+        // Time out a copy at the client's deadline. Only the replica may complete its own future.
+        CompletableFuture<?> _ = proposal.copy()
+                .orTimeout(Integer.toUnsignedLong(request.getTimeoutMillis()), TimeUnit.MILLISECONDS)
+                .whenComplete((applied, failure) -> {
+                    // Runs on the apply thread or the timeout thread.
+                    try (RequestScope _ = RequestScope.openIfSound(request.getRequestId())) {
+                        WriteResponse response =
+                                failure == null ? applied(request, applied) : failed(request, Failures.causeOf(failure));
+                        ended(response, work, hold);
+                    }
+                });
+    }
+
+    private void ended(WriteResponse response, Spans.Work work, ResultMemory.Hold hold) {
+        if (response.getRefusal() != Refusal.NONE) {
+            work.fail(response.getRefusal().name());
+            LOG.debug("A write that a peer handed over ends as {}: {}", response.getRefusal(), response.getDetail());
+        }
+        work.end();
+        answer(response, hold);
+    }
+
+    private static CompletableFuture<Applied<Result>> proposed(RaftAccess access, Bytes command) {
+        try {
+            return access.propose(command);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    /** The refusals that do not depend on the command. */
+    private Optional<WriteResponse> refusal(WriteRequest request) {
+        if (clusterId.isEmpty()) {
+            return Optional.of(refused(request, Refusal.STOPPING, "The node starts and takes no writes yet"));
+        }
+        if (!clusterIdOf(request.getClusterId()).equals(clusterId)) {
+            return Optional.of(refused(
+                    request,
+                    Refusal.INVALID,
+                    "The node belongs to cluster " + clusterId.get() + " and takes no writes of another one; nothing was written"));
+        }
+        return Optional.empty();
+    }
+
+    private Optional<WriteResponse> refusal(WriteRequest request, Command command) {
+        int required = versions.requiredVersion(command);
+        return raft.flatMap(access -> VersionGate.refusal(required, access.configuration()))
+                .map(tooNew -> refused(request, tooNew.passing() ? Refusal.VERSIONS_UNKNOWN : Refusal.TOO_NEW, tooNew.why()))
+                .or(() -> space.refusalOf(command)
+                        .map(shortage -> refused(request, Refusal.QUOTA_EXCEEDED, "On the leader " + shortage.why())
+                                .toBuilder()
+                                .setReadOnly(shortage.ofVoters())
+                                .build()));
+    }
+
+    private static Optional<UUID> clusterIdOf(ByteString bytes) {
+        if (bytes.size() != 2 * Long.BYTES) {
+            return Optional.empty();
+        }
+        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
+        return Optional.of(new UUID(buffer.getLong(), buffer.getLong()));
+    }
+
+    private static WriteResponse applied(WriteRequest request, Applied<Result> applied) {
+        return WriteResponse.newBuilder()
+                .setId(request.getId())
+                .setResult(applied.result().toByteString())
+                .setIndex(applied.index())
+                .setEpoch(applied.epoch())
+                .build();
+    }
+
+    private static WriteResponse failed(WriteRequest request, Throwable failure) {
+        return switch (failure) {
+            case RaftException.NotLeader e ->
+                refused(request, Refusal.NOT_LEADER, Failures.messageOf(e)).toBuilder().setEpoch(e.epoch()).build();
+            case RaftException.Overloaded e -> refused(request, Refusal.OVERLOADED, Failures.messageOf(e));
+            case RaftException.Superseded e -> refused(request, Refusal.SUPERSEDED, Failures.messageOf(e));
+            case RaftException.Stopped e -> refused(request, Refusal.STOPPING, Failures.messageOf(e));
+            case RaftException.OutcomeUnknown e -> refused(request, Refusal.OUTCOME_UNKNOWN, Failures.messageOf(e));
+            case TimeoutException _ ->
+                refused(request, Refusal.OUTCOME_UNKNOWN, "The leader did not commit the write in time; it may or may not be applied");
+            case Throwable e ->
+                refused(request, Refusal.OUTCOME_UNKNOWN, "The write ended in an error that says nothing of its outcome: " + e);
+        };
+    }
+
+    private static WriteResponse refused(WriteRequest request, Refusal refusal, String detail) {
+        return WriteResponse.newBuilder()
+                .setId(request.getId())
+                .setRefusal(refusal)
+                .setDetail(detail)
+                .build();
+    }
+
+    private void answer(WriteResponse response, ResultMemory.Hold hold) {
+        locked(() -> {
+            unanswered--;
+            owedRequests++;
+            unread.add(hold);
+            if (!closed) {
+                responses.onNext(response);
+            }
+        });
+        requestMore();
+        completeIfDone();
+    }
+
+    /** Requests one new message for each response sent, but only if the peer is reading its responses. */
+    private void requestMore() {
+        locked(() -> {
+            if (closed || responses.isReady()) {
+                unread.forEach(ResultMemory.Hold::close);
+                unread.clear();
+            }
+            if (!closed && owedRequests > 0 && responses.isReady()) {
+                responses.request(owedRequests);
+                owedRequests = 0;
+            }
+        });
+    }
+
+    private void completeIfDone() {
+        locked(() -> {
+            if (!closed && peerIsDone && unanswered == 0) {
+                closed = true;
+                responses.onCompleted();
+            }
+        });
+    }
+
+    private void close() {
+        locked(() -> closed = true);
+        requestMore();
+    }
+
+    private void locked(Runnable action) {
+        lock.lock();
+        try {
+            action.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+}

@@ -1,0 +1,143 @@
+package io.canvass.kv.replica;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Iterator;
+import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+
+import io.canvass.kv.store.CompactionPolicy;
+import io.canvass.kv.store.KvStore;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Compact;
+import io.canvass.proto.kv.v1.Result;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Periodically proposes, on the leader, to compact history beyond the {@code kv.history} limits. All replicas compact
+ * at the same entry and free the disk space shortly afterwards.
+ */
+final class HistoryCompactor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryCompactor.class);
+
+    /** The number of revision samples to keep, spread evenly over the maximum age. */
+    private static final int MOST_SEEN = 1000;
+
+    private final KvStore store;
+    private final CompactionPolicy policy;
+    private final LongSupplier nanoTime;
+    private final BooleanSupplier leads;
+    private final Function<Command, CompletableFuture<Result>> propose;
+    private final ScheduledExecutorService executor;
+    private long seenMillis;
+    private long seenNanos;
+    /** Local revision samples, oldest first. The store samples only on writes, and not at all in format 1. */
+    private final Deque<Seen> seen = new ArrayDeque<>();
+
+    private volatile CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+
+    private record Seen(long nanos, long revision) {}
+
+    /**
+     * @param nanoTime like {@link System#nanoTime}
+     * @param leads whether this node believes that it is the leader
+     * @param propose returns a future that always completes
+     * @param executor a dedicated executor, which {@link #close} shuts down
+     */
+    HistoryCompactor(
+            KvStore store,
+            CompactionPolicy policy,
+            LongSupplier nanoTime,
+            BooleanSupplier leads,
+            Function<Command, CompletableFuture<Result>> propose,
+            ScheduledExecutorService executor) {
+        this.store = store;
+        this.policy = policy;
+        this.nanoTime = nanoTime;
+        this.leads = leads;
+        this.propose = propose;
+        this.executor = executor;
+    }
+
+    void start(Duration interval) {
+        ScheduledFuture<?> _ = executor.scheduleWithFixedDelay(this::tick, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** At most one proposal is in flight. */
+    void tick() {
+        try {
+            look();
+            if (leads.getAsBoolean() && underWay.isDone()) {
+                target().ifPresent(this::compact);
+            }
+        } catch (RuntimeException e) {
+            // An uncaught exception would silently cancel the periodic task.
+            LOG.warn("What history may go is not known: {}", e.toString());
+        }
+    }
+
+    private OptionalLong target() {
+        long sampled = store.queries().revisionAt(logTimeMillis() - policy.maxAgeMillis()).orElse(0);
+        long known = isOldEnough(seen.getFirst()) ? seen.getFirst().revision() : 0;
+        return policy.target(store.state(), Math.max(sampled, known));
+    }
+
+    /** Every node takes samples, so that a new leader knows the age of the history. */
+    private void look() {
+        long now = nanoTime.getAsLong();
+        long spacing = TimeUnit.MILLISECONDS.toNanos(policy.maxAgeMillis()) / MOST_SEEN;
+        if (seen.isEmpty() || now - seen.getLast().nanos() >= spacing) {
+            seen.addLast(new Seen(now, store.state().revision()));
+        }
+        // Of the samples that are old enough, keep only the newest.
+        Iterator<Seen> next = seen.iterator();
+        next.next();
+        int passed = 0;
+        while (next.hasNext() && isOldEnough(next.next())) {
+            passed++;
+        }
+        for (; passed > 0; passed--) {
+            seen.removeFirst();
+        }
+    }
+
+    private boolean isOldEnough(Seen past) {
+        return nanoTime.getAsLong() - past.nanos() >= TimeUnit.MILLISECONDS.toNanos(policy.maxAgeMillis());
+    }
+
+    /** Ages use log time, which can differ from the wall clock. This extrapolates it while nothing is written. */
+    private long logTimeMillis() {
+        long now = nanoTime.getAsLong();
+        long applied = store.queries().timeMillis();
+        if (applied != seenMillis) {
+            seenMillis = applied;
+            seenNanos = now;
+        }
+        return applied + TimeUnit.NANOSECONDS.toMillis(now - seenNanos);
+    }
+
+    private void compact(long revision) {
+        Command command = Command.newBuilder()
+                .setCompact(Compact.newBuilder().setRevision(revision))
+                .build();
+        underWay = propose.apply(command).whenComplete((_, failure) -> {
+            if (failure != null) {
+                // Expected while members run an older release. The next tick retries.
+                LOG.debug("History up to revision {} was not let go: {}", revision, failure.toString());
+            }
+        });
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+}

@@ -1,0 +1,114 @@
+package io.canvass.kv.replica;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+
+import io.canvass.kv.config.InvalidSettingException;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps lease reads safe across a change of settings. With lease reads on, a replica promises not to vote for one
+ * election timeout after hearing from its leader. A file records that duration. If the node restarts with a shorter
+ * one, startup waits for the old promise to expire. Used on the startup thread.
+ */
+final class LeasePromise {
+    /** The maximum of {@code kv.raft.election-timeout}. */
+    static final Duration LONGEST = Duration.ofSeconds(60);
+
+    private static final Logger LOG = LoggerFactory.getLogger(LeasePromise.class);
+
+    private final Path file;
+    private final Pause pause;
+
+    /** Sleeps for at least the given monotonic time. */
+    @FunctionalInterface
+    interface Pause {
+        void of(Duration time) throws InterruptedException;
+    }
+
+    LeasePromise(Path file, Pause pause) {
+        this.file = file;
+        this.pause = pause;
+    }
+
+    static LeasePromise in(Path file) {
+        return new LeasePromise(file, Thread::sleep);
+    }
+
+    /**
+     * Call this with the data directory locked, before the replica starts.
+     *
+     * @param next the new promise duration; zero if lease reads are off
+     */
+    void begin(Duration next) {
+        try {
+            Duration last = read();
+            // Otherwise no wait is needed, because the replica refuses votes for that long after it starts.
+            if (last.compareTo(next) > 0) {
+                LOG.info("This node has promised its vote for {} under the settings that it had: it takes part after that", last);
+                pause.of(last);
+            }
+            if (!last.equals(next)) {
+                write(next);
+            }
+        } catch (IOException e) {
+            throw new InvalidSettingException(
+                    "kv.data-dir",
+                    String.valueOf(file.toAbsolutePath().getParent()),
+                    "the file " + file + ", by which lease reads are safe, cannot be read or written (" + e + ")",
+                    "correct that, and start the node again");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while the node started", e);
+        }
+    }
+
+    private Duration read() throws IOException {
+        String text;
+        try {
+            text = Files.readString(file, StandardCharsets.US_ASCII);
+        } catch (NoSuchFileException e) {
+            return Duration.ZERO;
+        }
+        try {
+            Duration promised = Duration.ofNanos(Long.parseLong(text.strip()));
+            if (!promised.isNegative() && promised.compareTo(LONGEST) <= 0) {
+                return promised;
+            }
+        } catch (NumberFormatException e) {
+            LOG.debug("No number", e);
+        }
+        LOG.warn("The file {} says nothing that this node would have written; the longest promise is assumed", file);
+        return LONGEST;
+    }
+
+    /** The duration must be durable before the replica promises it. */
+    private void write(Duration promised) throws IOException {
+        if (promised.isZero()) {
+            Files.deleteIfExists(file);
+            return;
+        }
+        Path unfinished = file.resolveSibling(file.getFileName() + ".writing");
+        try (FileChannel out = FileChannel.open(
+                unfinished, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
+            ByteBuffer bytes = ByteBuffer.wrap((promised.toNanos() + "\n").getBytes(StandardCharsets.US_ASCII));
+            while (bytes.hasRemaining()) {
+                out.write(bytes);
+            }
+            out.force(true);
+        }
+        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
+            directory.force(true);
+        }
+    }
+}

@@ -1,0 +1,65 @@
+package io.canvass.kv.replica;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps the peer message size limit from shrinking. The log may contain entries written under a higher limit. With a
+ * lower one they could never be replicated, and the log would stall. Used on the startup thread.
+ */
+final class MessageLimit {
+    /** The limit assumed for directories of releases that did not record it. */
+    private static final int DEFAULT_BYTES = 16 << 20;
+
+    private static final Logger LOG = LoggerFactory.getLogger(MessageLimit.class);
+
+    private final Path file;
+
+    MessageLimit(Path file) {
+        this.file = file;
+    }
+
+    /**
+     * Returns the limit to use, and records it if it has grown.
+     *
+     * @param setBytes the value of {@code kv.peer.max-message-size}
+     * @param hasLog whether the node has run on this directory before
+     */
+    int of(int setBytes, boolean hasLog) {
+        int usedBytes = hasLog ? recorded() : 0;
+        if (usedBytes > setBytes) {
+            LOG.warn(
+                    "kv.peer.max-message-size is {} bytes, but the log can hold an entry of {} bytes, so that size stays in force. Set it to"
+                            + " at least that on all nodes",
+                    setBytes, usedBytes);
+        } else if (usedBytes < setBytes) {
+            record(setBytes);
+        }
+        return Math.max(usedBytes, setBytes);
+    }
+
+    private int recorded() {
+        try {
+            return Files.exists(file) ? Integer.parseInt(Files.readString(file, StandardCharsets.US_ASCII).strip()) : DEFAULT_BYTES;
+        } catch (IOException | NumberFormatException e) {
+            LOG.warn("{} cannot be read ({}); {} bytes are assumed", file, e.toString(), DEFAULT_BYTES);
+            return DEFAULT_BYTES;
+        }
+    }
+
+    private void record(int bytes) {
+        Path unfinished = file.resolveSibling(file.getFileName() + ".writing");
+        try {
+            Files.writeString(unfinished, bytes + "\n", StandardCharsets.US_ASCII);
+            Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException e) {
+            LOG.warn("{} cannot be written: {}", file, e.toString());
+        }
+    }
+}

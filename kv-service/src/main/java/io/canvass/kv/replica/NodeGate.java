@@ -1,0 +1,50 @@
+package io.canvass.kv.replica;
+
+/** Tracks whether this node accepts requests. Thread-safe. */
+public final class NodeGate {
+    private volatile State state = State.STARTING;
+    private volatile String whyNoMember = "";
+
+    /** The node passes through these states in order. */
+    public enum State {
+        STARTING,
+        OPEN,
+        DRAINING
+    }
+
+    public State state() {
+        return state;
+    }
+
+    /** Whether this node has left its cluster. It then rejects requests in every state. */
+    public boolean isRemoved() {
+        return !whyNoMember.isEmpty();
+    }
+
+    /** A sentence without a full stop that says why the node has left its cluster; empty if it has not. */
+    public String whyRemoved() {
+        return whyNoMember;
+    }
+
+    /** Permanently marks this node as removed. */
+    public void remove() {
+        remove("This node was removed from its cluster");
+    }
+
+    /**
+     * Permanently marks this node as removed.
+     *
+     * @param why a sentence without a full stop
+     */
+    public void remove(String why) {
+        whyNoMember = why;
+    }
+
+    void open() {
+        state = State.OPEN;
+    }
+
+    void drain() {
+        state = State.DRAINING;
+    }
+}

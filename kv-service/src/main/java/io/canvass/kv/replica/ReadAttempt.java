@@ -1,0 +1,117 @@
+package io.canvass.kv.replica;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.raft.runtime.RaftException;
+
+/**
+ * Waits for the leader to confirm one read. It retries until the deadline, which is safe because reads change nothing.
+ */
+final class ReadAttempt {
+    /** The interval between checks for a timeout or removal. Most reads finish before the first check. */
+    private static final long LOOK_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
+    private final RaftAccess raft;
+    /** Captured here, because callbacks run on threads that have no request scope. */
+    private final String requestId = RequestScope.current();
+    private final NodeGate gate;
+    private final Delays delays;
+    private final long timeoutNanos;
+    private final Backoff backoff = new Backoff();
+    private final boolean leaseIsEnough;
+    private final CompletableFuture<Boolean> result = new CompletableFuture<>();
+    private final long endNanos;
+    private volatile Delays.Delayed next = Delays.Delayed.NONE;
+    private volatile String lastRefusal = "the leader has not confirmed it";
+
+    /** @param leaseIsEnough whether the leader lease may confirm the read */
+    ReadAttempt(RaftAccess raft, NodeGate gate, Delays delays, long timeoutNanos, boolean leaseIsEnough) {
+        this.raft = raft;
+        this.gate = gate;
+        this.delays = delays;
+        this.timeoutNanos = timeoutNanos;
+        this.leaseIsEnough = leaseIsEnough;
+        this.endNanos = delays.nanoTime() + timeoutNanos;
+    }
+
+    /** Call this once. Completes with whether the lease was used. */
+    CompletableFuture<Boolean> start() {
+        lookLater();
+        ask();
+        return result;
+    }
+
+    private void lookLater() {
+        next = delays.after(Math.min(LOOK_NANOS, endNanos - delays.nanoTime()), this::look);
+        if (result.isDone()) {
+            next.cancel();
+        }
+    }
+
+    /** Also checks for removal, because a removed node's reads are never confirmed. */
+    private void look() {
+        if (gate.isRemoved()) {
+            fail(Reason.REMOVED, gate.whyRemoved());
+        } else if (endNanos - delays.nanoTime() <= 0) {
+            timedOut();
+        } else {
+            lookLater();
+        }
+    }
+
+    private void ask() {
+        if (result.isDone()) {
+            return;
+        }
+        if (gate.state() == NodeGate.State.DRAINING) {
+            fail(Reason.DRAINING, "This node stops; the read was not begun");
+            return;
+        }
+        CompletableFuture<?> _ = confirmedHere().whenComplete((byLease, failure) -> {
+            if (failure == null) {
+                result.complete(byLease);
+                next.cancel();
+            } else {
+                try (RequestScope _ = RequestScope.open(requestId)) {
+                    refused(Failures.causeOf(failure));
+                }
+            }
+        });
+    }
+
+    private CompletableFuture<Boolean> confirmedHere() {
+        try {
+            return leaseIsEnough ? raft.leaseRead() : raft.readIndex().thenApply(_ -> false);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void refused(Throwable failure) {
+        switch (failure) {
+            case RaftException.Overloaded overloaded -> fail(Reason.OVERLOADED, Failures.messageOf(overloaded));
+            case RaftException.Stopped stopped -> fail(Failures.ofStopped(raft), Failures.messageOf(stopped));
+            case RaftException other -> askAgain(Failures.messageOf(other));
+            case Throwable other -> fail(Reason.NO_QUORUM, "The read could not be confirmed: " + other);
+        }
+    }
+
+    private void askAgain(String why) {
+        lastRefusal = why;
+        delays.after(backoff.nextNanos(), this::ask);
+    }
+
+    private void timedOut() {
+        fail(
+                Reason.NO_QUORUM,
+                "The read was not confirmed within " + TimeUnit.NANOSECONDS.toMillis(timeoutNanos) + " ms: " + lastRefusal);
+    }
+
+    private void fail(Reason reason, String message) {
+        result.completeExceptionally(new ReplicationException(reason, message));
+        next.cancel();
+    }
+}

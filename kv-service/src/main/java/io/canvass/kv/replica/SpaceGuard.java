@@ -1,0 +1,79 @@
+package io.canvass.kv.replica;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+import io.canvass.kv.disk.FreeSpace;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Operation;
+
+/**
+ * Makes the leader reject writes that need disk space if its own disk is nearly full, or if too few voters have space
+ * to form a majority. Deletes and Raft elections continue. Followers reject nothing, because they must store whatever
+ * the leader accepts. Thread-safe and does no I/O.
+ */
+public final class SpaceGuard {
+    private final FreeSpace own;
+    private volatile Optional<String> voters = Optional.empty();
+
+    SpaceGuard(FreeSpace own) {
+        this.own = own;
+    }
+
+    /**
+     * Why a write is rejected.
+     *
+     * @param why a phrase for the error message
+     * @param ofVoters true if too few voters have space, or false if this node's own disk is low
+     */
+    record Shortage(String why, boolean ofVoters) {
+        ReplicationException.Reason reason() {
+            return ofVoters ? ReplicationException.Reason.READ_ONLY : ReplicationException.Reason.QUOTA_EXCEEDED;
+        }
+    }
+
+    /** Why this node, as leader, would reject the write; empty if it would not. */
+    Optional<Shortage> refusalOf(Command command) {
+        return grows(command) ? shortage() : Optional.empty();
+    }
+
+    /** Why this node, as leader, would reject writes that need space; empty if it would not. */
+    Optional<Shortage> shortage() {
+        return own.shortage()
+                .map(why -> new Shortage(why, false))
+                .or(() -> voters.map(why -> new Shortage(why, true)));
+    }
+
+    /** Even a put that shrinks a value needs space, because the old value is kept as history. */
+    static boolean grows(Command command) {
+        return switch (command.getKindCase()) {
+            case PUT, ADD, LEASE_GRANT, LOCK_ACQUIRE -> true;
+            case TXN -> Stream.concat(command.getTxn().getThenList().stream(), command.getTxn().getOtherwiseList().stream())
+                    .anyMatch(Operation::hasPut);
+            // Auth changes are small, and a full disk must not prevent revoking access. Commands without a kind never
+            // reach the log.
+            case DELETE, DELETE_RANGE, COMPACT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE, LOCK_RELEASE, RAISE_REVISION,
+                    ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE, KIND_NOT_SET -> false;
+        };
+    }
+
+    /** Describes a shortage on this node's own disk, if there is one. */
+    Optional<String> ownShortage() {
+        return own.shortage();
+    }
+
+    /**
+     * @param shortage the leader's view of the voters' disks; empty if they have space or this node is not the leader
+     */
+    void votersShort(Optional<String> shortage) {
+        voters = shortage;
+    }
+
+    List<String> alarms() {
+        List<String> alarms = new ArrayList<>(own.alarms());
+        voters.ifPresent(why -> alarms.add("DISK_LOW: " + why + "; writes that grow are refused"));
+        return alarms;
+    }
+}

@@ -1,0 +1,91 @@
+package io.canvass.kv.replica;
+
+import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
+import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+
+import javax.net.ssl.SSLContext;
+
+import com.sun.net.httpserver.HttpExchange;
+import com.sun.net.httpserver.HttpServer;
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A temporary HTTP server that reports "alive but not ready" while a new node waits for its peers. Without it, a
+ * supervisor would restart the waiting node. The real server takes over the port afterwards.
+ */
+final class StartingHttp implements AutoCloseable {
+    static final String LIVENESS = "/livez";
+
+    private static final String ALIVE = "{\"status\":\"UP\"}";
+    private static final String STARTING = "{\"type\":\"/problems/starting\",\"title\":\"The node is starting\",\"status\":503,"
+            + "\"detail\":\"This node waits for the other nodes of its cluster. Its log names them. Nothing was done.\","
+            + "\"outcome\":\"not-applied\",\"retryable\":true}";
+    private static final Logger LOG = LoggerFactory.getLogger(StartingHttp.class);
+
+    private final Optional<HttpServer> server;
+    private final ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor();
+
+    /**
+     * Only logs a warning if the port cannot be bound. The real server reports that error later.
+     *
+     * @param tls empty for plain HTTP
+     */
+    StartingHttp(InetSocketAddress address, Optional<SSLContext> tls) {
+        Optional<HttpServer> opened;
+        try {
+            opened = Optional.of(open(address, tls));
+        } catch (IOException e) {
+            LOG.warn("Probes are not answered while this node waits for the others: {} cannot be listened on: {}", address, e.toString());
+            opened = Optional.empty();
+        }
+        server = opened;
+        server.ifPresent(http -> {
+            http.setExecutor(requests);
+            http.createContext("/", StartingHttp::answer);
+            http.start();
+        });
+    }
+
+    private static HttpServer open(InetSocketAddress address, Optional<SSLContext> tls) throws IOException {
+        if (tls.isEmpty()) {
+            return HttpServer.create(address, 0);
+        }
+        HttpsServer secured = HttpsServer.create(address, 0);
+        secured.setHttpsConfigurator(new HttpsConfigurator(tls.get()));
+        return secured;
+    }
+
+    int port() {
+        return server.map(http -> http.getAddress().getPort()).orElse(-1);
+    }
+
+    private static void answer(HttpExchange exchange) throws IOException {
+        try (exchange) {
+            boolean alive = exchange.getRequestURI().getPath().equals(LIVENESS);
+            byte[] body = (alive ? ALIVE : STARTING).getBytes(StandardCharsets.UTF_8);
+            exchange.getResponseHeaders().set("Content-Type", alive ? "application/json" : "application/problem+json");
+            if (!alive) {
+                exchange.getResponseHeaders().set("Retry-After", "1");
+            }
+            exchange.getResponseHeaders().set("Connection", "close");
+            boolean withBody = !exchange.getRequestMethod().equals("HEAD");
+            exchange.sendResponseHeaders(alive ? 200 : 503, withBody ? body.length : -1);
+            if (withBody) {
+                exchange.getResponseBody().write(body);
+            }
+        }
+    }
+
+    @Override
+    public void close() {
+        server.ifPresent(http -> http.stop(0));
+        requests.close();
+    }
+}

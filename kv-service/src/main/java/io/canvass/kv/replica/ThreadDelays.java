@@ -1,0 +1,133 @@
+package io.canvass.kv.replica;
+
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.canvass.kv.logging.RequestScope;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Implements {@link Delays} with one daemon thread and the system clock.
+ *
+ * <p>Every request has a deadline, and almost none is reached. Deadlines are therefore kept in a set that is swept
+ * every {@link #SWEEP_NANOS}. A time-ordered heap, with its lock and wakeups, would cost more than the rest of the
+ * request. Short delays, such as those between retries, are scheduled exactly.
+ *
+ * <p>A task inherits the request ID of the thread that submits it.
+ */
+final class ThreadDelays implements Delays, AutoCloseable {
+    /** The sweep interval, and therefore how late a deadline may fire. */
+    static final long SWEEP_NANOS = 20_000_000;
+
+    private static final long DEADLINE_AT_LEAST_NANOS = 5 * SWEEP_NANOS;
+    private static final Logger LOG = LoggerFactory.getLogger(ThreadDelays.class);
+
+    private final ScheduledThreadPoolExecutor executor;
+    private final Set<Deadline> deadlines = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean sweeping = new AtomicBoolean();
+
+    /** Compared by identity. */
+    private final class Deadline implements Delayed {
+        final long atNanos;
+        final Runnable task;
+
+        Deadline(long atNanos, Runnable task) {
+            this.atNanos = atNanos;
+            this.task = task;
+        }
+
+        /** The task runs only if this call removes it from the set, so it never runs after a cancel. */
+        void runIfReached(long now) {
+            // Compare the difference, because nanoTime may overflow.
+            if (now - atNanos >= 0 && deadlines.remove(this)) {
+                task.run();
+            }
+        }
+
+        @Override
+        public void cancel() {
+            deadlines.remove(this);
+        }
+    }
+
+    ThreadDelays() {
+        executor = new ScheduledThreadPoolExecutor(
+                1, task -> Thread.ofPlatform().name("kv-replication").daemon().unstarted(task));
+        executor.setRemoveOnCancelPolicy(true);
+        // Drop pending tasks at shutdown.
+        executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
+    }
+
+    @Override
+    public void execute(Runnable task) {
+        try {
+            executor.execute(guarded(task));
+        } catch (RejectedExecutionException _) {
+            // The executor is closed. Run the task here, because a caller may be waiting for it.
+            task.run();
+        }
+    }
+
+    @Override
+    public Delayed after(long nanos, Runnable task) {
+        if (nanos < DEADLINE_AT_LEAST_NANOS) {
+            return scheduled(nanos, task);
+        }
+        Deadline deadline = new Deadline(nanoTime() + nanos, guarded(task));
+        deadlines.add(deadline);
+        sweepWhileThereAreAny();
+        return deadline;
+    }
+
+    private Delayed scheduled(long nanos, Runnable task) {
+        try {
+            ScheduledFuture<?> scheduled = executor.schedule(guarded(task), nanos, TimeUnit.NANOSECONDS);
+            return () -> scheduled.cancel(false);
+        } catch (RejectedExecutionException _) {
+            LOG.debug("The node is closed; a delay of replication is dropped");
+            return Delayed.NONE;
+        }
+    }
+
+    private void sweepWhileThereAreAny() {
+        if (!sweeping.get() && sweeping.compareAndSet(false, true)) {
+            Delayed _ = scheduled(SWEEP_NANOS, this::sweep);
+        }
+    }
+
+    private void sweep() {
+        long now = nanoTime();
+        deadlines.forEach(deadline -> deadline.runIfReached(now));
+        sweeping.set(false);
+        // Check after clearing the flag: a concurrent add either starts a sweep itself or is seen here.
+        if (!deadlines.isEmpty()) {
+            sweepWhileThereAreAny();
+        }
+    }
+
+    @Override
+    public void close() {
+        executor.shutdownNow();
+    }
+
+    private static Runnable guarded(Runnable task) {
+        return RequestScope.carried(() -> {
+            try {
+                task.run();
+            } catch (RuntimeException e) {
+                LOG.error("A task of replication failed", e);
+            }
+        });
+    }
+}

@@ -1,0 +1,71 @@
+package io.canvass.kv.replica;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.ToIntFunction;
+import java.util.stream.Collectors;
+
+import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.LeaseReuse;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.raft.core.Configuration;
+import io.canvass.raft.core.RaftConfig;
+
+/**
+ * Keeps commands out of the log until every member can apply them. The members' versions come from the configuration,
+ * so they are known even while a member is down. A command always follows the configuration that allowed it in the log,
+ * so no replica gets the command alone. Thread-safe.
+ */
+final class VersionGate {
+    /** The version of a member for which the configuration records none. */
+    private static final int UNKNOWN = 0;
+
+    private final ToIntFunction<Command> requiredVersion;
+    private volatile Predicate<Command> reusesLease = _ -> false;
+
+    /** @param requiredVersion returns the lowest protocol version that can apply a command */
+    VersionGate(ToIntFunction<Command> requiredVersion) {
+        this.requiredVersion = requiredVersion;
+    }
+
+    static VersionGate ofThisRelease() {
+        return new VersionGate(Commands::requiredVersion);
+    }
+
+    /** Called when the store is open, because the version that a transaction needs can depend on its leases. */
+    void know(LeaseReuse leases) {
+        reusesLease = leases::mayHappenIn;
+    }
+
+    int requiredVersion(Command command) {
+        return reusesLease.test(command) ? RaftConfig.LEASE_REUSE_VERSION : requiredVersion.applyAsInt(command);
+    }
+
+    /**
+     * Why the leader cannot accept a command.
+     *
+     * @param why a sentence for the client
+     * @param passing true if versions are merely not recorded yet, as in a cluster's first seconds, so a retry may
+     *     succeed
+     */
+    record Refusal(String why, boolean passing) {}
+
+    /** Why the leader cannot accept a command that needs this version; empty if it can. */
+    static Optional<Refusal> refusal(int required, Configuration configuration) {
+        if (required <= Commands.FIRST_VERSION) {
+            return Optional.empty();
+        }
+        List<Configuration.Member> older = configuration.members().stream()
+                .filter(member -> member.maxVersion() < required)
+                .toList();
+        if (older.isEmpty()) {
+            return Optional.empty();
+        }
+        String who = older.stream()
+                .map(member -> member.key().nodeId() + " (" + member.maxVersion() + ")")
+                .collect(Collectors.joining(", "));
+        String why = "It needs protocol version " + required + " on all members, and these are not known to speak it: " + who + ".";
+        return Optional.of(new Refusal(why, older.stream().allMatch(member -> member.maxVersion() == UNKNOWN)));
+    }
+}

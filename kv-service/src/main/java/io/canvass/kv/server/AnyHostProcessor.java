@@ -1,0 +1,50 @@
+package io.canvass.kv.server;
+
+import java.nio.charset.StandardCharsets;
+
+import org.apache.coyote.Adapter;
+import org.apache.coyote.http11.AbstractHttp11Protocol;
+import org.apache.coyote.http11.Http11Processor;
+import org.apache.tomcat.util.buf.MessageBytes;
+
+/**
+ * Takes requests for hosts such as {@code canvass_backend} or {@code kv_1:8080}, which Tomcat refuses with 400: containers have such
+ * names, and nginx sends that of its upstream. The API does not depend on the host.
+ */
+final class AnyHostProcessor extends Http11Processor {
+    AnyHostProcessor(AbstractHttp11Protocol<?> protocol, Adapter adapter) {
+        super(protocol, adapter);
+    }
+
+    @Override
+    protected void parseHost(MessageBytes host) {
+        if (host == null || host.isNull() || !hasUnusualName(host.toString())) {
+            super.parseHost(host);
+            return;
+        }
+        // Tomcat judges and splits a name of the same length; the request keeps the one that was sent.
+        String sent = host.toString();
+        byte[] usual = sent.replace('_', 'x').replace('-', 'x').getBytes(StandardCharsets.ISO_8859_1);
+        MessageBytes judged = MessageBytes.newInstance();
+        judged.setBytes(usual, 0, usual.length);
+        super.parseHost(judged);
+        MessageBytes name = getRequest().serverName();
+        if (!name.isNull()) {
+            name.setString(sent.substring(0, name.getLength()));
+        }
+    }
+
+    /** Has an underscore, or a label that begins or ends with a hyphen. */
+    private static boolean hasUnusualName(String host) {
+        char previous = '.';
+        for (int index = 0; index < host.length(); index++) {
+            char next = host.charAt(index);
+            boolean border = next == '.' || next == ':';
+            if (next == '_' || (next == '-' && previous == '.') || (border && previous == '-')) {
+                return true;
+            }
+            previous = next;
+        }
+        return previous == '-';
+    }
+}

@@ -1,0 +1,81 @@
+package io.canvass.kv.server;
+
+import java.lang.management.ManagementFactory;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import jdk.management.VirtualThreadSchedulerMXBean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Keeps requests running while others wait for a disk. A request has a virtual thread, and one that reads the state is in native code:
+ * it keeps its carrier thread, of which there are as many as processors. If the disk hangs, so many reads would stop all requests,
+ * probes included.
+ *
+ * <p>So a platform thread starts a virtual thread now and then. If it does not run in time, the scheduler gets more carriers, and
+ * fewer again when they are idle. This covers every native call, and costs the requests nothing.
+ */
+public final class CarrierThreads implements AutoCloseable {
+    private static final String JDK_LIMIT = "jdk.virtualThreadScheduler.maxPoolSize";
+    /** The JDK's own limit where none is set. So many reads are never in progress ({@code StoreReads.MAX_READS}). */
+    private static final int DEFAULT_JDK_LIMIT = 256;
+
+    private static final long PATIENCE_MILLIS = 100;
+    private static final long PAUSE_MILLIS = 50;
+    private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
+    private static final Logger LOG = LoggerFactory.getLogger(CarrierThreads.class);
+
+    private final VirtualThreadSchedulerMXBean scheduler =
+            ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+    private final int usual = scheduler.getParallelism();
+    private final int limit = Integer.getInteger(JDK_LIMIT, Math.max(DEFAULT_JDK_LIMIT, usual));
+    private final Thread watcher = Thread.ofPlatform().name("kv-carriers").daemon(true).unstarted(this::watch);
+    private long starvedNanos = System.nanoTime();
+
+    public void start() {
+        watcher.start();
+    }
+
+    private void watch() {
+        try {
+            while (true) {
+                CountDownLatch ran = new CountDownLatch(1);
+                Thread.startVirtualThread(ran::countDown);
+                while (!ran.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
+                    add();
+                }
+                removeIdle();
+                Thread.sleep(PAUSE_MILLIS);
+            }
+        } catch (InterruptedException _) {
+            LOG.debug("The watch over carrier threads ends");
+        }
+    }
+
+    private void add() {
+        starvedNanos = System.nanoTime();
+        int now = scheduler.getParallelism();
+        int more = Math.min(2 * now, limit);
+        if (more > now) {
+            LOG.info("Requests wait because others are busy or wait for a disk. Threads for requests: {} instead of {}", more, now);
+            scheduler.setParallelism(more);
+        }
+        // The scheduler starts a carrier only when work comes into an empty queue. Each platform thread has a queue of its own, and that of
+        // the watcher is not empty now.
+        Thread.ofPlatform().name("kv-carriers-work").daemon(true).start(() -> Thread.startVirtualThread(() -> {}));
+    }
+
+    private void removeIdle() {
+        if (scheduler.getParallelism() > usual
+                && System.nanoTime() - starvedNanos > CALM_NANOS
+                && scheduler.getMountedVirtualThreadCount() < usual) {
+            scheduler.setParallelism(usual);
+        }
+    }
+
+    @Override
+    public void close() {
+        watcher.interrupt();
+    }
+}

@@ -1,0 +1,259 @@
+package io.canvass.kv.http.calls;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.UncheckedIOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.api.ApiTest;
+import io.canvass.kv.api.LocalStore;
+import io.canvass.kv.api.TestServer;
+import io.canvass.kv.api.Wire;
+import io.canvass.kv.http.request.ApiLimits;
+import io.canvass.kv.watch.WatchTimes;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseGrant;
+import io.canvass.proto.kv.v1.LockRelease;
+import io.canvass.proto.kv.v1.LockSpace;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.proto.kv.v1.Ticket;
+import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+import static java.util.Objects.requireNonNull;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Everything that waits ends within seconds once it is of no use. */
+@Timeout(120)
+class WaitsTest {
+    private static final ApiLimits PATIENT = new ApiLimits(64 * 1024, 1024, 100, 1000, 1 << 20, Duration.ofMinutes(5));
+    /** Nothing is sent on a stream by which its end could be noticed. */
+    private static final WatchTimes SILENT =
+            new WatchTimes(Duration.ofMinutes(5), Duration.ofMinutes(10), Duration.ofMinutes(5));
+
+    private static final Duration SECONDS = Duration.ofSeconds(10);
+
+    private static TestServer shared;
+
+    /** Each waits for five minutes if nothing ends it. */
+    enum Kind {
+        LONG_POLL("GET /v1/kv/missing?wait=5m", "If-None-Match: \"0\"\r\n", ""),
+        LOCK("PUT /v1/locks/l?wait=5m", "", "{\"owner\":\"waiter\",\"ttl\":\"1m\"}"),
+        ELECTION("PUT /v1/elections/l?wait=5m", "", "{\"candidate\":\"waiter\",\"ttl\":\"1m\"}"),
+        WATCH("GET /v1/watch?prefix=", "", ""),
+        QUEUE_WATCH("GET /v1/locks/l/watch", "", ""),
+        REVISION("GET /v1/kv/missing?min-revision=1000&consistency=local", "", "");
+
+        private final String line;
+        private final String headers;
+        private final String body;
+
+        Kind(String line, String headers, String body) {
+            this.line = line;
+            this.headers = headers;
+            this.body = body;
+        }
+
+        String method() {
+            return line.split(" ", 2)[0];
+        }
+
+        Socket begin(TestServer server) throws IOException {
+            return begin(server, body);
+        }
+
+        Socket begin(TestServer server, String otherBody) throws IOException {
+            int places = places(server);
+            Socket socket = new Wire(server.port()).connect();
+            socket.getOutputStream().write((line + " HTTP/1.1\r\nHost: test\r\n" + headers
+                            + "Content-Type: application/json\r\nContent-Length: " + otherBody.length() + "\r\n\r\n" + otherBody)
+                    .getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> places(server) > places);
+            return socket;
+        }
+
+        /** How many wait so. */
+        int places(TestServer server) {
+            return switch (this) {
+                case LONG_POLL, WATCH, QUEUE_WATCH -> server.hub().openCount();
+                case LOCK -> waiting(server, LockSpace.LOCK);
+                case ELECTION -> waiting(server, LockSpace.ELECTION);
+                case REVISION -> Math.toIntExact(server.store().waitingForRevisions());
+            };
+        }
+
+        private static int waiting(TestServer server, LockSpace space) {
+            return (int) server.store().lock(space, Bytes.ofUtf8("l"), 1).waiters();
+        }
+    }
+
+    @BeforeAll
+    static void begin() {
+        shared = TestServer.start(PATIENT, List.of(SILENT));
+    }
+
+    @AfterAll
+    static void end() {
+        shared.stop();
+    }
+
+    @BeforeEach
+    void somebodyHoldsThem() {
+        shared.store().reset();
+        hold(shared);
+    }
+
+    private static void hold(TestServer server) {
+        Wire http = new Wire(server.port());
+        String json = "Content-Type: application/json";
+        assertThat(http.put("/v1/locks/l", "{\"owner\":\"holder\",\"ttl\":\"1m\"}", json).status()).isEqualTo(201);
+        assertThat(http.put("/v1/elections/l", "{\"candidate\":\"holder\",\"ttl\":\"1m\"}", json).status()).isEqualTo(201);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void thePlaceOfAClientThatLeavesIsFree(Kind kind) throws IOException {
+        int before = kind.places(shared);
+        kind.begin(shared).close();
+        await().atMost(SECONDS).until(() -> kind.places(shared) == before);
+    }
+
+    @Test
+    void whatWaitsEndsWhenTheNodeStopsAndSaysWhy() throws Exception {
+        TestServer server = TestServer.start(PATIENT, List.of(SILENT), "--server.shutdown=graceful",
+                "--spring.lifecycle.timeout-per-shutdown-phase=60s");
+        hold(server);
+        Map<Kind, Socket> open = new EnumMap<>(Kind.class);
+        for (Kind kind : Kind.values()) {
+            open.put(kind, kind.begin(server));
+        }
+        CompletableFuture<Void> stopped =
+                CompletableFuture.runAsync(server::stop, task -> Thread.ofVirtual().start(task));
+        Map<Kind, Wire.Reply> replies = new EnumMap<>(Kind.class);
+        open.forEach((kind, socket) -> replies.put(kind, read(socket, kind)));
+        stopped.get();
+        for (Kind kind : List.of(Kind.LOCK, Kind.ELECTION, Kind.REVISION)) {
+            ApiTest.assertProblem(requireNonNull(replies.get(kind)), 503, "draining");
+        }
+        for (Kind kind : List.of(Kind.WATCH, Kind.QUEUE_WATCH)) {
+            assertThat(requireNonNull(replies.get(kind)).text()).contains("goodbye", "shutdown");
+        }
+        Wire.Reply poll = requireNonNull(replies.get(Kind.LONG_POLL));
+        ApiTest.assertProblem(poll, 404, "key-not-found");
+        assertThat(poll.header("Connection")).as("the next one goes to another node").contains("close");
+    }
+
+    private static Wire.Reply read(Socket socket, Kind kind) {
+        try (socket; InputStream in = socket.getInputStream()) {
+            return Wire.Reply.read(in, kind.method());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOCK", "ELECTION"})
+    void aClaimIsToldThatItsLeaseHasEnded(Kind kind) throws IOException {
+        LocalStore store = shared.store();
+        long lease = store.apply(Command.newBuilder()
+                        .setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(60_000))
+                        .build())
+                .getLease()
+                .getId();
+        String body = kind.body.replace("\"ttl\":\"1m\"", "\"lease\":\"" + Long.toHexString(lease) + "\"");
+        Socket socket = kind.begin(shared, body);
+        long start = System.nanoTime();
+        store.revoke(lease);
+        ApiTest.assertProblem(read(socket, kind), 404, "lease-not-found");
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(SECONDS);
+        assertThat(kind.places(shared)).isZero();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"LOCK", "ELECTION"})
+    void aClaimIsToldThatItsPlaceIsGone(Kind kind) throws IOException {
+        for (boolean byLease : List.of(true, false)) {
+            Socket socket = kind.begin(shared);
+            LockSpace space = kind == Kind.LOCK ? LockSpace.LOCK : LockSpace.ELECTION;
+            Ticket place = shared.store().lock(space, Bytes.ofUtf8("l"), 1).waiting().getFirst();
+            if (byLease) {
+                shared.store().revoke(place.getLease());
+            } else {
+                shared.store().apply(release(space, place));
+            }
+            Wire.Reply reply = read(socket, kind);
+            assertThat(reply.status()).as(reply.text()).isEqualTo(409);
+            assertThat(reply.json().path("detail").asString()).contains("its lease was revoked");
+        }
+    }
+
+    /** Another node may have taken the right away, and this one does not know yet: apply does. */
+    @Test
+    void aClaimThatApplyRefusesForItsRightsGivesItsPlaceUp() throws IOException {
+        LocalStore store = shared.store();
+        Socket socket = Kind.LOCK.begin(shared);
+        Ticket holder = store.lock(LockSpace.LOCK, Bytes.ofUtf8("l"), 1).holder().orElseThrow();
+        store.answerWritesBy(() -> {
+            Command command = store.commands().getLast();
+            return CompletableFuture.completedFuture(command.hasLockAcquire()
+                    ? Result.newBuilder()
+                            .setRefused(Refused.newBuilder().setReason(Refused.Reason.FORBIDDEN).setDetail("It lacks the right."))
+                            .build()
+                    : store.apply(command));
+        });
+        store.apply(release(LockSpace.LOCK, holder));
+        ApiTest.assertProblem(read(socket, Kind.LOCK), 403, "forbidden");
+        assertThat(store.lock(LockSpace.LOCK, Bytes.ofUtf8("l"), 1).holder()).isEmpty();
+    }
+
+    private static Command release(LockSpace space, Ticket place) {
+        return Command.newBuilder()
+                .setLockRelease(LockRelease.newBuilder()
+                        .setSpace(space)
+                        .setName(ByteString.copyFromUtf8("l"))
+                        .setToken(place.getToken()))
+                .build();
+    }
+
+    /** A proxy cut the first connection; the client asked again, at another node perhaps. */
+    @Test
+    void aClaimThatWasSentAgainKeepsItsPlace() throws IOException {
+        Socket first = Kind.LOCK.begin(shared);
+        long token = place().getToken();
+        long renewals = renewals();
+        try (Socket second = new Wire(shared.port()).connect()) {
+            second.getOutputStream().write((Kind.LOCK.line + " HTTP/1.1\r\nHost: test\r\nContent-Type: application/json\r\n"
+                    + "Content-Length: " + Kind.LOCK.body.length() + "\r\n\r\n" + Kind.LOCK.body)
+                    .getBytes(StandardCharsets.US_ASCII));
+            await().until(() -> renewals() > renewals);
+            await().until(() -> shared.queues().count() == 2);
+            first.close();
+            await().atMost(SECONDS).until(() -> shared.queues().count() == 1);
+            assertThat(place().getToken()).isEqualTo(token);
+        }
+        await().atMost(SECONDS).until(() -> Kind.LOCK.places(shared) == 0);
+    }
+
+    private static Ticket place() {
+        return shared.store().lock(LockSpace.LOCK, Bytes.ofUtf8("l"), 1).waiting().getFirst();
+    }
+
+    private static long renewals() {
+        return shared.store().lease(place().getLease()).orElseThrow().getRenewals();
+    }
+}

@@ -1,0 +1,22 @@
+package io.canvass.kv.replica;
+
+/** Gates in each of their states. */
+public final class Gates {
+    private Gates() {}
+
+    public static NodeGate starting() {
+        return new NodeGate();
+    }
+
+    public static NodeGate open() {
+        NodeGate gate = new NodeGate();
+        gate.open();
+        return gate;
+    }
+
+    public static NodeGate draining() {
+        NodeGate gate = open();
+        gate.drain();
+        return gate;
+    }
+}

@@ -1,0 +1,43 @@
+package io.canvass.kv.replica;
+
+import java.time.Duration;
+
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class ResultMemoryTest {
+    private static final long MIB = 1 << 20;
+
+    private final ResultMemory memory = new ResultMemory(16 * MIB);
+
+    @Test
+    void resultsTakeNoMoreThanThereIs() throws InterruptedException {
+        ResultMemory.Hold first = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
+        ResultMemory.Hold second = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
+        assertThat(memory.reserve(1, Duration.ZERO)).isEmpty();
+        assertThat(memory.reserveNow(1)).isEmpty();
+
+        first.close();
+        first.close();
+
+        assertThat(memory.reserveNow(9 * MIB)).isEmpty();
+        assertThat(memory.reserveNow(8 * MIB)).isPresent();
+        second.close();
+    }
+
+    @Test
+    void aResultWithoutValuesNeedsNone() throws InterruptedException {
+        assertThat(memory.reserve(16 * MIB, Duration.ZERO)).isPresent();
+        assertThat(memory.reserve(0, Duration.ZERO)).isPresent();
+        assertThat(memory.reserveNow(0)).isPresent();
+    }
+
+    @Test
+    void aResultThatIsLargerThanAllOfItGetsAllOfIt() throws InterruptedException {
+        try (ResultMemory.Hold _ = memory.reserve(17 * MIB, Duration.ZERO).orElseThrow()) {
+            assertThat(memory.reserveNow(1)).isEmpty();
+        }
+        assertThat(memory.reserveNow(16 * MIB)).isPresent();
+    }
+}

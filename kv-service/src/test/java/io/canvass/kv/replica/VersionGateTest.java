@@ -1,0 +1,153 @@
+package io.canvass.kv.replica;
+
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.EnumDescriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import io.canvass.kv.store.Commands;
+import io.canvass.proto.kv.v1.Add;
+import io.canvass.proto.kv.v1.Authority;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Compact;
+import io.canvass.proto.kv.v1.Delete;
+import io.canvass.proto.kv.v1.DeleteRange;
+import io.canvass.proto.kv.v1.Idempotency;
+import io.canvass.proto.kv.v1.LeaseExpire;
+import io.canvass.proto.kv.v1.LeaseGrant;
+import io.canvass.proto.kv.v1.LeaseKeepAlive;
+import io.canvass.proto.kv.v1.LeaseRevoke;
+import io.canvass.proto.kv.v1.LockAcquire;
+import io.canvass.proto.kv.v1.LockRelease;
+import io.canvass.proto.kv.v1.PrincipalDelete;
+import io.canvass.proto.kv.v1.PrincipalPut;
+import io.canvass.proto.kv.v1.Put;
+import io.canvass.proto.kv.v1.RaiseRevision;
+import io.canvass.proto.kv.v1.RoleDelete;
+import io.canvass.proto.kv.v1.RolePut;
+import io.canvass.proto.kv.v1.TokenRotate;
+import io.canvass.proto.kv.v1.Txn;
+import io.canvass.raft.core.Configuration;
+import io.canvass.raft.core.Configuration.Member;
+import io.canvass.raft.core.Configuration.Promotion;
+import io.canvass.raft.core.RaftConfig;
+import io.canvass.raft.core.ReplicaKey;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+
+class VersionGateTest {
+    private static Member member(String id, int maxVersion) {
+        return new Member(ReplicaKey.ofNode(id), id + ":9080", "", Promotion.AUTO, (short) 0, (short) maxVersion);
+    }
+
+    @Test
+    void whatEveryReleaseAppliesIsAlwaysTaken() {
+        Configuration untold = Configuration.ofVoters(List.of(member("kv-1", 0), member("kv-2", 0)));
+        assertThat(VersionGate.refusal(Commands.FIRST_VERSION, untold)).isEmpty();
+    }
+
+    @Test
+    void aNewerCommandIsTakenOnceAllMembersAreKnownToSpeakItsVersion() {
+        Configuration upgraded = Configuration.ofVoters(List.of(member("kv-1", 3), member("kv-2", 4)));
+        assertThat(VersionGate.refusal(3, upgraded)).isEmpty();
+        assertThat(VersionGate.refusal(4, upgraded).orElseThrow().why()).endsWith("not known to speak it: kv-1 (3).");
+    }
+
+    /** They apply the log, too, and may become voters. */
+    @Test
+    void observersCount() {
+        Configuration configuration = new Configuration(List.of(member("kv-1", 3)), List.of(member("kv-2", 2)));
+        assertThat(VersionGate.refusal(3, configuration).orElseThrow().why()).endsWith("not known to speak it: kv-2 (2).");
+    }
+
+    @Test
+    void onlyWhatIsNotWrittenDownYetPassesByItself() {
+        Configuration young = Configuration.ofVoters(List.of(member("kv-1", 4), member("kv-2", 0)));
+        assertThat(VersionGate.refusal(4, young).orElseThrow().passing()).isTrue();
+        Configuration older = Configuration.ofVoters(List.of(member("kv-1", 0), member("kv-2", 2)));
+        assertThat(VersionGate.refusal(4, older).orElseThrow().passing()).isFalse();
+    }
+
+    @Test
+    void eachKindOfCommandHasItsVersion() {
+        Command put = Command.newBuilder().setPut(Put.getDefaultInstance()).build();
+        Command delete = Command.newBuilder().setDelete(Delete.getDefaultInstance()).build();
+        assertThat(List.of(put, delete)).allMatch(command -> Commands.requiredVersion(command) == Commands.FIRST_VERSION);
+        Command raise = Command.newBuilder().setRaiseRevision(RaiseRevision.getDefaultInstance()).build();
+        assertThat(Commands.requiredVersion(raise)).isEqualTo(RaftConfig.MEMBERS_VERSION);
+        assertThat(Command.KindCase.values()).as("a kind that is new needs a version, and a line here").hasSize(19);
+        List<Command> ofTransactions = List.of(
+                Command.newBuilder().setCompact(Compact.getDefaultInstance()).build(),
+                Command.newBuilder().setDeleteRange(DeleteRange.getDefaultInstance()).build(),
+                Command.newBuilder().setTxn(Txn.getDefaultInstance()).build(),
+                Command.newBuilder().setAdd(Add.getDefaultInstance()).build(),
+                Command.newBuilder().setLeaseGrant(LeaseGrant.getDefaultInstance()).build(),
+                Command.newBuilder().setLeaseKeepAlive(LeaseKeepAlive.getDefaultInstance()).build(),
+                Command.newBuilder().setLeaseRevoke(LeaseRevoke.getDefaultInstance()).build(),
+                Command.newBuilder().setLeaseExpire(LeaseExpire.getDefaultInstance()).build(),
+                Command.newBuilder().setLockAcquire(LockAcquire.getDefaultInstance()).build(),
+                Command.newBuilder().setLockRelease(LockRelease.getDefaultInstance()).build(),
+                Command.newBuilder().setPut(Put.newBuilder().setTtlMillis(1)).build(),
+                Command.newBuilder().setPut(Put.newBuilder().setLease(1)).build(),
+                put.toBuilder().setIdempotency(Idempotency.getDefaultInstance()).build(),
+                delete.toBuilder().setIdempotency(Idempotency.getDefaultInstance()).build());
+        assertThat(ofTransactions)
+                .allMatch(command -> Commands.requiredVersion(command) == RaftConfig.TRANSACTIONS_VERSION);
+        List<Command> ofSecurity = List.of(
+                Command.newBuilder().setRolePut(RolePut.getDefaultInstance()).build(),
+                Command.newBuilder().setRoleDelete(RoleDelete.getDefaultInstance()).build(),
+                Command.newBuilder().setPrincipalPut(PrincipalPut.getDefaultInstance()).build(),
+                Command.newBuilder().setPrincipalDelete(PrincipalDelete.getDefaultInstance()).build(),
+                put.toBuilder().setAuthority(Authority.getDefaultInstance()).build(),
+                raise.toBuilder().setAuthority(Authority.getDefaultInstance()).build());
+        assertThat(ofSecurity).allMatch(command -> Commands.requiredVersion(command) == RaftConfig.SECURITY_VERSION);
+        List<Command> ofPrincipalKeys = List.of(
+                Command.newBuilder().setAdd(Add.newBuilder().setTtlMillis(1)).build(),
+                Command.newBuilder().setAdd(Add.newBuilder().setTtlMillis(1)).setAuthority(Authority.getDefaultInstance()).build(),
+                put.toBuilder().setIdempotency(Idempotency.newBuilder().setOfPrincipal(true)).build());
+        assertThat(ofPrincipalKeys).allMatch(command -> Commands.requiredVersion(command) == RaftConfig.PRINCIPALS_VERSION);
+        List<Command> ofRotation = List.of(
+                Command.newBuilder().setTokenRotate(TokenRotate.getDefaultInstance()).build(),
+                Command.newBuilder()
+                        .setPrincipalPut(PrincipalPut.newBuilder().setOwnLeases(true))
+                        .setAuthority(Authority.getDefaultInstance())
+                        .build());
+        assertThat(ofRotation).allMatch(command -> Commands.requiredVersion(command) == RaftConfig.PRINCIPALS_VERSION);
+        assertThatIllegalArgumentException().isThrownBy(() -> Commands.requiredVersion(Command.getDefaultInstance()));
+    }
+
+    /**
+     * A field that is new stops older members as a new kind does. It needs a version in {@link Commands#requiredVersion}, and then a
+     * place here.
+     */
+    @Test
+    void eachFieldOfACommandHasAVersion() {
+        Map<String, Descriptor> messages = new TreeMap<>();
+        Map<String, EnumDescriptor> enums = new TreeMap<>();
+        collect(Command.getDescriptor(), messages, enums);
+        Map<String, Integer> sizes = new TreeMap<>();
+        messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
+        enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
+        assertThat(sizes).hasToString("{Add=5, Authority=2, Command=20, Compact=1, Compare=8, Delete=3, DeleteRange=2, DueLease=2, Get=1,"
+                + " Grant=2, Idempotency=3, KeyRange=4, LeaseExpire=2, LeaseGrant=1, LeaseKeepAlive=1, LeaseRevoke=1,"
+                + " LockAcquire=6, LockRelease=3, LockSpace=3, Operation=4, Precondition=4, PrincipalDelete=1, PrincipalPut=7,"
+                + " Put=6, RaiseRevision=1, Relation=7, Revisions=1, Right=7, RoleDelete=1, RolePut=2, TokenRotate=4, Txn=3}");
+    }
+
+    private static void collect(Descriptor message, Map<String, Descriptor> messages, Map<String, EnumDescriptor> enums) {
+        if (messages.putIfAbsent(message.getName(), message) != null) {
+            return;
+        }
+        for (FieldDescriptor field : message.getFields()) {
+            switch (field.getJavaType()) {
+                case MESSAGE -> collect(field.getMessageType(), messages, enums);
+                case ENUM -> enums.put(field.getEnumType().getName(), field.getEnumType());
+                case INT, LONG, FLOAT, DOUBLE, BOOLEAN, STRING, BYTE_STRING -> {}
+            }
+        }
+    }
+}

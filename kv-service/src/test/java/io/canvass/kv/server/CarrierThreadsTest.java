@@ -1,0 +1,65 @@
+package io.canvass.kv.server;
+
+import java.lang.foreign.FunctionDescriptor;
+import java.lang.foreign.Linker;
+import java.lang.foreign.ValueLayout;
+import java.lang.invoke.MethodHandle;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A native call keeps the carrier of its virtual thread, as a read of the state does while the disk hangs. */
+@Timeout(60)
+@EnabledOnOs({OS.LINUX, OS.MAC})
+class CarrierThreadsTest {
+    private static final int MICROS = 10_000;
+
+    private final AtomicBoolean hangs = new AtomicBoolean(true);
+
+    @Test
+    void aRequestRunsWhileMoreOthersThanThereAreProcessorsAreInNativeCalls() throws InterruptedException {
+        int stuck = 2 * Runtime.getRuntime().availableProcessors() + 2;
+        List<Thread> threads = new ArrayList<>();
+        try (CarrierThreads carriers = new CarrierThreads()) {
+            carriers.start();
+            CountDownLatch allStuck = new CountDownLatch(stuck);
+            for (int i = 0; i < stuck; i++) {
+                threads.add(Thread.startVirtualThread(() -> hang(allStuck)));
+            }
+            assertThat(allStuck.await(30, TimeUnit.SECONDS)).as("each has a carrier").isTrue();
+            CountDownLatch answered = new CountDownLatch(1);
+            Thread.startVirtualThread(answered::countDown);
+            assertThat(answered.await(30, TimeUnit.SECONDS)).isTrue();
+        } finally {
+            hangs.set(false);
+            for (Thread thread : threads) {
+                thread.join();
+            }
+        }
+    }
+
+    @SuppressWarnings("restricted")
+    private void hang(CountDownLatch stuck) {
+        Linker linker = Linker.nativeLinker();
+        MethodHandle usleep = linker.downcallHandle(
+                linker.defaultLookup().find("usleep").orElseThrow(),
+                FunctionDescriptor.of(ValueLayout.JAVA_INT, ValueLayout.JAVA_INT));
+        stuck.countDown();
+        try {
+            while (hangs.get()) {
+                int _ = (int) usleep.invokeExact(MICROS);
+            }
+        } catch (Throwable e) {
+            throw new AssertionError(e);
+        }
+    }
+}
