@@ -15,46 +15,43 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 @AnalyzeClasses(packages = "io.canvass.kv", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     @ArchTest
-    static final ArchRule THE_STATE_MACHINE_KNOWS_NEITHER_SPRING_NOR_HTTP = noClasses()
+    static final ArchRule STORE_USES_NO_FRAMEWORK_OR_NETWORK = noClasses()
             .that().resideInAPackage("io.canvass.kv.store..")
-            .should().dependOnClassesThat().resideInAnyPackage(
-                    "org.springframework..", "jakarta..", "java.net..", "io.grpc..",
-                    "io.canvass.kv.api..", "io.canvass.kv.cluster..", "io.canvass.kv.config..", "io.canvass.kv.health..");
+            .should().dependOnClassesThat().resideInAnyPackage("org.springframework..", "jakarta..", "java.net..", "io.grpc..");
 
     @ArchTest
-    static final ArchRule HTTP_KNOWS_NOTHING_OF_RAFT_BUT_BYTES = noClasses()
-            .that().resideInAPackage("io.canvass.kv.api..")
+    static final ArchRule STORE_USES_NO_OTHER_PACKAGE = usesNoOtherPackage("io.canvass.kv.store..");
+
+    @ArchTest
+    static final ArchRule SETTINGS_USE_NO_OTHER_PACKAGE = usesNoOtherPackage("io.canvass.kv.config..");
+
+    @ArchTest
+    static final ArchRule HTTP_USES_NO_RAFT_GRPC_OR_HEALTH = noClasses()
+            .that().resideInAnyPackage(
+                    "io.canvass.kv.server..", "io.canvass.kv.http..", "io.canvass.kv.keys..", "io.canvass.kv.auth..",
+                    "io.canvass.kv.watch..")
             .should().dependOnClassesThat(resideInAPackage("io.canvass.raft..").and(not(equivalentTo(Bytes.class))))
-            .allowEmptyShould(true);
+            .orShould().dependOnClassesThat().resideInAnyPackage("io.canvass.kv.health..", "io.grpc..");
 
     @ArchTest
-    static final ArchRule HTTP_KNOWS_NEITHER_HEALTH_NOR_GRPC = noClasses()
-            .that().resideInAPackage("io.canvass.kv.api..")
-            .should().dependOnClassesThat().resideInAnyPackage("io.canvass.kv.health..", "io.grpc..")
-            .allowEmptyShould(true);
+    static final ArchRule REPLICATION_USES_NO_SERVLETS = noClasses()
+            .that().resideInAnyPackage("io.canvass.kv.replica..", "io.canvass.kv.members..", "io.canvass.kv.upkeep..")
+            .should().dependOnClassesThat().resideInAnyPackage("jakarta.servlet..", "io.canvass.kv.http..");
 
     @ArchTest
-    static final ArchRule WATCHES_KNOW_THE_STORE_AND_NOT_HTTP = noClasses()
-            .that().resideInAPackage("io.canvass.kv.watch..")
-            .should().dependOnClassesThat().resideInAnyPackage(
-                    "org.springframework..", "jakarta..", "java.net..", "io.grpc..", "io.canvass.kv.api..",
-                    "io.canvass.kv.cluster..", "io.canvass.kv.config..", "io.canvass.kv.health..");
+    static final ArchRule PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule SETTINGS_KNOW_NOTHING_OF_WHAT_IS_BUILT_FROM_THEM = noClasses()
-            .that().resideInAPackage("io.canvass.kv.config..")
-            .should().dependOnClassesThat().resideInAnyPackage(
-                    "io.canvass.kv.api..", "io.canvass.kv.cluster..", "io.canvass.kv.health..", "io.canvass.kv.store..");
+    static final ArchRule HTTP_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.http.(*)..").should().beFreeOfCycles();
 
     @ArchTest
-    static final ArchRule PACKAGES_ARE_FREE_OF_CYCLES = slices().matching("io.canvass.kv.(*)..").should().beFreeOfCycles();
-
-    @ArchTest
-    static final ArchRule SUBJECTS_OF_THE_API_ARE_FREE_OF_CYCLES =
-            slices().matching("io.canvass.kv.api.(*)..").should().beFreeOfCycles();
-
-    @ArchTest
-    static final ArchRule NOBODY_KNOWS_THE_ROOT_THAT_WIRES = noClasses()
+    static final ArchRule NOTHING_USES_THE_ROOT_PACKAGE = noClasses()
             .that().resideOutsideOfPackage("io.canvass.kv")
             .should().dependOnClassesThat(resideInAPackage("io.canvass.kv"));
+
+    private static ArchRule usesNoOtherPackage(String name) {
+        return noClasses()
+                .that().resideInAPackage(name)
+                .should().dependOnClassesThat(resideInAPackage("io.canvass.kv..").and(not(resideInAPackage(name))));
+    }
 }

@@ -57,6 +57,7 @@ final class QueueRequests implements Endpoints {
             LeaseDeadlines deadlines,
             ApiLimits limits,
             Waits waits) {
+        waits.onStop(watch::wakeAll);
         this.parts = new QueueWait.Parts(cluster, reader, watch, deadlines, waits);
         this.cluster = cluster;
         this.reader = reader;

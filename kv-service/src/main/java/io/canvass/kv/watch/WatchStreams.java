@@ -58,6 +58,7 @@ final class WatchStreams implements Endpoints {
             OpenStreams open,
             Security security,
             Waits waits) {
+        waits.onStop(hub::close);
         this.waits = waits;
         this.open = open;
         this.queries = queries;

@@ -24,6 +24,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
+import org.springframework.context.annotation.FilterType;
 import org.springframework.context.annotation.Import;
 
 /** The API on a real Tomcat, with the settings that ship, above a {@link LocalStore}. */
@@ -188,7 +189,12 @@ public final class TestServer {
 
     /** Without a stereotype, so that no component scan of another test finds it. */
     @EnableAutoConfiguration
-    @ComponentScan("io.canvass.kv.api")
+    @ComponentScan(
+            basePackages = {
+                "io.canvass.kv.server", "io.canvass.kv.http", "io.canvass.kv.keys", "io.canvass.kv.lease",
+                "io.canvass.kv.watch", "io.canvass.kv.admin", "io.canvass.kv.auth"
+            },
+            excludeFilters = @ComponentScan.Filter(type = FilterType.REGEX, pattern = ".*\\.(Api|Admin|Watch|Lease)Configuration"))
     @Import(HttpTlsConfiguration.class)
     static class App {
         @Bean

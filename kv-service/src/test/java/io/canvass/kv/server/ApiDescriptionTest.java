@@ -55,7 +55,7 @@ class ApiDescriptionTest extends ApiTest {
         }
         server.bean("requestMappingHandlerMapping", RequestMappingHandlerMapping.class).getHandlerMethods()
                 .forEach((mapping, method) -> {
-                    if (method.getBeanType().getPackageName().startsWith("io.canvass.kv.api")) {
+                    if (method.getBeanType().getPackageName().startsWith("io.canvass.kv")) {
                         add(served, mapping);
                     }
                 });

@@ -3,20 +3,19 @@ package io.canvass.kv.http.calls;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.canvass.kv.http.problem.Denials;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.ClientConnection;
-import io.canvass.kv.replica.QueueWatch;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.Need;
-import io.canvass.kv.watch.WatchHub;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
@@ -34,15 +33,17 @@ public final class Waits {
 
     private final Replication replication;
     private final Security security;
-    private final WatchHub hub;
-    private final QueueWatch queues;
+    private final List<Runnable> wakeups = new CopyOnWriteArrayList<>();
     private volatile boolean stopping;
 
-    Waits(Replication replication, Security security, WatchHub hub, QueueWatch queues) {
+    Waits(Replication replication, Security security) {
         this.replication = replication;
         this.security = security;
-        this.hub = hub;
-        this.queues = queues;
+    }
+
+    /** Registers an action that wakes sleeping requests when the node stops. */
+    public void onStop(Runnable wakeup) {
+        wakeups.add(wakeup);
     }
 
     /** Why a wait is of no use any more. */
@@ -57,8 +58,7 @@ public final class Waits {
     @EventListener(ContextClosedEvent.class)
     void nodeStops() {
         stopping = true;
-        hub.close();
-        queues.wakeAll();
+        wakeups.forEach(Runnable::run);
     }
 
     /**
