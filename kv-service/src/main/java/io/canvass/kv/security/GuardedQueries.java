@@ -35,6 +35,12 @@ public final class GuardedQueries implements KvQueries {
     }
 
     @Override
+    public Optional<Lookup> getCached(Bytes key) {
+        boolean allowed = !security.isOn() || security.may(security.current().caller(), Need.on(Right.READ, key));
+        return allowed ? queries.getCached(key) : Optional.empty();
+    }
+
+    @Override
     public Lookup get(Bytes key, long revision) {
         require(Need.on(Right.READ, key));
         return queries.get(key, revision);

@@ -1,6 +1,7 @@
 package io.canvass.kv.store;
 
 import java.nio.file.Path;
+import java.util.Optional;
 import java.util.concurrent.locks.StampedLock;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -30,6 +31,19 @@ final class ActiveDatabase {
                 throw new StoreException("The state store is closed.");
             }
             return work.apply(database);
+        } finally {
+            lock.unlockRead(stamp);
+        }
+    }
+
+    /** Never waits: returns empty if the database is closed or being replaced. */
+    <T> Optional<T> tryUse(Function<Database, Optional<T>> work) {
+        long stamp = lock.tryReadLock();
+        if (stamp == 0) {
+            return Optional.empty();
+        }
+        try {
+            return closed ? Optional.empty() : work.apply(database);
         } finally {
             lock.unlockRead(stamp);
         }

@@ -37,6 +37,9 @@ final class Database implements AutoCloseable {
     private final List<ColumnFamilyHandle> handles;
     private final WriteOptions withoutWal = new WriteOptions().setDisableWAL(true);
     private final ReadOptions latest = new ReadOptions();
+    private final RecentKeys recent = new RecentKeys(RecentKeys.MAX_BYTES);
+    private Optional<byte[]> systemRow = Optional.empty();
+    private boolean systemRowKnown;
 
     private Database(RocksDB rocks, List<ColumnFamilyHandle> handles) {
         this.rocks = rocks;
@@ -223,6 +226,10 @@ final class Database implements AutoCloseable {
         }
     }
 
+    RecentKeys recent() {
+        return recent;
+    }
+
     KeyState keyState(ReadOptions options, byte[] key) {
         return get(index(), options, key).map(KeyState::decode).orElse(KeyState.ABSENT);
     }
@@ -236,6 +243,19 @@ final class Database implements AutoCloseable {
     /** Empty in a store of format 1. */
     Optional<SystemState> systemState(ReadOptions options) {
         return get(meta(), options, KeyLayout.SYSTEM_KEY).map(SystemState::decode);
+    }
+
+    /** The newest system state, without a lookup for each batch. Only for the apply thread, which is its only writer. */
+    Optional<SystemState> newestSystemState() {
+        if (!systemRowKnown) {
+            systemRow = get(meta(), latest, KeyLayout.SYSTEM_KEY);
+            systemRowKnown = true;
+        }
+        return systemRow.map(SystemState::decode);
+    }
+
+    void systemStateWritten(byte[] row) {
+        systemRow = Optional.of(row);
     }
 
     /** The revision up to which compacted history has been deleted. */

@@ -52,7 +52,7 @@ final class Draft implements AutoCloseable {
 
     Draft(Database database, StoreState before) {
         this.database = database;
-        Optional<SystemState> stored = database.systemState(database.latest());
+        Optional<SystemState> stored = database.newestSystemState();
         systemBefore = stored.map(SystemState::encode);
         system = stored.orElseGet(SystemState::new);
         broughtUp = stored.isPresent();
@@ -123,7 +123,8 @@ final class Draft implements AutoCloseable {
 
     KeyState key(byte[] key) {
         Standing standing = keys.get(key);
-        return standing != null ? standing.state() : database.keyState(database.latest(), key);
+        KeyState known = standing != null ? standing.state() : database.recent().state(key);
+        return known != null ? known : database.keyState(database.latest(), key);
     }
 
     /** The value of a key that this draft has written. */
@@ -274,6 +275,10 @@ final class Draft implements AutoCloseable {
             writes.put(database.meta(), KeyLayout.SYSTEM_KEY, systemAfter);
         }
         database.write(writes);
+        database.recent().applied(keys, revision);
+        if (broughtUp) {
+            database.systemStateWritten(systemAfter);
+        }
         return after;
     }
 

@@ -10,6 +10,11 @@ public interface KvReader {
     /** Returns the key's current value and the revision at which it was read. */
     Lookup get(Bytes key);
 
+    /** Like {@link #get}, but never blocks or fails. If the result is empty, call {@code get}. */
+    default Optional<Lookup> getCached(Bytes key) {
+        return Optional.empty();
+    }
+
     /**
      * Returns the keys that begin with {@code prefix}, in ascending unsigned byte order, from one consistent state.
      *

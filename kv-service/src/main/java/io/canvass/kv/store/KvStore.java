@@ -328,7 +328,12 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      */
     @Override
     public Lookup get(Bytes key) {
-        return reads.run(() -> soundness.watch(() -> active.use(database -> lookUp(database, key))));
+        return getCached(key).orElseGet(() -> reads.run(() -> soundness.watch(() -> active.use(database -> lookUp(database, key)))));
+    }
+
+    @Override
+    public Optional<Lookup> getCached(Bytes key) {
+        return soundness.isSound() ? active.tryUse(database -> database.recent().get(key, revision())) : Optional.empty();
     }
 
     private Lookup lookUp(Database database, Bytes key) {
@@ -337,7 +342,9 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             long revision = state.get().revision();
             Optional<StoredValue> found = Reads.get(database, key, revision);
             if (state.get().compactRevision() <= revision) {
-                return new Lookup(revision, found);
+                Lookup lookup = new Lookup(revision, found);
+                database.recent().read(key, lookup);
+                return lookup;
             }
             // That revision was compacted during the read. Retry at the current one.
         }

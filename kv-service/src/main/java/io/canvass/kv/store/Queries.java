@@ -39,6 +39,11 @@ final class Queries implements KvQueries {
     }
 
     @Override
+    public Optional<Lookup> getCached(Bytes key) {
+        return store.getCached(key);
+    }
+
+    @Override
     public Lookup get(Bytes key, long revision) {
         return store.read((database, view) -> {
             ReadView.requireReadable(view.state(), revision);

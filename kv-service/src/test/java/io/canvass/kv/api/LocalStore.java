@@ -269,6 +269,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     }
 
     @Override
+    public Optional<Lookup> getCached(Bytes key) {
+        return queries().getCached(key);
+    }
+
+    @Override
     public Page range(Bytes prefix, int limit, long maxBytes) {
         return queries().range(prefix, limit, maxBytes);
     }

@@ -1,0 +1,168 @@
+package io.canvass.kv.store;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.raft.core.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Caches the newest state of recently used keys, including their absence, to save RocksDB lookups. Thread-safe.
+ *
+ * <p>Records live in one ring buffer, where new ones overwrite the oldest. The cache therefore has a fixed limit and gives the
+ * garbage collector no work. A hash table holds their positions, with at most one per key.
+ *
+ * <p>Every record is true at {@link #revision}. Apply keeps it so by passing in each batch, and a reader may add only what it read
+ * at that revision.
+ */
+final class RecentKeys {
+    static final int MAX_BYTES = 4 << 20;
+    /** For a larger value, only the key's state is cached. */
+    static final int MAX_VALUE_BYTES = 4096;
+
+    private static final int FIRST_BYTES = 16 << 10;
+    private static final int GROWTH = 16;
+    private static final int BYTES_PER_SLOT = 64;
+    private static final int SLOTS_PER_BUCKET = 4;
+    private static final int NONE = -1;
+
+    // A record holds the key's length, the value's length, the revision since which it is true, the key state, the key and the value.
+    private static final int VALUE_LENGTH = 4;
+    private static final int SINCE = 8;
+    private static final int STATE = 16;
+    private static final int KEY = STATE + KeyState.BYTES;
+
+    private final int maxBytes;
+    private ByteBuffer ring = ByteBuffer.allocate(FIRST_BYTES);
+    private long[] slots = new long[FIRST_BYTES / BYTES_PER_SLOT];
+    /** Positions only rise. They start high, so that an unused slot looks like an overwritten record. */
+    private long end = 2L * FIRST_BYTES;
+
+    private long revision = NONE;
+
+    /** @param maxBytes a power of two */
+    RecentKeys(int maxBytes) {
+        this.maxBytes = maxBytes;
+    }
+
+    /** The key's newest state, or null if it is not cached. Only apply may rely on this. */
+    synchronized @Nullable KeyState state(byte[] key) {
+        int at = find(key);
+        return at == NONE ? null : stateAt(at);
+    }
+
+    /** The key at the given revision; empty if the cache cannot tell. */
+    synchronized Optional<KvReader.Lookup> get(Bytes key, long wanted) {
+        int at = find(key.array());
+        if (at == NONE || wanted > revision || wanted < ring.getLong(at + SINCE) || ring.getInt(at + VALUE_LENGTH) == NONE) {
+            return Optional.empty();
+        }
+        KeyState state = stateAt(at);
+        if (!state.exists()) {
+            return Optional.of(new KvReader.Lookup(wanted, Optional.empty()));
+        }
+        int from = at + KEY + key.size();
+        Bytes value = Bytes.wrap(Arrays.copyOfRange(ring.array(), from, from + ring.getInt(at + VALUE_LENGTH)));
+        return Optional.of(new KvReader.Lookup(wanted, Optional.of(
+                new StoredValue(key, value, state.createRevision(), state.modRevision(), state.version(), state.lease()))));
+    }
+
+    /** Records a batch that was just written to the database. */
+    synchronized void applied(Map<byte[], Draft.Standing> keys, long reached) {
+        revision = reached;
+        keys.forEach((key, standing) -> put(key, standing.state(), standing.value()));
+    }
+
+    /** Records what a reader found, unless a batch was applied meanwhile. */
+    synchronized void read(Bytes key, KvReader.Lookup lookup) {
+        if (revision != NONE && revision != lookup.revision()) {
+            return;
+        }
+        revision = lookup.revision();
+        lookup.value().ifPresentOrElse(
+                found -> put(
+                        key.array(),
+                        new KeyState(found.createRevision(), found.modRevision(), found.version(), found.lease()),
+                        UnsafeByteOperations.unsafeWrap(found.value().array())),
+                () -> put(key.array(), KeyState.ABSENT, ByteString.EMPTY));
+    }
+
+    private void put(byte[] key, KeyState state, ByteString value) {
+        if (key.length > MAX_VALUE_BYTES) {
+            return;
+        }
+        int length = value.size() <= MAX_VALUE_BYTES ? value.size() : NONE;
+        int at = find(key);
+        if (at == NONE || ring.getInt(at + VALUE_LENGTH) < length) {
+            long position = allocate(KEY + key.length + Math.max(0, length));
+            slots[slotFor(key)] = position;
+            at = offset(position);
+        }
+        ring.position(at)
+                .putInt(key.length)
+                .putInt(length)
+                .putLong(revision)
+                .putLong(state.createRevision())
+                .putLong(state.modRevision())
+                .putLong(state.version())
+                .putLong(state.lease())
+                .put(key);
+        if (length != NONE) {
+            value.copyTo(ring);
+        }
+    }
+
+    private long allocate(int bytes) {
+        if (offset(end) + bytes >= ring.capacity()) {
+            if (ring.capacity() < maxBytes) {
+                // Start again with a larger, empty cache. A small store never pays for the full size.
+                int capacity = Math.min(maxBytes, ring.capacity() * GROWTH);
+                slots = new long[capacity / BYTES_PER_SLOT];
+                ring = ByteBuffer.allocate(capacity);
+                end = 2L * capacity;
+            } else {
+                end += ring.capacity() - offset(end);
+            }
+        }
+        end += bytes;
+        return end - bytes;
+    }
+
+    private int find(byte[] key) {
+        long position = slots[slotFor(key)];
+        return holds(position, key) ? offset(position) : NONE;
+    }
+
+    /** The slot that holds the key, or else the oldest slot of its bucket. */
+    private int slotFor(byte[] key) {
+        int first = (int) (Arrays.hashCode(key) * 0x9e3779b97f4a7c15L >>> 40) & (slots.length - SLOTS_PER_BUCKET);
+        int oldest = first;
+        for (int slot = first; slot < first + SLOTS_PER_BUCKET; slot++) {
+            if (holds(slots[slot], key)) {
+                return slot;
+            }
+            oldest = slots[slot] < slots[oldest] ? slot : oldest;
+        }
+        return oldest;
+    }
+
+    private boolean holds(long position, byte[] key) {
+        int at = offset(position);
+        return end - position <= ring.capacity()
+                && ring.getInt(at) == key.length
+                && Arrays.equals(ring.array(), at + KEY, at + KEY + key.length, key, 0, key.length);
+    }
+
+    private int offset(long position) {
+        return (int) (position & (ring.capacity() - 1));
+    }
+
+    private KeyState stateAt(int at) {
+        ring.position(at + STATE);
+        return new KeyState(ring.getLong(), ring.getLong(), ring.getLong(), ring.getLong());
+    }
+}

@@ -1,0 +1,74 @@
+package io.canvass.kv.store;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Random;
+
+import com.google.protobuf.ByteString;
+import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class RecentKeysTest {
+    private static final Bytes KEY = Bytes.ofUtf8("key");
+
+    private final RecentKeys cache = new RecentKeys(64 << 10);
+
+    @Test
+    void neverReturnsAnOldValueWhileItGrowsWrapsAndEvicts() {
+        Random random = new Random(1);
+        Map<Bytes, StoredValue> model = new HashMap<>();
+        int hits = 0;
+        for (long revision = 1; revision <= 100_000; revision++) {
+            Bytes written = randomKey(random);
+            if (random.nextInt(5) == 0) {
+                model.remove(written);
+                cache.applied(Map.of(written.array(), Draft.Standing.GONE), revision);
+            } else {
+                byte[] value = new byte[random.nextInt(random.nextInt(50) == 0 ? 2 * RecentKeys.MAX_VALUE_BYTES : 20)];
+                random.nextBytes(value);
+                model.put(written, write(written, value, revision));
+            }
+            Bytes key = randomKey(random);
+            KvReader.Lookup expected = new KvReader.Lookup(revision, Optional.ofNullable(model.get(key)));
+            if (cache.state(key.array()) instanceof KeyState state) {
+                assertThat(state.modRevision()).isEqualTo(expected.value().map(StoredValue::modRevision).orElse(0L));
+            }
+            Optional<KvReader.Lookup> found = cache.get(key, revision);
+            if (found.isPresent()) {
+                assertThat(found).contains(expected);
+                hits++;
+            } else {
+                cache.read(key, expected);
+            }
+        }
+        assertThat(hits).as("both hits and misses are common").isBetween(20_000, 80_000);
+    }
+
+    @Test
+    void ignoresAReaderThatAWriteHasOvertaken() {
+        StoredValue old = write(KEY, new byte[] {1}, 1);
+        StoredValue current = write(KEY, new byte[] {2}, 2);
+        cache.read(KEY, new KvReader.Lookup(1, Optional.of(old)));
+        assertThat(cache.get(KEY, 2).orElseThrow().value()).contains(current);
+    }
+
+    @Test
+    void answersNeitherForAnEarlierRevisionNorForOneItHasNotSeen() {
+        write(KEY, new byte[] {1}, 5);
+        assertThat(cache.get(KEY, 4)).isEmpty();
+        assertThat(cache.get(KEY, 5)).isPresent();
+        assertThat(cache.get(KEY, 6)).isEmpty();
+    }
+
+    private static Bytes randomKey(Random random) {
+        return Bytes.ofUtf8("k" + random.nextInt(1500));
+    }
+
+    private StoredValue write(Bytes key, byte[] value, long revision) {
+        cache.applied(Map.of(key.array(), new Draft.Standing(new KeyState(1, revision, 2, 3), ByteString.copyFrom(value))), revision);
+        return new StoredValue(key, Bytes.wrap(value), 1, revision, 2, 3);
+    }
+}
