@@ -5,9 +5,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
+import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.calls.Freshness;
 import io.canvass.kv.http.calls.ReadTerms;
 import io.canvass.kv.http.calls.Replies;
@@ -24,8 +28,10 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
+import io.canvass.kv.http.request.ReadGroup;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvReader;
@@ -67,9 +73,33 @@ final class KvReads implements Endpoints {
     @Override
     public List<Endpoint> endpoints() {
         Access access = Access.toKey(Right.READ, limits.maxKeyBytes());
+        PendingReply.Handler get = (request, response) -> request.getQueryString() == null && request.getHeader("Prefer") == null
+                ? getPlain(request, response)
+                : PendingReply.blocking(() -> get(request, response));
         return KeyPath.TEMPLATES.stream()
-                .map(template -> Endpoint.of(template, "GET", access, this::get))
+                .map(template -> Endpoint.of(template, "GET", access, get))
                 .toList();
+    }
+
+    /** A read without parameters: linearizable, of the current value. */
+    private PendingReply getPlain(HttpServletRequest request, HttpServletResponse response) {
+        Bytes key = KeyPath.parse(RawPath.of(request), limits.maxKeyBytes());
+        RequestHeaders.requireAccepts(request, Format.RAW.mediaType, Format.RAW.advice);
+        Condition condition = Condition.of(request);
+        CompletableFuture<Void> confirmed = ReadGroup.confirm(request, cluster::beginRead);
+        AtomicReference<Optional<KvReader.Lookup>> cached = new AtomicReference<>(Optional.empty());
+        BooleanSupplier inMemory = () -> {
+            // The response for a key with a lease needs the lease's row too.
+            cached.set(reader.getCached(key).filter(found -> found.value().isEmpty() || found.value().get().lease() == 0));
+            return cached.get().isPresent();
+        };
+        return new PendingReply(confirmed, inMemory, () -> {
+            cluster.awaitRead(confirmed);
+            KvReader.Lookup lookup = cached.get().orElseGet(() -> reader.get(key));
+            Replies.stamp(request, response, cluster.view());
+            Replies.label(response, new Freshness(Consistency.LINEARIZABLE, Optional.empty()), lookup.revision());
+            reply(condition, Format.RAW, lookup, request, response);
+        });
     }
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {

@@ -22,6 +22,7 @@ import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestHeaders;
@@ -71,12 +72,14 @@ final class KvWrites implements Endpoints {
     @Override
     public List<Endpoint> endpoints() {
         Access access = Access.toKey(Right.WRITE, limits.maxKeyBytes());
+        PendingReply.Handler put = this::put;
+        PendingReply.Handler delete = this::delete;
         return KeyPath.TEMPLATES.stream()
-                .map(template -> Endpoint.of(template, "PUT", access, this::put).and("DELETE", access, this::delete))
+                .map(template -> Endpoint.of(template, "PUT", access, put).and("DELETE", access, delete))
                 .toList();
     }
 
-    private void put(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private PendingReply put(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PUT_PARAMETERS);
         Ask ask = ask(request, query);
         Put.Builder put = Put.newBuilder().setKey(unsafe(ask.key)).setReturnPrevious(ask.wantsPrevious);
@@ -86,29 +89,35 @@ final class KvWrites implements Endpoints {
         live(put, query);
         put.setValue(unsafe(ValueBody.read(request, limits.maxValueBytes())));
 
-        Result result = cluster.write(request, Command.newBuilder().setPut(put).build(), ask.condition.repeat());
-        switch (result.getOutcomeCase()) {
-            case WRITTEN -> written(ask, result.getWritten(), request, response);
-            case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            case PRECONDITION_FAILED -> throw conflict(ask, result.getPreconditionFailed(), request);
-            default -> throw unexpected(result);
-        }
+        ClusterCalls.Write write = cluster.beginWrite(request, Command.newBuilder().setPut(put).build(), ask.condition.repeat());
+        return PendingReply.after(write.done(), () -> {
+            Result result = write.result().get();
+            switch (result.getOutcomeCase()) {
+                case WRITTEN -> written(ask, result.getWritten(), request, response);
+                case REFUSED -> throw WriteRefusals.of(result.getRefused());
+                case PRECONDITION_FAILED -> throw conflict(ask, result.getPreconditionFailed(), request);
+                default -> throw unexpected(result);
+            }
+        });
     }
 
-    private void delete(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private PendingReply delete(HttpServletRequest request, HttpServletResponse response) {
         Ask ask = ask(request, QueryParameters.parse(request.getQueryString(), DELETE_PARAMETERS));
         Delete.Builder delete = Delete.newBuilder().setKey(unsafe(ask.key)).setReturnPrevious(ask.wantsPrevious);
         if (!(ask.condition instanceof Condition.None)) {
             delete.setPrecondition(ask.condition.toPrecondition());
         }
 
-        Result result = cluster.write(request, Command.newBuilder().setDelete(delete).build(), ask.condition.repeat());
-        switch (result.getOutcomeCase()) {
-            case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            case DELETED -> deleted(ask, result.getRevision(), result.getDeleted(), request, response);
-            case PRECONDITION_FAILED -> throw conflict(ask, result.getPreconditionFailed(), request);
-            default -> throw unexpected(result);
-        }
+        ClusterCalls.Write write = cluster.beginWrite(request, Command.newBuilder().setDelete(delete).build(), ask.condition.repeat());
+        return PendingReply.after(write.done(), () -> {
+            Result result = write.result().get();
+            switch (result.getOutcomeCase()) {
+                case REFUSED -> throw WriteRefusals.of(result.getRefused());
+                case DELETED -> deleted(ask, result.getRevision(), result.getDeleted(), request, response);
+                case PRECONDITION_FAILED -> throw conflict(ask, result.getPreconditionFailed(), request);
+                default -> throw unexpected(result);
+            }
+        });
     }
 
     /** How long the key lives. */

@@ -18,6 +18,7 @@ import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.tracing.Spans;
@@ -34,7 +35,7 @@ import org.springframework.stereotype.Component;
  * <p>Tomcat leaves out the body of an answer to HEAD, which is otherwise a GET.
  */
 @Component
-final class KvRoutes {
+final class KvRoutes implements PendingReply.Handler {
     private static final String UNKNOWN_TEMPLATE = "UNKNOWN";
 
     private final RouteTable table;
@@ -92,58 +93,94 @@ final class KvRoutes {
 
     private void timed(
             String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
-        long startNanos = System.nanoTime();
-        try {
-            rates.admit(request);
-            KeyPath.requireNoParameters(path);
-            answer(endpoint.orElseThrow(KvRoutes::notFound), request, response);
-        } catch (IOException | ProblemException e) {
-            problems.answer(request, response, e);
-        } catch (RuntimeException e) {
-            boolean begun = response.isCommitted();
-            problems.answer(request, response, e);
-            if (begun) {
-                // Tomcat then closes the connection: a client must not take half an answer for a whole one.
-                throw e;
-            }
-        } finally {
-            String template = endpoint.map(Endpoint::template).orElse(UNKNOWN_TEMPLATE);
-            timers.record(request.getMethod(), template, response.getStatus(), System.nanoTime() - startNanos);
-        }
+        new Exchange(path, endpoint, request, response).finish();
     }
 
-    private void answer(Endpoint endpoint, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
-        String method = request.getMethod();
-        Endpoint.@Nullable Handler handler = endpoint.handlers().get(method.equals("HEAD") ? "GET" : method);
-        if (handler != null) {
-            Access access = Objects.requireNonNull(endpoint.access().get(method.equals("HEAD") ? "GET" : method));
-            Call call = gate.admit(request, access);
+    @Override
+    public PendingReply begin(HttpServletRequest request, HttpServletResponse response) {
+        String path = RawPath.of(request);
+        Exchange exchange = new Exchange(path, table.find(path), request, response);
+        return new PendingReply(exchange.reply.ready(), exchange::isInMemory, exchange::finish);
+    }
+
+    /** One request. Creating it checks the rate limit and the caller's rights, and starts the handler. */
+    private final class Exchange {
+        private final long startNanos = System.nanoTime();
+        private final String template;
+        private final HttpServletRequest request;
+        private final HttpServletResponse response;
+        private PendingReply reply = PendingReply.DONE;
+        private @Nullable Admitted admitted;
+
+        /** @param caller makes the caller known to every read and write of the handler */
+        private record Admitted(Access access, ScopedValue.Carrier caller) {}
+
+        Exchange(String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
+            this.template = endpoint.map(Endpoint::template).orElse(UNKNOWN_TEMPLATE);
+            this.request = request;
+            this.response = response;
             try {
-                if (Routing.takes(request, response, cluster)) {
-                    handle(handler, call, request, response);
+                rates.admit(request);
+                KeyPath.requireNoParameters(path);
+                start(endpoint.orElseThrow(KvRoutes::notFound));
+            } catch (IOException | RuntimeException | Error e) {
+                reply = PendingReply.after(reply.ready(), () -> {
+                    throw e;
+                });
+            }
+        }
+
+        private void start(Endpoint endpoint) throws IOException {
+            String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+            Endpoint.@Nullable Handler handler = endpoint.handlers().get(method);
+            if (handler == null) {
+                gate.admit(request, Access.KNOWN);
+                if (!method.equals("OPTIONS")) {
+                    throw ContainerProblems.methodNotAllowed(request.getMethod(), List.copyOf(endpoint.handlers().keySet())).asException();
+                }
+                response.setHeader("Allow", String.join(", ", allowed(endpoint)));
+                return;
+            }
+            Access access = Objects.requireNonNull(endpoint.access().get(method));
+            ScopedValue.Carrier caller = ScopedValue.where(Call.CURRENT, gate.admit(request, access));
+            admitted = new Admitted(access, caller);
+            if (Routing.takes(request, response, cluster)) {
+                reply = handler instanceof PendingReply.Handler staged
+                        ? caller.call(() -> staged.begin(request, response))
+                        : PendingReply.blocking(() -> handler.handle(request, response));
+            }
+        }
+
+        boolean isInMemory() {
+            return admitted == null || admitted.caller().call(reply.inMemory()::getAsBoolean);
+        }
+
+        void finish() {
+            try {
+                if (admitted == null) {
+                    reply.finish().run();
+                } else {
+                    admitted.caller().call(() -> {
+                        reply.finish().run();
+                        return true;
+                    });
+                }
+            } catch (IOException | ProblemException e) {
+                problems.answer(request, response, e);
+            } catch (RuntimeException | Error e) {
+                boolean begun = response.isCommitted();
+                problems.answer(request, response, e instanceof RuntimeException failure ? failure : new IllegalStateException(e));
+                if (begun) {
+                    // Tomcat then closes the connection, so that the client cannot mistake the response for a complete one.
+                    throw e;
                 }
             } finally {
-                gate.answered(request, access, response.getStatus());
+                if (admitted != null) {
+                    gate.answered(request, admitted.access(), response.getStatus());
+                }
+                timers.record(request.getMethod(), template, response.getStatus(), System.nanoTime() - startNanos);
             }
-            return;
         }
-        gate.admit(request, Access.KNOWN);
-        if (method.equals("OPTIONS")) {
-            response.setHeader("Allow", String.join(", ", allowed(endpoint)));
-        } else {
-            throw ContainerProblems.methodNotAllowed(method, List.copyOf(endpoint.handlers().keySet())).asException();
-        }
-    }
-
-    /** From here on, whatever is read or written on this thread is for that call. */
-    private static void handle(
-            Endpoint.Handler handler, Call call, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
-        ScopedValue.where(Call.CURRENT, call).<@Nullable Void, IOException>call(() -> {
-            handler.handle(request, response);
-            return null;
-        });
     }
 
     private static List<String> allowed(Endpoint endpoint) {

@@ -5,6 +5,8 @@ import java.time.Duration;
 import java.util.Set;
 
 import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.server.fast.FastPath;
+import io.canvass.kv.server.fast.LendingEndpoint;
 import org.apache.coyote.Processor;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.tomcat.util.net.NioChannel;
@@ -16,14 +18,20 @@ import org.slf4j.LoggerFactory;
  * Tomcat's HTTP/1.1, which can also end what is being sent to a client: a write that waits for a client that reads nothing listens
  * to nothing else until its timeout. Made by Tomcat, by its name.
  */
-public final class OpenHttp11Protocol extends Http11NioProtocol {
+public final class OpenHttp11Protocol extends Http11NioProtocol implements FastPath.Lender {
     /** As Tomcat has it of a request of which nothing has come. */
     private static final long NOT_BEGUN = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenHttp11Protocol.class);
 
-    /** By the class's name. */
-    public OpenHttp11Protocol() {}
+    public OpenHttp11Protocol() {
+        super(new LendingEndpoint());
+    }
+
+    @Override
+    public LendingEndpoint lendingEndpoint() {
+        return (LendingEndpoint) getEndpoint();
+    }
 
     @Override
     protected Processor createProcessor() {

@@ -74,7 +74,7 @@ public final class HttpCertificates {
     }
 
     /** Of clients without a certificate. */
-    static SocketFactory sockets(TestAuthority... trusted) {
+    public static SocketFactory sockets(TestAuthority... trusted) {
         return sockets(new KeyManager[0], trusted);
     }
 

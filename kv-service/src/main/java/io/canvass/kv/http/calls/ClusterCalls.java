@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.http.problem.Denials;
@@ -77,13 +78,37 @@ public final class ClusterCalls {
      * @throws ProblemException 503 or 504; 409 {@code idempotency-in-flight}, 422 {@code idempotency-key-reused}
      */
     public Result write(HttpServletRequest request, Command command, Problem.Repeat repeat) {
+        return beginWrite(request, command, repeat).result().get();
+    }
+
+    /**
+     * A write that has been proposed.
+     *
+     * @param result waits for the outcome and throws as {@link #write} does; must be called exactly once
+     */
+    public record Write(CompletableFuture<?> done, Supplier<Result> result) {}
+
+    /** The first half of {@link #write}. It blocks only for a command that returns values. */
+    public Write beginWrite(HttpServletRequest request, Command command, Problem.Repeat repeat) {
         Optional<ByteString> key = IdempotencyKeys.of(request);
         reserveResult(request, command);
         if (key.isEmpty()) {
-            return await(begin(command), repeat);
+            CompletableFuture<Result> begun = begin(command);
+            return new Write(begun, () -> await(begun, repeat));
         }
-        try (KeysInFlight.Hold _ = inFlight.hold(key)) {
-            Result result = await(begin(IdempotencyKeys.under(key.get(), command)), Problem.Repeat.SAFE);
+        KeysInFlight.Hold hold = inFlight.hold(key);
+        try {
+            CompletableFuture<Result> begun = begin(IdempotencyKeys.under(key.get(), command));
+            return new Write(begun, () -> awaitIdempotent(request, begun, hold));
+        } catch (RuntimeException | Error e) {
+            hold.close();
+            throw e;
+        }
+    }
+
+    private Result awaitIdempotent(HttpServletRequest request, CompletableFuture<Result> begun, KeysInFlight.Hold hold) {
+        try (hold) {
+            Result result = await(begun, Problem.Repeat.SAFE);
             if (result.getReplayed()) {
                 IdempotencyKeys.markReplayed(request);
             }

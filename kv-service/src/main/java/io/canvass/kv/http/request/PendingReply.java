@@ -1,0 +1,49 @@
+package io.canvass.kv.http.request;
+
+import java.io.IOException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+
+/**
+ * A request that has been started but not answered. A request thread simply runs {@code finish}. An event loop waits for
+ * {@code ready} first, so that it does not block.
+ *
+ * @param ready completes when the cluster has answered or failed
+ * @param inMemory asked once {@code ready} is done: whether {@code finish} needs no disk
+ * @param finish writes the response; must run exactly once
+ */
+public record PendingReply(CompletableFuture<?> ready, BooleanSupplier inMemory, Step finish) {
+    private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
+
+    /** For a request whose response is already written. */
+    public static final PendingReply DONE = after(NOW, () -> {});
+
+    @FunctionalInterface
+    public interface Step {
+        void run() throws IOException;
+    }
+
+    /** A handler in two stages. For a request without a query, {@link #begin} must not wait for the cluster or the disk. */
+    @FunctionalInterface
+    public interface Handler extends Endpoint.Handler {
+        PendingReply begin(HttpServletRequest request, HttpServletResponse response) throws IOException;
+
+        @Override
+        default void handle(HttpServletRequest request, HttpServletResponse response) throws IOException {
+            begin(request, response).finish().run();
+        }
+    }
+
+    /** A reply that needs only the cluster's answer. */
+    public static PendingReply after(CompletableFuture<?> ready, Step finish) {
+        return new PendingReply(ready, () -> true, finish);
+    }
+
+    /** A reply that needs a thread of its own. */
+    public static PendingReply blocking(Step finish) {
+        return new PendingReply(NOW, () -> false, finish);
+    }
+}

@@ -1,0 +1,35 @@
+package io.canvass.kv.http.request;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+
+import jakarta.servlet.http.HttpServletRequest;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Linearizable reads that share one confirmation by the leader. This is safe only if all requests of the group were received
+ * before the first of them starts. Not thread-safe.
+ */
+public final class ReadGroup {
+    private static final String ATTRIBUTE = ReadGroup.class.getName();
+
+    private @Nullable CompletableFuture<Void> confirmation;
+
+    public void add(HttpServletRequest request) {
+        if (confirmation != null) {
+            throw new IllegalStateException("A read cannot share a confirmation that has already started");
+        }
+        request.setAttribute(ATTRIBUTE, this);
+    }
+
+    /** Starts a confirmation, unless the request's group already has one. */
+    public static CompletableFuture<Void> confirm(HttpServletRequest request, Supplier<CompletableFuture<Void>> start) {
+        if (!(request.getAttribute(ATTRIBUTE) instanceof ReadGroup group)) {
+            return start.get();
+        }
+        if (group.confirmation == null) {
+            group.confirmation = start.get();
+        }
+        return group.confirmation;
+    }
+}

@@ -1,0 +1,97 @@
+package io.canvass.kv.server.fast;
+
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+
+import org.apache.tomcat.util.net.NioChannel;
+import org.apache.tomcat.util.net.NioEndpoint;
+import org.apache.tomcat.util.net.SSLHostConfig.CertificateVerification;
+import org.apache.tomcat.util.net.SocketEvent;
+import org.apache.tomcat.util.net.SocketProcessorBase;
+import org.apache.tomcat.util.net.SocketWrapperBase;
+
+/** Tomcat's socket endpoint, extended to lend connections to event loops. Tomcat ignores a connection while it is lent. */
+public final class LendingEndpoint extends NioEndpoint {
+    private final Set<SocketWrapperBase<NioChannel>> lent = ConcurrentHashMap.newKeySet();
+    private volatile List<EventLoop> loops = List.of();
+    private volatile boolean asksForCertificates;
+
+    /** An empty list stops the lending. */
+    void lendTo(List<EventLoop> borrowers) {
+        asksForCertificates = isSSLEnabled() && findSslHostConfigs()[0].getCertificateVerification() != CertificateVerification.NONE;
+        loops = borrowers;
+    }
+
+    boolean asksForCertificates() {
+        return asksForCertificates;
+    }
+
+    /** False if the requests per connection are limited, as they are while the node stops. Only Tomcat counts them. */
+    boolean isLending() {
+        return !loops.isEmpty() && getMaxKeepAliveRequests() < 0 && !isPaused();
+    }
+
+    @Override
+    protected SocketProcessorBase<NioChannel> createSocketProcessor(SocketWrapperBase<NioChannel> wrapper, SocketEvent first) {
+        return new SocketProcessor(wrapper, first) {
+            /** Tomcat holds the connection's lock here, so no other request thread is using it. */
+            @Override
+            protected void doRun() {
+                if (!lent.contains(socketWrapper) && !(event == SocketEvent.OPEN_READ && lend(socketWrapper))) {
+                    super.doRun();
+                }
+            }
+        };
+    }
+
+    /** @return false if Tomcat must process the connection */
+    private boolean lend(SocketWrapperBase<NioChannel> wrapper) {
+        List<EventLoop> borrowers = loops;
+        if (borrowers.isEmpty() || !isBetweenRequests(wrapper)) {
+            return false;
+        }
+        LentSocket socket = new LentSocket(this, wrapper);
+        LentSocket.Input input = socket.read();
+        if (input == LentSocket.Input.CLOSED) {
+            wrapper.close();
+            return true;
+        }
+        if (input != LentSocket.Input.SIMPLE_REQUEST && input != LentSocket.Input.HEAD) {
+            return false;
+        }
+        lent.add(wrapper);
+        if (borrowers.get(Math.floorMod(wrapper.hashCode(), borrowers.size())).borrow(socket, input)) {
+            return true;
+        }
+        lent.remove(wrapper);
+        return false;
+    }
+
+    /** Bytes in the read buffer are a request that a loop has declined. */
+    private static boolean isBetweenRequests(SocketWrapperBase<NioChannel> wrapper) {
+        return wrapper.getCurrentProcessor() == null
+                && wrapper.getSocket().isHandshakeComplete()
+                && !"h2".equals(wrapper.getNegotiatedProtocol())
+                && wrapper.getSocketBufferHandler().isReadBufferEmpty();
+    }
+
+    void takeBack(SocketWrapperBase<NioChannel> wrapper) {
+        boolean idle = isLending() && wrapper.getSocketBufferHandler().isReadBufferEmpty();
+        wrapper.setReadTimeout(getKeepAliveTimeout());
+        lent.remove(wrapper);
+        if (idle) {
+            wrapper.registerReadInterest();
+        } else if (!processSocket(wrapper, SocketEvent.OPEN_READ, true)) {
+            wrapper.close();
+        }
+    }
+
+    void closeLent(SocketWrapperBase<NioChannel> wrapper) {
+        // Closing a TLS connection can wait for the client, which a loop must not do.
+        Thread.startVirtualThread(() -> {
+            wrapper.close();
+            lent.remove(wrapper);
+        });
+    }
+}

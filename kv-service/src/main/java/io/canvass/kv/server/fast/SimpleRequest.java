@@ -1,0 +1,146 @@
+package io.canvass.kv.server.fast;
+
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The rule for which requests take the fast path: a well-formed HTTP/1.1 GET, PUT or DELETE of one key, without a query, and
+ * without anything that Tomcat would decode, act on or refuse.
+ *
+ * @param headers names and values, alternating
+ * @param contentLength -1 if the header is absent
+ */
+record SimpleRequest(String method, String path, List<String> headers, int headBytes, int contentLength) {
+    /** The head and body together must be smaller than Tomcat's read buffer. */
+    static final int MAX_BYTES = 8000;
+
+    private static final int MAX_HEADERS = 32;
+    private static final List<String> METHODS = List.of("GET", "PUT", "DELETE");
+    /** Prefer can ask for a long poll. Tomcat itself acts on the others. */
+    private static final List<String> TOMCAT_HEADERS = List.of("Transfer-Encoding", "TE", "Expect", "Upgrade", "Cookie", "Prefer");
+    private static final String VERSION = " HTTP/1.1\r\n";
+    private static final boolean[] PATH = alphanumericOr("/-_.~:@,=+");
+    private static final boolean[] NAME = alphanumericOr("-_");
+
+    int totalBytes() {
+        return headBytes + Math.max(0, contentLength);
+    }
+
+    /**
+     * Parses a request's head. Its body may be incomplete.
+     *
+     * @return null if the request is left to Tomcat
+     */
+    static @Nullable SimpleRequest parse(byte[] bytes, int offset, int length, HostCheck hosts) {
+        String text = new String(bytes, offset, Math.min(length, MAX_BYTES), StandardCharsets.ISO_8859_1);
+        int methodEnd = skip(text, 0, NAME);
+        int method = METHODS.indexOf(text.substring(0, methodEnd));
+        if (method < 0 || !(text.startsWith(" /v1/kv/", methodEnd) || text.startsWith(" /v1/kv64/", methodEnd))) {
+            return null;
+        }
+        int pathEnd = skip(text, methodEnd + 1, PATH);
+        String path = text.substring(methodEnd + 1, pathEnd);
+        if (!text.startsWith(VERSION, pathEnd) || path.contains("//") || path.contains("/.")) {
+            return null;
+        }
+        List<String> headers = new ArrayList<>();
+        int at = pathEnd + VERSION.length();
+        while (!text.startsWith("\r\n", at)) {
+            int colon = skip(text, at, NAME);
+            int end = skipPrintable(text, colon);
+            if (colon == at || !text.startsWith(":", colon) || !text.startsWith("\r\n", end) || headers.size() == 2 * MAX_HEADERS) {
+                return null;
+            }
+            headers.add(text.substring(at, colon));
+            headers.add(text.substring(skipSpaces(text, colon + 1), end).trim());
+            at = end + 2;
+        }
+        SimpleRequest request = checkHeaders(METHODS.get(method), path, headers, at + 2, hosts);
+        // Extra bytes belong to a pipelined request.
+        return request != null && length <= request.totalBytes() && request.totalBytes() <= MAX_BYTES ? request : null;
+    }
+
+    private static @Nullable SimpleRequest checkHeaders(
+            String method, String path, List<String> headers, int headBytes, HostCheck hosts) {
+        boolean hasHost = false;
+        boolean hasConnection = false;
+        int contentLength = -1;
+        for (int i = 0; i < headers.size(); i += 2) {
+            String name = headers.get(i);
+            String value = headers.get(i + 1);
+            boolean accepted;
+            if (name.equalsIgnoreCase("Host")) {
+                accepted = !hasHost && hosts.isValid(value);
+                hasHost = true;
+            } else if (name.equalsIgnoreCase("Content-Length")) {
+                accepted = contentLength < 0 && isSmallNumber(value);
+                contentLength = accepted ? Integer.parseInt(value) : -1;
+            } else if (name.equalsIgnoreCase("Connection")) {
+                accepted = !hasConnection && (value.equalsIgnoreCase("keep-alive") || value.equalsIgnoreCase("close"));
+                hasConnection = true;
+            } else {
+                accepted = !isForTomcat(name);
+            }
+            if (!accepted) {
+                return null;
+            }
+        }
+        return hasHost && (contentLength <= 0 || method.equals("PUT"))
+                ? new SimpleRequest(method, path, headers, headBytes, contentLength)
+                : null;
+    }
+
+    private static boolean isForTomcat(String name) {
+        for (String header : TOMCAT_HEADERS) {
+            if (header.equalsIgnoreCase(name)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Whether the text has one to five digits and nothing else. */
+    static boolean isSmallNumber(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < '0' || text.charAt(i) > '9') {
+                return false;
+            }
+        }
+        return !text.isEmpty() && text.length() <= 5;
+    }
+
+    private static int skip(String text, int from, boolean[] allowed) {
+        int at = from;
+        while (at < text.length() && allowed[text.charAt(at)]) {
+            at++;
+        }
+        return at;
+    }
+
+    private static int skipPrintable(String text, int from) {
+        int at = from;
+        while (at < text.length() && text.charAt(at) >= ' ' && text.charAt(at) <= '~') {
+            at++;
+        }
+        return at;
+    }
+
+    private static int skipSpaces(String text, int from) {
+        int at = from;
+        while (text.charAt(at) == ' ') {
+            at++;
+        }
+        return at;
+    }
+
+    private static boolean[] alphanumericOr(String others) {
+        boolean[] allowed = new boolean[256];
+        for (char c = 0; c < 128; c++) {
+            allowed[c] = Character.isLetterOrDigit(c) || others.indexOf(c) >= 0;
+        }
+        return allowed;
+    }
+}

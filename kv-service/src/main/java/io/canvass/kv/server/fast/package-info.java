@@ -1,0 +1,12 @@
+/**
+ * The fast path for requests on one key. It replaces Tomcat's parser and request thread, and runs the usual routes and handlers.
+ *
+ * <p>Tomcat accepts connections and performs the TLS handshake. Between two requests, {@code LendingEndpoint} looks at the next
+ * one. If {@code SimpleRequest} accepts it, the connection is lent to an {@code EventLoop}. The loop returns the connection when
+ * another kind of request arrives, or when it is idle. Bytes stay in Tomcat's read buffer until a request is accepted, so Tomcat
+ * sees everything else exactly as it was sent.
+ */
+@NullMarked
+package io.canvass.kv.server.fast;
+
+import org.jspecify.annotations.NullMarked;
