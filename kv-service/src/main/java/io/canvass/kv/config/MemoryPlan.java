@@ -25,7 +25,7 @@ public record MemoryPlan(long cacheBytes, long writeBufferBytes) {
      */
     static final long RESERVED_BYTES = 384 * MIB;
 
-    private static final MemoryPlan DEFAULT = new MemoryPlan(64 * MIB, 64 * MIB);
+    private static final MemoryPlan DEFAULT = new MemoryPlan(32 * MIB, 16 * MIB);
     /** With less, each read goes to the disk and each moment brings a flush. */
     private static final long LEAST_BYTES = 64 * MIB;
 

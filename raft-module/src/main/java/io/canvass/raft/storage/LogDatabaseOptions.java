@@ -15,19 +15,19 @@ import org.rocksdb.WriteOptions;
 
 /**
  * RocksDB options for the Raft store. Native memory stays below {@code MEMTABLES_AT_MOST * (LOG_MEMTABLE_BYTES +
- * META_MEMTABLE_BYTES) + BLOCK_CACHE_BYTES}, about 136 MiB, plus one write batch and a small overhead.
+ * META_MEMTABLE_BYTES) + BLOCK_CACHE_BYTES}, about 34 MiB, plus one write batch and a small overhead.
  */
 final class LogDatabaseOptions {
     private static final long MIB = 1 << 20;
 
-    /** Large, so that flushes are rare and the recent entries that slow peers need are in memory. */
-    static final long LOG_MEMTABLE_BYTES = 32 * MIB;
+    /** Small, because the core already keeps the recent entries in memory. */
+    static final long LOG_MEMTABLE_BYTES = 8 * MIB;
     /** Every append rewrites the log-end record here, and a full memtable also flushes the log's memtable. */
-    static final long META_MEMTABLE_BYTES = 8 * MIB;
+    static final long META_MEMTABLE_BYTES = 2 * MIB;
     /** One active memtable and two being flushed, so that a slow flush does not stall writes immediately. */
     static final int MEMTABLES_AT_MOST = 3;
     /** The cache also holds index blocks, which limits their memory. Log reads are sequential, so it can be small. */
-    static final long BLOCK_CACHE_BYTES = 16 * MIB;
+    static final long BLOCK_CACHE_BYTES = 4 * MIB;
     static final long LOG_TABLE_BYTES = 2 * LOG_MEMTABLE_BYTES;
     static final int OPEN_FILES_AT_MOST = 512;
     /** Limits the WAL's disk space and its replay time at startup. */
