@@ -148,6 +148,14 @@ final class LocalNode implements AutoCloseable {
         return http.get(url() + "/readyz").status() == 200;
     }
 
+    /** How many system calls of the process have read or written. Linux only. */
+    long readAndWriteCalls() throws IOException {
+        return Files.readAllLines(Path.of("/proc", Long.toString(running().pid()), "io")).stream()
+                .filter(line -> line.startsWith("sysc"))
+                .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
+                .sum();
+    }
+
     boolean isLive() {
         return http.get(url() + "/livez").status() == 200;
     }

@@ -1,0 +1,99 @@
+package io.canvass.kv.e2e;
+
+import java.io.BufferedInputStream;
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.canvass.kv.api.Wire;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Guards performance by counting the leader's work under a fixed load. Nothing here is timed. */
+@EnabledOnOs(OS.LINUX)
+class RequestCostIT {
+    private static final int CONNECTIONS = 64;
+    private static final int ROUNDS = 100;
+    private static final double REQUESTS = CONNECTIONS * ROUNDS;
+
+    @RegisterExtension
+    final LocalCluster cluster = LocalCluster.of(3);
+
+    /** @param calls system calls that read or write */
+    private record Cost(double allocatedBytes, double calls, double syncs, double fastShare) {}
+
+    @Test
+    void aRequestStaysWithinItsBudget() throws IOException {
+        LocalNode leader = cluster.awaitLeader();
+        Cost put = measure(leader, "PUT", "v".repeat(256));
+        Cost get = measure(leader, "GET", "");
+        System.out.println("Per PUT: " + put + "\nPer GET: " + get);
+
+        assertThat(put.fastShare()).isGreaterThan(0.9);
+        assertThat(put.allocatedBytes()).isBetween(256.0, 24_000.0);
+        assertThat(put.calls()).isBetween(2.0, 8.0);
+        assertThat(1 / put.syncs()).as("entries per sync").isBetween(3.0, (double) CONNECTIONS);
+        assertThat(get.fastShare()).isGreaterThan(0.9);
+        assertThat(get.allocatedBytes()).isBetween(256.0, 12_000.0);
+        assertThat(get.calls()).isBetween(2.0, 6.0);
+        assertThat(get.syncs()).isLessThan(0.01);
+    }
+
+    private static Cost measure(LocalNode node, String method, String body) throws IOException {
+        // Keep class loading out of the count.
+        load(node, method, body, 2);
+        totals(node);
+        Cost before = totals(node);
+        load(node, method, body, ROUNDS);
+        Cost after = totals(node);
+        return new Cost(
+                (after.allocatedBytes() - before.allocatedBytes()) / REQUESTS,
+                (after.calls() - before.calls()) / REQUESTS,
+                (after.syncs() - before.syncs()) / REQUESTS,
+                (after.fastShare() - before.fastShare()) / REQUESTS);
+    }
+
+    private static void load(LocalNode node, String method, String body, int rounds) throws IOException {
+        List<Socket> sockets = new ArrayList<>();
+        try {
+            while (sockets.size() < CONNECTIONS) {
+                sockets.add(new Wire(URI.create(node.url()).getPort()).connect());
+            }
+            for (int round = 0; round < rounds; round++) {
+                for (int i = 0; i < CONNECTIONS; i++) {
+                    String request = method + " /v1/kv/" + i + " HTTP/1.1\r\nHost: a\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
+                    sockets.get(i).getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+                }
+                for (Socket socket : sockets) {
+                    assertThat(Wire.Reply.read(new BufferedInputStream(socket.getInputStream()), method).status()).isIn(200, 201);
+                }
+            }
+        } finally {
+            for (Socket socket : sockets) {
+                socket.close();
+            }
+        }
+    }
+
+    /** The JVM reports allocations at each young collection, which adds an error of up to 4 KB per request. */
+    private static Cost totals(LocalNode node) throws IOException {
+        String metrics = node.http().get(node.url() + "/actuator/prometheus").body();
+        return new Cost(
+                value(metrics, "jvm_gc_memory_allocated_bytes_total"),
+                (double) node.readAndWriteCalls(),
+                value(metrics, "kv_raft_append_fsync_seconds_count"),
+                value(metrics, "kv_http_fast_requests_total"));
+    }
+
+    private static double value(String metrics, String name) {
+        String line = metrics.lines().filter(each -> each.startsWith(name)).findFirst().orElseThrow();
+        return Double.parseDouble(line.substring(line.lastIndexOf(' ')));
+    }
+}
