@@ -1,4 +1,4 @@
-# The image of a node, and of kvctl. `docker build .` builds the jar too; where it was built before, it can be taken:
+# The image for nodes and kvctl. `docker build .` also builds the jar. To use an existing jar:
 #
 #   mvn -DskipTests package
 #   docker build --build-arg BUILD_BASE=eclipse-temurin:25-jdk --build-arg JAR=kv-service/target/canvass-kv-service.jar .
@@ -13,7 +13,7 @@ WORKDIR /src
 COPY . .
 RUN docker/unpack /build "$JAR" && mkdir /build/data
 
-# What a node runs from. What changes least comes first: an upgrade of Canvass alone is a few megabytes.
+# The most stable layers come first, so that an upgrade downloads little.
 FROM ${JRE_BASE} AS node
 COPY --from=build /build/native/ /app/native/
 COPY --from=build /build/dependencies/ /app/
@@ -21,27 +21,21 @@ COPY --from=build /build/snapshot-dependencies/ /app/
 COPY --from=build /build/application/ /app/
 COPY docker/jvm.options docker/heap.flags /app/
 
-# The AOT cache of a node that served some requests: a start takes half the time. A cache is for one JVM and one class path,
-# so it is made here, on the final base. No network.
+# The AOT cache fits only one JVM and class path, so it is trained on the final base image. Training needs no network.
 FROM node AS train
-COPY --from=build /build/train/ /train/
-RUN ["java", "-cp", "/train", "Train", "/train/canvass.aot", \
-     "java", "@/app/jvm.options", "-Xmx512m", "-XX:AOTCacheOutput=/train/canvass.aot", "-jar", "/app/canvass.jar", \
-     "--server.address=127.0.0.1", "--server.port=0", "--kv.peer.host=127.0.0.1", "--kv.peer.port=0", \
-     "--kv.data-dir=/train/data"]
+RUN ["java", "-Xmx128m", "-cp", "/app/canvass.jar", "io.canvass.kv.aot.Train", "/tmp/canvass.aot", "24", "@/app/jvm.options", "-Xmx512m"]
 
 FROM node
-COPY --from=train /train/canvass.aot /app/
+COPY --from=train /tmp/canvass.aot /app/
 COPY docker/kvctl /usr/local/bin/
 COPY LICENSE /licenses/
-# A volume that is made new takes over the owner of what it covers.
+# A new volume inherits the owner of its mount point.
 COPY --from=build --chown=10001:10001 /build/data/ /data/
 
-# The data is in a directory below the mount: a restore wants one that is not there yet, and many file systems put a directory of
-# their own at the top. What heap, state and log take follows the container's memory limit; a tenth is left for kvctl and the health
-# check. Two arenas: glibc would make eight for each processor, and give little of them back.
-# The node writes its port to PORTFILE, where the health check finds it, however it was set.
-# Beyond the container: so a node that asks nobody who he is refuses to start, unless KV_SECURITY_INSECURE=true (docs/security.md).
+# The data lives in a subdirectory of the volume, because a restore needs a new directory and a volume's root is rarely empty.
+# A tenth of the memory is left for kvctl and the health check. Without an arena limit, glibc holds on to much freed memory.
+# The health check reads the node's port from PORTFILE.
+# The node listens on all addresses, so it needs authentication or KV_SECURITY_INSECURE=true (docs/security.md).
 ENV SERVER_ADDRESS=0.0.0.0 \
     KV_DATADIR=/data/node \
     KV_MEMORY_TOTAL=90% \
@@ -57,7 +51,7 @@ HEALTHCHECK --interval=30s --timeout=20s --start-period=60s --retries=3 \
     CMD ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx16m", "-cp", "/app/canvass.jar", "io.canvass.kv.tools.Probe"]
 ENTRYPOINT ["java", "@/app/jvm.options", "-XX:AOTCache=/app/canvass.aot", "-jar", "/app/canvass.jar"]
 
-# Last, for they change with each build.
+# These come last, because they change with each build.
 ARG VERSION=unknown
 ARG REVISION=unknown
 ARG CREATED=unknown

@@ -35,6 +35,9 @@
     <!-- One fixed instant in all archives: the same sources give the same bytes. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
+    <!-- Failsafe itself ignores -DskipTests. -->
+    <skipTests>false</skipTests>
+    <skipITs>${skipTests}</skipITs>
 
     <spring-boot.version>4.2.0</spring-boot.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -199,6 +202,10 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- More processes than cores: most of these tests wait for nodes, elections and leases. -->
             <forkCount>${forks.integration}</forkCount>
+            <skipITs>${skipITs}</skipITs>
+            <environmentVariables>
+              <CANVASS_TRAIN_SECONDS>0</CANVASS_TRAIN_SECONDS>
+            </environmentVariables>
             <excludedGroups>${excluded.tags}</excludedGroups>
           </configuration>
           <executions>

@@ -1,5 +1,6 @@
 package io.canvass.kv;
 
+import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
 
 import io.canvass.kv.config.ClusterPlan;
@@ -47,5 +48,14 @@ class StartLine {
                 Runtime.getRuntime().maxMemory() >> MIB_SHIFT,
                 memory.cacheBytes() >> MIB_SHIFT,
                 memory.writeBufferBytes() >> MIB_SHIFT);
+        if (!hasAotCache()) {
+            LOG.info("This node runs without an AOT cache, so it starts and warms up more slowly. To create one, see docs/performance.md");
+        }
+    }
+
+    /** The JVM reports class sharing only if it has accepted the cache. */
+    private static boolean hasAotCache() {
+        return System.getProperty("java.vm.info", "").contains("sharing")
+                && ManagementFactory.getRuntimeMXBean().getInputArguments().stream().anyMatch(flag -> flag.startsWith("-XX:AOTCache="));
     }
 }

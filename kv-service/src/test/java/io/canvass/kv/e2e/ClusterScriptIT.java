@@ -154,7 +154,7 @@ class ClusterScriptIT {
 
         Shell.Result removed = cluster("remove", "1");
         assertThat(removed.exitValue()).as("%s", removed).isZero();
-        assertThat(removed.out()).contains("kv-1 is stopped.", "kv-1 is no member any more.");
+        assertThat(removed.out()).contains("kv-1 is stopped.", "kv-1 is no longer a member.");
         assertThat(column("NODE")).containsExactly("kv-2");
         assertThat(column("ROLE")).containsExactly("LEADER");
         Shell.Result status = kvctl("status", "--url", two);

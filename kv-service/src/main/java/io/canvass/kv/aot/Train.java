@@ -1,0 +1,45 @@
+package io.canvass.kv.aot;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+/**
+ * Creates an AOT cache for the jar that it runs from. One node of a temporary cluster records its classes and method profiles under
+ * load, as follower and as leader. A cache fits only the same JVM, jar and garbage collector.
+ */
+public final class Train {
+    private static final String USAGE = """
+            Usage: java -cp EXTRACTED_JAR io.canvass.kv.aot.Train CACHE SECONDS [JVM FLAG]...
+            Writes the file CACHE after SECONDS of load (0 to 999). With 0, the cache speeds up only the start.""";
+
+    private Train() {}
+
+    public static void main(String[] args) throws InterruptedException {
+        if (args.length < 2 || !args[1].matches("\\d{1,3}")) {
+            System.err.println(USAGE);
+            System.exit(2);
+        }
+        try {
+            train(Path.of(args[0]).toAbsolutePath(), Duration.ofSeconds(Long.parseLong(args[1])), List.of(args).subList(2, args.length));
+        } catch (IOException e) {
+            System.err.println("No AOT cache was created: " + e);
+            System.exit(1);
+        }
+    }
+
+    private static void train(Path cache, Duration time, List<String> flags) throws IOException, InterruptedException {
+        try (TrainingCluster cluster = new TrainingCluster(cache)) {
+            TrainingLoad load = new TrainingLoad(cluster.start(time.isZero() ? 1 : 3, flags));
+            load.touchCommonRoutes();
+            if (!time.isZero()) {
+                load.run(time.dividedBy(3), 1);
+                load.run(time.multipliedBy(2).dividedBy(3), 0);
+            }
+            cluster.writeCache();
+        }
+        System.out.println("Wrote " + cache + " (" + (Files.size(cache) >> 20) + " MiB).");
+    }
+}

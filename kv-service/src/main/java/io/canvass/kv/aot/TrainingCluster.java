@@ -1,0 +1,106 @@
+package io.canvass.kv.aot;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import org.springframework.util.FileSystemUtils;
+
+/** Temporary nodes on the loopback interface. The first one records the cache. */
+final class TrainingCluster implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofMinutes(5);
+    private static final Pattern UP = Pattern.compile(" is up: .* HTTP on port (\\d+),");
+
+    private final Path cache;
+    private final Path folder;
+    private final List<Process> nodes = new CopyOnWriteArrayList<>();
+
+    TrainingCluster(Path cache) throws IOException {
+        this.cache = cache;
+        this.folder = Files.createTempDirectory(Objects.requireNonNull(cache.getParent()), "train.");
+        Runtime.getRuntime().addShutdownHook(new Thread(this::close));
+    }
+
+    static String nodeId(int node) {
+        return "train-" + node;
+    }
+
+    /** @return the URLs of the nodes */
+    List<String> start(int count, List<String> flags) throws IOException, InterruptedException {
+        String voters = voters(count);
+        for (int node = 0; node < count; node++) {
+            List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+            command.addAll(flags);
+            command.addAll(List.of(
+                    node == 0 ? "-XX:AOTCacheOutput=" + folder.resolve("cache") : "-XX:TieredStopAtLevel=1",
+                    "-jar", System.getProperty("java.class.path"),
+                    // Ignore the user's settings, here and in the environment: they may name real data or a real cluster.
+                    "--spring.config.location=classpath:/application.yaml", "--canvass.beside-jar=",
+                    "--server.port=0", "--kv.node.id=" + nodeId(node), "--kv.cluster.voters=" + voters,
+                    "--kv.data-dir=" + folder.resolve(nodeId(node))));
+            ProcessBuilder process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(logFile(node).toFile());
+            process.environment().keySet().removeIf(name -> name.matches("(?i)(KV|SERVER|SPRING|MANAGEMENT|LOGGING)[_.].*|PORTFILE"));
+            nodes.add(process.start());
+        }
+        List<String> urls = new ArrayList<>();
+        for (int node = 0; node < count; node++) {
+            urls.add("http://127.0.0.1:" + awaitPort(node));
+        }
+        return urls;
+    }
+
+    /** Holds each port until the next is chosen, so that they all differ. */
+    private static String voters(int count) throws IOException {
+        try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+            return (count == 1 ? "" : voters(count - 1) + ",") + nodeId(count - 1) + "@127.0.0.1:" + free.getLocalPort();
+        }
+    }
+
+    private String awaitPort(int node) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
+        while (nodes.stream().allMatch(Process::isAlive) && deadline - System.nanoTime() > 0) {
+            Matcher up = UP.matcher(log(node));
+            if (up.find()) {
+                return up.group(1);
+            }
+            Thread.sleep(100);
+        }
+        int failed = nodes.stream().filter(each -> !each.isAlive()).findFirst().map(nodes::indexOf).orElse(node);
+        throw new IOException("A training node did not start. Its log:\n" + log(failed));
+    }
+
+    /** Stops the recording node, whose JVM writes the cache as it exits. */
+    void writeCache() throws IOException, InterruptedException {
+        nodes.getFirst().destroy();
+        Path written = folder.resolve("cache");
+        if (!nodes.getFirst().waitFor(TIMEOUT) || !Files.isRegularFile(written)) {
+            throw new IOException("The JVM wrote no cache. Its log:\n" + log(0));
+        }
+        Files.move(written, cache, StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private Path logFile(int node) {
+        return folder.resolve(nodeId(node) + ".log");
+    }
+
+    private String log(int node) throws IOException {
+        return new String(Files.readAllBytes(logFile(node)), StandardCharsets.UTF_8);
+    }
+
+    @Override
+    public void close() {
+        nodes.forEach(node -> node.destroyForcibly().onExit().join());
+        FileSystemUtils.deleteRecursively(folder.toFile());
+    }
+}

@@ -1,0 +1,84 @@
+package io.canvass.kv.aot;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.HttpURLConnection;
+import java.net.Proxy;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+
+/** The requests that train a node. */
+final class TrainingLoad {
+    private static final int CONNECTIONS = 32;
+    private static final int KEYS = 5000;
+    private static final int TIMEOUT_MILLIS = 60_000;
+    private static final String VALUE = "v".repeat(256);
+
+    private final List<String> urls;
+
+    TrainingLoad(List<String> urls) {
+        this.urls = urls;
+        System.setProperty("http.maxConnections", Integer.toString(CONNECTIONS));
+    }
+
+    /** Makes the recording node load the classes that most deployments need. */
+    void touchCommonRoutes() throws IOException {
+        String node = urls.getFirst();
+        int status = send("PUT", node + "/v1/kv/train/first", VALUE);
+        if (status != HttpURLConnection.HTTP_CREATED) {
+            throw new IOException("The first write failed with status " + status + ". Check the free disk space.");
+        }
+        send("PUT", node + "/v1/kv/train/leased?ttl=1m", VALUE);
+        for (String path : List.of("/v1/kv/train/first", "/v1/kv/train/absent", "/v1/kv?prefix=train/", "/v1/cluster", "/readyz", "/livez",
+                "/actuator/health/cluster/raft", "/actuator/prometheus")) {
+            send("GET", node + path, "");
+        }
+        send("DELETE", node + "/v1/kv/train/first", "");
+    }
+
+    /** Moves the leadership to the given node and sends it most requests. The rest go to the recording node. */
+    void run(Duration time, int leader) throws IOException, InterruptedException {
+        send("POST", urls.get(leader) + "/v1/cluster/leader", "{\"to\":\"" + TrainingCluster.nodeId(leader) + "\"}");
+        long deadline = System.nanoTime() + time.toNanos();
+        Callable<Boolean> client = () -> {
+            ThreadLocalRandom random = ThreadLocalRandom.current();
+            while (deadline - System.nanoTime() > 0) {
+                String url = urls.get(random.nextInt(4) == 0 ? 0 : leader) + "/v1/kv/train/" + random.nextInt(KEYS);
+                send("PUT", url, VALUE);
+                send("GET", url, "");
+            }
+            return true;
+        };
+        try (ExecutorService clients = Executors.newFixedThreadPool(CONNECTIONS)) {
+            for (Future<Boolean> done : clients.invokeAll(Collections.nCopies(CONNECTIONS, client))) {
+                if (done.state() == Future.State.FAILED) {
+                    throw new IOException(done.exceptionNow());
+                }
+            }
+        }
+    }
+
+    private static int send(String method, String url, String body) throws IOException {
+        HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
+        connection.setRequestMethod(method);
+        connection.setReadTimeout(TIMEOUT_MILLIS);
+        if (!body.isEmpty()) {
+            connection.setRequestProperty("Content-Type", "application/json");
+            connection.setDoOutput(true);
+            connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+        }
+        int status = connection.getResponseCode();
+        try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
+            in.readAllBytes();
+        }
+        return status;
+    }
+}
