@@ -18,12 +18,12 @@ import io.canvass.proto.kv.v1.ClusterDescription;
 import org.springframework.stereotype.Component;
 
 /**
- * Asks the leader on behalf of an operator, on the request's own virtual thread, and turns refusals and failures into
- * problems: each says whether the members may have been changed.
+ * Sends admin requests to the leader, blocking the request's virtual thread. Failures become problems that state whether the
+ * membership may have changed.
  */
 @Component
 final class AdminCalls {
-    /** A look at the cluster is answered from this node's memory if its leader takes longer. */
+    /** If the leader takes longer than this, the node describes the cluster from its own state. */
     private static final Duration LOOK = Duration.ofSeconds(2);
 
     private final ClusterAdmin admin;
@@ -42,7 +42,7 @@ final class AdminCalls {
         return replication.view();
     }
 
-    /** @throws ProblemException if it was refused, or nobody knows */
+    /** @throws ProblemException if the request is rejected or its outcome is unknown */
     AdminReply ask(AdminRequest request) {
         AdminReply reply;
         try {
@@ -51,7 +51,7 @@ final class AdminCalls {
             throw failed(e.reason(), Objects.requireNonNullElse(e.getMessage(), "")).asException();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw failed(Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the answer").asException();
+            throw failed(Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the result").asException();
         }
         if (reply.getRefusal() != AdminReply.Refusal.NONE) {
             throw refused(reply).asException();
@@ -59,7 +59,7 @@ final class AdminCalls {
         return reply;
     }
 
-    /** The cluster as its leader sees it, or else as this node does. */
+    /** Returns the leader's view of the cluster, or this node's view as a fallback. */
     ClusterDescription describe() {
         try {
             return admin.describe(limits.requestTimeout().compareTo(LOOK) < 0 ? limits.requestTimeout() : LOOK);
@@ -71,10 +71,10 @@ final class AdminCalls {
     }
 
     /**
-     * What each member would have an operator look at.
+     * Collects the alarms of all members.
      *
-     * @param disarm whether each is to forget what it only remembers
-     * @throws ProblemException 503 if it was not asked
+     * @param disarm whether to clear alarms whose cause has ended
+     * @throws ProblemException 503 if the request was not sent
      */
     List<ClusterAlarms.Member> alarms(boolean disarm) {
         try {
@@ -85,9 +85,9 @@ final class AdminCalls {
             Thread.currentThread().interrupt();
             String why = "This node stopped while it waited for the other members";
             throw (disarm
-                            ? Problem.of(ProblemType.OUTCOME_UNKNOWN, why + ". Send the request to another one.")
+                            ? Problem.of(ProblemType.OUTCOME_UNKNOWN, why + ". Send the request to another node.")
                                     .whenRepeated(Problem.Repeat.SAFE)
-                            : Problem.of(ProblemType.DRAINING, why + ". Ask another one."))
+                            : Problem.of(ProblemType.DRAINING, why + ". Ask another node."))
                     .asException();
         }
     }
@@ -122,32 +122,32 @@ final class AdminCalls {
 
     private static Problem refused(AdminReply reply) {
         return switch (reply.getRefusal()) {
-            case NOT_READY, NOT_LEADER, STOPPING, SUPERSEDED -> of(ProblemType.LEADER_NOT_READY, reply, "Send the request"
-                    + " again after a second.");
-            case OVERLOADED -> of(ProblemType.OVERLOADED, reply, "Send the request again after a second.");
+            case NOT_READY, NOT_LEADER, STOPPING, SUPERSEDED -> of(ProblemType.LEADER_NOT_READY, reply, "Retry after a second.");
+            case OVERLOADED -> of(ProblemType.OVERLOADED, reply, "Retry after a second.");
             case INVALID -> of(ProblemType.INVALID_REQUEST, reply, "Correct the request.");
-            case CHANGE_PENDING -> of(ProblemType.CHANGE_PENDING, reply, "Send the request again when it is done.")
+            case CHANGE_PENDING -> of(ProblemType.CHANGE_PENDING, reply, "Retry when that change is done.")
                     .withMembers(json -> {
                         json.writeObjectPropertyStart("pending");
                         json.writeNumberProperty("index", reply.getCluster().getConfigurationIndex());
                         json.writeEndObject();
                     });
-            case WOULD_LOSE_QUORUM -> of(ProblemType.WOULD_LOSE_QUORUM, reply, "Bring those back that it names,"
-                    + " or remove first who is gone for good. If you know better, add ?force=true; the last voter stays even then.");
-            case ALREADY_A_MEMBER -> of(ProblemType.ALREADY_A_MEMBER, reply, "If it came back with an empty disk, replace"
-                    + " it; else remove it first.");
+            case WOULD_LOSE_QUORUM -> of(ProblemType.WOULD_LOSE_QUORUM, reply, "Restart the unavailable voters, or first"
+                    + " remove those that are permanently lost. ?force=true skips this check, but cannot remove the last"
+                    + " voter.");
+            case ALREADY_A_MEMBER -> of(ProblemType.ALREADY_A_MEMBER, reply, "If it came back with an empty disk, replace it."
+                    + " Otherwise remove it first.");
             case NOT_A_MEMBER -> of(ProblemType.MEMBER_NOT_FOUND, reply, "GET /v1/cluster/members lists the members.");
             case NOTHING_TO_DO -> of(ProblemType.NOTHING_TO_DO, reply, "");
             case TOO_FAR_BEHIND -> of(ProblemType.MEMBER_BEHIND, reply, "Wait until it has caught up.");
-            case DIRECTORY_UNKNOWN -> of(ProblemType.DIRECTORY_UNKNOWN, reply, "Start the node on its empty directory, or"
-                    + " name the directory by 'directoryId'.");
-            case DIRECTORY_IN_USE -> of(ProblemType.DIRECTORY_IN_USE, reply, "Stop the node first, or add ?force=true if you"
-                    + " know better.");
+            case DIRECTORY_UNKNOWN -> of(ProblemType.DIRECTORY_UNKNOWN, reply, "Start the node with an empty directory, or"
+                    + " specify 'directoryId'.");
+            case DIRECTORY_IN_USE -> of(ProblemType.DIRECTORY_IN_USE, reply, "Stop the node first, or add ?force=true to skip"
+                    + " this check.");
             case NOT_A_VOTER -> of(ProblemType.NOT_A_VOTER, reply, "Promote it first, or name a voter.");
-            case TRANSFER_FAILED -> of(ProblemType.TRANSFER_FAILED, reply, "Send the request again, or name another voter.");
+            case TRANSFER_FAILED -> of(ProblemType.TRANSFER_FAILED, reply, "Retry, or choose another voter.");
             case NOT_SAFE -> Problem.of(ProblemType.NOT_SAFE_TO_STOP, reply.getDetail() + ".");
             case TOO_MANY_MEMBERS -> of(ProblemType.TOO_MANY_MEMBERS, reply, "Remove a member first.");
-            case NOT_SUPPORTED -> of(ProblemType.NOT_SUPPORTED, reply, "Bring all members to this version first.");
+            case NOT_SUPPORTED -> of(ProblemType.NOT_SUPPORTED, reply, "Upgrade all members first.");
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> unknown(reply.getDetail());
             case NONE -> throw new IllegalStateException("No refusal");
         };

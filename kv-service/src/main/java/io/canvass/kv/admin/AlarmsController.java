@@ -18,7 +18,7 @@ import org.springframework.web.bind.annotation.DeleteMapping;
 import org.springframework.web.bind.annotation.GetMapping;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code /v1/alarms}: what the members would have an operator look at (KV-API.md, section 7; docs/api-admin.md, Alarms). */
+/** {@code /v1/alarms}: lists and clears the alarms of all members. */
 @Controller
 final class AlarmsController {
     private final AdminCalls calls;
@@ -70,7 +70,7 @@ final class AlarmsController {
         json.writeEndArray();
     }
 
-    /** Who said nothing may have any alarm. */
+    /** Lists the members that did not respond, whose alarms are unknown. */
     private static void silent(JsonGenerator json, List<Member> members) {
         json.writeArrayPropertyStart("silent");
         for (Member member : members) {

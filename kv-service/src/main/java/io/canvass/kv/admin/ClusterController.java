@@ -28,7 +28,7 @@ import org.springframework.web.bind.annotation.PatchMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.PostMapping;
 
-/** {@code /v1/cluster}: who the members are, and their changes (KV-API.md, section 7; docs/api-admin.md). */
+/** {@code /v1/cluster}: shows and changes the membership, and transfers leadership. */
 @Controller
 final class ClusterController {
     private static final String ACCEPT_ADVICE = "Accept it or */*.";
@@ -63,8 +63,8 @@ final class ClusterController {
         MemberRequests.requireMemberPath(request, id);
         requireRead(request);
         ClusterDescription cluster = calls.describe();
-        MemberDescription found = find(cluster, id).orElseThrow(() -> Problem.of(ProblemType.MEMBER_NOT_FOUND, id + " is no"
-                + " member as far as " + cluster.getNodeId() + " knows. GET /v1/cluster/members lists the members.")
+        MemberDescription found = find(cluster, id).orElseThrow(() -> Problem.of(ProblemType.MEMBER_NOT_FOUND, id + " is not"
+                + " a member as far as " + cluster.getNodeId() + " knows. GET /v1/cluster/members lists the members.")
                 .asException());
         send(request, response, KvJson.object(json -> ClusterJson.member(json, cluster, found)));
     }
@@ -152,7 +152,7 @@ final class ClusterController {
         }));
     }
 
-    /** The receipt of a change: after a dry run without an index, and with the member as it still is. */
+    /** Sends the result of a change. A dry run has no index and shows the unchanged member. */
     private void changed(
             HttpServletRequest request,
             HttpServletResponse response,

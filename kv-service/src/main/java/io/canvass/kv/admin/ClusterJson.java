@@ -9,7 +9,7 @@ import io.canvass.proto.kv.v1.MemberDescription;
 import io.canvass.proto.kv.v1.MemberPromotion;
 import tools.jackson.core.JsonGenerator;
 
-/** The JSON of {@code GET /v1/cluster} and of members (docs/api-admin.md). What the answering node cannot know is left out. */
+/** Writes the cluster and its members as JSON. Fields that the responding node does not know are omitted. */
 final class ClusterJson {
     private ClusterJson() {}
 
@@ -30,7 +30,7 @@ final class ClusterJson {
         members(json, cluster);
     }
 
-    /** The configuration in force, which may not be committed yet, and its members. */
+    /** Writes the current configuration, which may not be committed yet, and its members. */
     static void members(JsonGenerator json, ClusterDescription cluster) {
         json.writeObjectPropertyStart("configuration");
         json.writeNumberProperty("index", cluster.getConfigurationIndex());
@@ -72,7 +72,7 @@ final class ClusterJson {
         contact(json, member);
     }
 
-    /** From whose memory the rest is. */
+    /** Writes which node provided the description. */
     static void source(JsonGenerator json, ClusterDescription cluster) {
         json.writeObjectPropertyStart("source");
         json.writeStringProperty("id", cluster.getNodeId());

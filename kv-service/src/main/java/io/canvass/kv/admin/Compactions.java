@@ -23,7 +23,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** {@code POST /v1/compact} (KV-API.md, section 7): history below a revision goes, for good. */
+/** {@code POST /v1/compact}: permanently deletes the history below a revision. */
 @Component
 final class Compactions implements Endpoints {
     private static final String REVISION = "revision";
@@ -66,7 +66,7 @@ final class Compactions implements Endpoints {
                 }));
             }
             case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            default -> throw new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
         }
     }
 }

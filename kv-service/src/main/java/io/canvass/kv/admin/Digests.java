@@ -12,10 +12,7 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
-/**
- * {@code Repr-Digest} (RFC 9530): a dictionary of algorithms and byte sequences. Of the algorithms, sha-256 is looked
- * at.
- */
+/** Handles the {@code Repr-Digest} header (RFC 9530). Only sha-256 is supported. */
 final class Digests {
     static final String HEADER = "Repr-Digest";
 
@@ -29,10 +26,9 @@ final class Digests {
     }
 
     /**
-     * Whether the digest that the request announces, if any, is this one. Others than sha-256 are ignored, as the RFC
-     * asks.
+     * Whether the request's SHA-256 digest is absent or equal to this one. Other algorithms are ignored.
      *
-     * @throws ProblemException 400 {@code invalid-request} if it is malformed
+     * @throws ProblemException 400 {@code invalid-request} if the header is malformed
      */
     static boolean matches(HttpServletRequest request, Bytes sha256) {
         String announced = String.join(",", Collections.list(request.getHeaders(HEADER)));

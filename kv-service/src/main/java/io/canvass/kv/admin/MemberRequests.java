@@ -25,7 +25,7 @@ import io.canvass.proto.kv.v1.TransferLeadership;
 import io.canvass.proto.kv.v1.UpdateMember;
 import jakarta.servlet.http.HttpServletRequest;
 
-/** What a request under {@code /v1/cluster} asks for, read strictly: a misspelt name is told and not ignored. */
+/** Parses the requests under {@code /v1/cluster}. Unknown names are rejected. */
 final class MemberRequests {
     private static final String DRY_RUN = "dry-run";
     private static final String FORCE = "force";
@@ -36,7 +36,7 @@ final class MemberRequests {
     private static final String PROMOTE = "promote";
     private static final String TO = "to";
     private static final String ID_FORM =
-            "1 to 63 letters, digits, '.', '_' or '-', the first a letter or digit";
+            "1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit";
 
     private MemberRequests() {}
 
@@ -89,34 +89,33 @@ final class MemberRequests {
         return asked.setTransfer(transfer).build();
     }
 
-    /** A change that the path says all of; a body would have no members. */
+    /** Parses a change that takes no body, or only an empty object. */
     static AdminRequest.Builder bare(HttpServletRequest request) throws IOException {
         return bare(request, List.of(DRY_RUN, FORCE));
     }
 
-    /** @param parameters of the query that are known */
+    /** @param parameters the allowed query parameters */
     static AdminRequest.Builder bare(HttpServletRequest request, List<String> parameters) throws IOException {
         AdminRequest.Builder asked = asked(request, parameters);
         JsonBody.read(request, List.of());
         return asked;
     }
 
-    /** For what changes nothing: no parameter at all is known. */
     static void requireNoParameters(HttpServletRequest request) {
         QueryParameters.parse(request.getQueryString(), List.of());
     }
 
     /**
-     * Spring cuts off everything from a {@code ;} on, and decodes: what is left could be another member than was meant.
+     * Returns the node ID in the path.
      *
-     * @throws ProblemException 400, or 404 {@code member-not-found} for what cannot be the id of a node
+     * @throws ProblemException 400, or 404 {@code member-not-found} if the ID is malformed
      */
     static void requireMemberPath(HttpServletRequest request, String id) {
         if (RawPath.of(request).indexOf(';') >= 0) {
-            throw QueryParameters.invalid("The path holds a raw ';', which has no meaning here.");
+            throw QueryParameters.invalid("The path contains a raw ';', which has no meaning here.");
         }
         if (!MemberForms.isNodeId(id)) {
-            throw Problem.of(ProblemType.MEMBER_NOT_FOUND, "'" + Excerpt.of(id) + "' is not the id of a node. Nothing was"
+            throw Problem.of(ProblemType.MEMBER_NOT_FOUND, "'" + Excerpt.of(id) + "' is not a valid node ID. Nothing was"
                     + " done. GET /v1/cluster/members lists the members.").asException();
         }
     }
@@ -129,20 +128,20 @@ final class MemberRequests {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), parameters);
         RequestHeaders.requireKeepable(request);
         if (request.getHeader(IdempotencyKeys.HEADER) != null) {
-            throw QueryParameters.invalid("The header " + IdempotencyKeys.HEADER + " is for writes of keys and leases;"
-                    + " an operator's request that is repeated does no harm without.");
+            throw QueryParameters.invalid("The header " + IdempotencyKeys.HEADER + " applies only to keys and leases. Admin"
+                    + " requests are safe to retry without it.");
         }
         if (request.getHeader("If-Match") != null || request.getHeader("If-None-Match") != null) {
-            throw QueryParameters.invalid("Conditions (If-Match, If-None-Match) are for keys; this has no ETag.");
+            throw QueryParameters.invalid("This resource has no ETag, so it does not support If-Match or If-None-Match.");
         }
         return AdminRequest.newBuilder().setDryRun(query.flag(DRY_RUN)).setForce(query.flag(FORCE));
     }
 
     private static Optional<String> address(JsonBody body) {
-        return body.text(ADDRESS, "host:port, where other members reach its peer port", MemberForms::isAddress);
+        return body.text(ADDRESS, "host:port of a peer port that other members can reach, not a wildcard such as 0.0.0.0", MemberForms::isAddress);
     }
 
-    /** An empty text takes the URL away. */
+    /** An empty string removes the URL. */
     private static Optional<String> url(JsonBody body) {
         return body.text(URL, "the base URL of its HTTP API, such as http://kv-4.example.net:8080",
                         text -> text.isEmpty() || MemberForms.baseUrl(text).isPresent())
@@ -150,7 +149,7 @@ final class MemberRequests {
     }
 
     private static Optional<ByteString> directory(JsonBody body) {
-        return body.text(DIRECTORY_ID, "a UUID, as the node's health shows it", MemberRequests::isUuid)
+        return body.text(DIRECTORY_ID, "a UUID, as shown in the node's health report", MemberRequests::isUuid)
                 .map(text -> Uuids.bytes(UUID.fromString(text)));
     }
 
@@ -162,11 +161,11 @@ final class MemberRequests {
             case "auto" -> MemberPromotion.MEMBER_PROMOTION_AUTO;
             case "manual" -> MemberPromotion.MEMBER_PROMOTION_MANUAL;
             case String other -> throw QueryParameters.invalid("The body's member 'promote' is '" + Excerpt.of(other)
-                    + "'. It can be auto or manual.");
+                    + "'. It must be auto or manual.");
         };
     }
 
-    /** In full: the JDK takes shorter spellings too. All zeros mean that none is known. */
+    /** Requires the full form, although the JDK accepts shorter ones. The all-zero UUID is reserved for "unknown". */
     private static boolean isUuid(String text) {
         try {
             UUID id = UUID.fromString(text);

@@ -38,14 +38,14 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PostMapping;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code GET /v1/snapshot} and {@code POST /v1/snapshot/verify} (KV-API.md, section 7). */
+/** {@code GET /v1/snapshot} and {@code POST /v1/snapshot/verify}. */
 @Controller
 final class Snapshots {
     private static final String VERIFY_LIMIT_PROPERTY = "kv.backup.max-verify-size";
     private static final DateTimeFormatter FILE_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
-    /** Enough to tell what the body is. */
+    /** Enough bytes to recognize the file type. */
     private static final int START_BYTES = 128;
 
     private final Backups backups;
@@ -58,7 +58,7 @@ final class Snapshots {
         this.security = security;
     }
 
-    /** The state of this node, as one file. Its digest stands in the header, so it is known before the first byte. */
+    /** Sends this node's state as one file. The digest is computed first, because it goes in a header. */
     @Requires(Right.BACKUP)
     @GetMapping("/v1/snapshot")
     void get(HttpServletRequest request, HttpServletResponse response) throws Exception {
@@ -66,12 +66,12 @@ final class Snapshots {
         Consistency consistency = Consistency.of(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_OCTET_STREAM_VALUE, "Accept it or */*.");
         Consistency had = cluster.awaitFreshness(consistency);
-        // The rights are then as fresh as what they guard.
+        // Check again, so that the rights are as fresh as the data.
         security.require(Callers.of(request, security), Need.of(Right.BACKUP));
         OwnThread.call("kv-snapshot", () -> {
             try (Backups.Backup backup = backups.begin()) {
                 describe(request, response, had, backup);
-                // Tomcat would leave the body out, but only once it has been read.
+                // Tomcat would drop the body for HEAD, but the whole snapshot would still be read.
                 if (!request.getMethod().equals("HEAD")) {
                     response.flushBuffer();
                     backup.writeTo(response.getOutputStream());
@@ -87,12 +87,11 @@ final class Snapshots {
 
     private static RuntimeException brokenOff(HttpServletResponse response, Backups.BrokenOffException e) {
         if (response.isCommitted()) {
-            // Not the client's doing: told in the log, and to the client by the end of its connection.
+            // This is a server failure. It is logged, and the client sees the connection close.
             return new IllegalStateException(e.getMessage(), e);
         }
-        return Problem.of(ProblemType.OVERLOADED, e.getMessage() + ". Nothing of it was sent. Ask another node, or"
-                + " later; the"
-                + " bounds are kv.backup.max-duration and kv.backup.bytes-per-second.").asException();
+        return Problem.of(ProblemType.OVERLOADED, e.getMessage() + ". Nothing was sent. Retry later or on another node. The"
+                + " limits are kv.backup.max-duration and kv.backup.bytes-per-second.").asException();
     }
 
     private void describe(
@@ -120,8 +119,8 @@ final class Snapshots {
         RequestHeaders.requireKeepable(request);
         SnapshotCheck.Verified verified = OwnThread.call("kv-snapshot-verify", () -> read(request));
         if (!Digests.matches(request, verified.sha256())) {
-            throw invalid("its SHA-256 is " + Digests.format(verified.sha256()) + ", not the one that the header "
-                    + Digests.HEADER + " announces; it is sound in itself, but it is another one");
+            throw invalid("its SHA-256 is " + Digests.format(verified.sha256()) + ", which does not match the header "
+                    + Digests.HEADER + "; the snapshot is intact, but it is a different one");
         }
         Replies.stamp(request, response, cluster.view());
         response.setHeader("Cache-Control", "no-store");
@@ -140,16 +139,14 @@ final class Snapshots {
         } catch (SnapshotTooLargeException e) {
             throw tooLarge(e);
         } catch (UploadStream.StalledException e) {
-            throw Problem.of(ProblemType.REQUEST_TIMEOUT, "The snapshot was not read to its end: " + e.getMessage()
-                    + ". Nothing of it was kept. Send it again.").asException();
+            throw Problem.of(ProblemType.REQUEST_TIMEOUT, "The snapshot upload did not finish: " + e.getMessage()
+                    + ". Nothing was stored. Send it again.").asException();
         } catch (UploadStream.BrokenOffException e) {
-            throw QueryParameters.invalid("The body ended early or was malformed as a message of HTTP, so the"
-                    + " snapshot is"
-                    + " incomplete.");
+            throw QueryParameters.invalid("The body ended early or was malformed, so the snapshot is incomplete.");
         }
     }
 
-    /** A client that changed the file on its way must not learn that its backup is broken. */
+    /** Detects a file that was altered during upload, so that a valid backup is not reported as damaged. */
     private static void requireUnchanged(HttpServletRequest request, InputStream upload) throws IOException {
         upload.mark(START_BYTES);
         byte[] start = upload.readNBytes(START_BYTES);
@@ -182,19 +179,18 @@ final class Snapshots {
     }
 
     private static ProblemException running(BackupRunningException e) {
-        return Problem.of(ProblemType.SNAPSHOT_RUNNING, e.getMessage() + " Nothing was begun. Wait until it is over, or"
-                + " ask another node.").asException();
+        return Problem.of(ProblemType.SNAPSHOT_RUNNING, e.getMessage() + " Nothing was started. Wait until it has finished,"
+                + " or use another node.").asException();
     }
 
     private static ProblemException invalid(String what) {
-        return Problem.of(ProblemType.INVALID_SNAPSHOT, "This is no sound snapshot: " + what
-                + ". Nothing of it was kept. Do not rely on it; make another one.").asException();
+        return Problem.of(ProblemType.INVALID_SNAPSHOT, "The snapshot is not valid: " + what
+                + ". Nothing was stored. Do not rely on this file; take a new snapshot.").asException();
     }
 
     private static ProblemException tooLarge(SnapshotTooLargeException e) {
         return Problem.of(ProblemType.SNAPSHOT_TOO_LARGE, "The snapshot has " + e.actualBytes() + " bytes; at most "
-                        + e.limitBytes() + " are checked here. Nothing of it was kept. Check it with 'kvctl"
-                        + " snapshot verify"
+                        + e.limitBytes() + " can be verified here. Nothing was stored. Check it with 'kvctl snapshot verify"
                         + " FILE', or raise " + VERIFY_LIMIT_PROPERTY + ".")
                 .withMembers(json -> {
                     json.writeNumberProperty("limit", e.limitBytes());

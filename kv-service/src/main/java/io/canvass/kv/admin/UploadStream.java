@@ -8,7 +8,10 @@ import java.time.Duration;
 
 import org.jspecify.annotations.Nullable;
 
-/** The body of a request that may be long, and must have arrived after so long. For one thread. */
+/**
+ * A snapshot upload with a deadline. Unlike {@code RequestBody}, it limits the total time, including the time spent on
+ * verification. Not thread-safe.
+ */
 final class UploadStream extends FilterInputStream {
     private final Duration limit;
     private final long startNanos = System.nanoTime();
@@ -27,7 +30,7 @@ final class UploadStream extends FilterInputStream {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
         if (System.nanoTime() - startNanos > limit.toNanos()) {
-            throw new StalledException("It had not arrived within " + limit.toSeconds() + " s", null);
+            throw new StalledException("It did not arrive within " + limit.toSeconds() + " s", null);
         }
         try {
             return super.read(target, offset, length);
@@ -35,12 +38,12 @@ final class UploadStream extends FilterInputStream {
             if (e instanceof SocketTimeoutException || e.getCause() instanceof SocketTimeoutException) {
                 throw new StalledException("The client stopped sending", e);
             }
-            // Tomcat wraps both an end of the stream and a malformed chunk.
+            // Tomcat reports both an early end and a malformed chunk this way.
             throw new BrokenOffException(e);
         }
     }
 
-    /** It does not come, or not in time. */
+    /** The upload stalled or missed its deadline. */
     static final class StalledException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -49,7 +52,7 @@ final class UploadStream extends FilterInputStream {
         }
     }
 
-    /** It ended early, or was malformed as a message of HTTP. */
+    /** The upload ended early or had malformed chunks. */
     static final class BrokenOffException extends IOException {
         private static final long serialVersionUID = 1L;
 

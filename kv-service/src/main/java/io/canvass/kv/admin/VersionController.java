@@ -16,13 +16,13 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/** {@code GET /v1/version}: what runs on this node. */
+/** {@code GET /v1/version}: returns this node's Canvass and Java versions. */
 @Controller
 final class VersionController {
     private final String version;
     private final AdminCalls calls;
 
-    /** @param build absent where the classes were not packaged by the build */
+    /** @param build absent when running from unpackaged classes */
     VersionController(ObjectProvider<BuildProperties> build, AdminCalls calls) {
         BuildProperties properties = build.getIfAvailable();
         String known = properties == null ? null : properties.getVersion();

@@ -1,6 +1,6 @@
 /**
- * Admin operations on the cluster. Any node accepts a request, and the leader validates and runs it. This package does
- * not depend on HTTP.
+ * Cluster administration: membership changes, leadership transfer, alarms, snapshots and compaction, with their HTTP
+ * endpoints. Any node accepts a membership change, and the leader validates and runs it.
  */
 @NullMarked
 package io.canvass.kv.admin;

@@ -20,7 +20,7 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code GET /v1/audit?after=…}: the newest changes and refusals of this node, oldest first. */
+/** {@code GET /v1/audit?after=…}: lists this node's recent audit entries, oldest first. */
 @Component
 final class AuditRequests implements Endpoints {
     private static final long MOST = 999_999_999_999_999L;

@@ -11,23 +11,23 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Primary;
 import org.springframework.web.servlet.handler.MappedInterceptor;
 
-/** Puts the gate before Spring's handlers, and the rights before what handlers read. */
+/** Adds authorization to the actuator and to the store's reads. */
 @Configuration(proxyBeanMethods = false)
 class AuthConfiguration {
-    /** Found by all mappings, also those of the actuator's own port, which take no other interceptors. */
+    /** A MappedInterceptor bean is the only kind that also applies on the actuator's separate port. */
     @Bean
     MappedInterceptor springGate(Gate gate, ClusterCalls cluster) {
         return new MappedInterceptor(null, null, new SpringGate(gate, cluster));
     }
 
-    /** What everybody is given who asks for a view of the store without more words. */
+    /** Primary, so that components get the view that checks rights by default. */
     @Bean
     @Primary
     KvQueries guardedQueries(KvQueries queries, Security security) {
         return new GuardedQueries(queries, security);
     }
 
-    /** Reads without rights: no caller learns what it reads. */
+    /** Uses the unchecked view, because the data that it reads is never returned to a caller. */
     @Bean
     ResultSizes resultSizes(ObjectProvider<KvQueries> queries) {
         return new ResultSizes(queries.stream()

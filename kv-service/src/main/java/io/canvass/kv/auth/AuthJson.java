@@ -28,7 +28,7 @@ final class AuthJson {
 
     private AuthJson() {}
 
-    /** What a body asks for a token or a certificate to be. */
+    /** The requested properties of a token or certificate. */
     record Wanted(Optional<String> name, Optional<String> certificate, List<String> roles, Optional<String> ttl) {}
 
     /** Reads a body with some of {@code name}, {@code certificate}, {@code roles} and {@code ttl}. */
@@ -42,7 +42,7 @@ final class AuthJson {
                 case "ttl" -> texts[2] = json.text();
                 default -> json.array(() -> {
                     if (roles.size() > ApplyLimits.MAX_PRINCIPAL_ROLES) {
-                        throw json.invalid("is one role too many: at most " + ApplyLimits.MAX_PRINCIPAL_ROLES);
+                        throw json.invalid("exceeds the limit on roles: at most " + ApplyLimits.MAX_PRINCIPAL_ROLES);
                     }
                     roles.add(json.text());
                 });
@@ -53,9 +53,9 @@ final class AuthJson {
     }
 
     /**
-     * What the rotation of a token asks for.
+     * A request to rotate a token.
      *
-     * @param overlap how long the secret before counts
+     * @param overlap how long the previous secret stays valid
      */
     record Rotation(Optional<String> ttl, Optional<String> overlap) {}
 
@@ -69,7 +69,7 @@ final class AuthJson {
         List<Role.Grant> grants = new ArrayList<>();
         read(request, json -> json.object(List.of("rights"), _ -> json.array(() -> {
             if (grants.size() > ApplyLimits.MAX_GRANTS) {
-                throw json.invalid("is one right too many: at most " + ApplyLimits.MAX_GRANTS);
+                throw json.invalid("exceeds the limit on rights: at most " + ApplyLimits.MAX_GRANTS);
             }
             grants.add(grant(json));
         })));
@@ -84,7 +84,7 @@ final class AuthJson {
                 case "right" -> {
                     String word = json.text();
                     right.add(Right.ofWord(word).orElseThrow(() ->
-                            json.invalid("is none of read, write, lock, monitor, backup and admin")));
+                            json.invalid("must be read, write, lock, monitor, backup or admin")));
                 }
                 case "prefix" -> prefix.add(json.utf8());
                 default -> prefix.add(Base64Url.decode(json.text())
@@ -98,7 +98,7 @@ final class AuthJson {
             throw json.invalid("has both prefix and prefix64");
         }
         if (prefix.isEmpty() && right.getFirst().isOnNames()) {
-            throw json.invalid("names no prefix; \"\" stands for all");
+            throw json.invalid("names no prefix; use \"\" for all keys");
         }
         return new Role.Grant(right.getFirst(), prefix.isEmpty() ? Bytes.EMPTY : prefix.getFirst());
     }
@@ -141,7 +141,7 @@ final class AuthJson {
         json.writeEndArray();
     }
 
-    /** Never its hash. */
+    /** Never writes the token's hash. */
     static void principal(JsonGenerator json, Principal principal) {
         json.writeStringProperty("name", principal.name());
         if (principal.credential() instanceof Principal.Credential.Certificate(String identity)) {
@@ -157,7 +157,7 @@ final class AuthJson {
         }
     }
 
-    /** Until when the secret before the newest counts. */
+    /** Writes when the previous secret expires. */
     static void previousExpiry(JsonGenerator json, long untilMillis) {
         json.writeStringProperty("previousExpiresAt", Instant.ofEpochMilli(untilMillis).toString());
     }

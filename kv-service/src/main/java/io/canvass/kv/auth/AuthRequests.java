@@ -55,8 +55,8 @@ import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * {@code /v1/auth}: roles, tokens and certificates. All that changes them is an entry of the log, and judged there. What is
- * listed is as the leader has it, not older.
+ * {@code /v1/auth}: manages roles, tokens and certificates. Changes go through the log and are authorized when applied.
+ * Listings are linearizable.
  */
 @Component
 final class AuthRequests implements Endpoints {
@@ -68,7 +68,7 @@ final class AuthRequests implements Endpoints {
     private static final String AFTER = "after";
     private static final Duration LEAST_TTL = Duration.ofSeconds(1);
     private static final Duration MOST_TTL = Duration.ofDays(3650);
-    /** So long the secret before counts if the request does not say. */
+    /** How long the previous secret stays valid by default. */
     private static final Duration OVERLAP = Duration.ofDays(1);
 
     private static final Access ADMIN = Access.to(Right.ADMIN);
@@ -175,7 +175,7 @@ final class AuthRequests implements Endpoints {
         });
     }
 
-    /** As the leader had it when this was asked; and the caller is an admin by that, too. */
+    /** Returns the latest committed rights, after checking that the caller is still an admin. */
     private AuthState fresh() {
         cluster.awaitFreshness(Consistency.LINEARIZABLE);
         security.requireCurrent(Need.of(Right.ADMIN));
@@ -238,7 +238,7 @@ final class AuthRequests implements Endpoints {
 
     private void makeToken(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        requireNotKept(request, "If its answer is lost, revoke the token and make another one.");
+        requireNotKept(request, "If the response is lost, revoke the token and create a new one.");
         AuthJson.Wanted wanted = AuthJson.wanted(request, List.of("name", "roles", "ttl"));
         String name = wanted.name().orElseThrow(() -> QueryParameters.invalid("The body must have the member 'name'."));
         requireName(name);
@@ -261,11 +261,11 @@ final class AuthRequests implements Endpoints {
         });
     }
 
-    /** @param otherwise what to do when the answer is lost */
+    /** @param otherwise advice for when the response is lost */
     private static void requireNotKept(HttpServletRequest request, String otherwise) {
         if (request.getHeader("Idempotency-Key") != null) {
-            throw QueryParameters.invalid("A token is shown once and kept nowhere, so the answer cannot be given again: send the"
-                    + " request without Idempotency-Key. " + otherwise);
+            throw QueryParameters.invalid("A token is shown once and never stored, so the response cannot be replayed. Send"
+                    + " the request without Idempotency-Key. " + otherwise);
         }
     }
 
@@ -274,7 +274,7 @@ final class AuthRequests implements Endpoints {
         String name = path.substring(TOKENS.length() + 1, path.length() - ROTATE.length());
         requireName(name);
         QueryParameters.parse(request.getQueryString(), List.of());
-        requireNotKept(request, "If its answer is lost, rotate the token again.");
+        requireNotKept(request, "If the response is lost, rotate the token again.");
         AuthJson.Rotation wanted = AuthJson.rotation(request);
         Duration overlap = wanted.overlap()
                 .map(text -> Durations.parse("The body's member 'overlap'", text, Duration.ZERO, MOST_TTL))
@@ -320,7 +320,10 @@ final class AuthRequests implements Endpoints {
         changed(request, response, name, result, state);
     }
 
-    /** While a member is of an earlier release, without what that does not know: a name is enough for it to tell principals apart. */
+    /**
+     * Retries without {@code own_leases} if a member runs a release that lacks the field. Such releases identify principals
+     * by name only.
+     */
     private Result put(PrincipalPut put, Problem.Repeat repeat) {
         try {
             return change(Command.newBuilder().setPrincipalPut(put.toBuilder().setOwnLeases(true)).build(), repeat);
@@ -382,8 +385,8 @@ final class AuthRequests implements Endpoints {
     /** @throws ProblemException 400 {@code invalid-request} */
     private static void requireName(String name) {
         if (!AuthValidity.isName(name)) {
-            throw QueryParameters.invalid("A role, a token or a certificate is named by 1 to 63 letters, digits, '.', '_' or '-',"
-                    + " the first a letter or digit.");
+            throw QueryParameters.invalid("The name of a role, token or certificate must be 1 to 63 letters, digits, '.', '_'"
+                    + " or '-', and start with a letter or digit.");
         }
     }
 

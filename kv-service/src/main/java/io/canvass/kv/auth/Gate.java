@@ -10,7 +10,7 @@ import io.canvass.kv.store.Need;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.stereotype.Component;
 
-/** Asked before each handler, of the own servlet and of Spring's alike, and told after each. */
+/** Authorizes each request before its handler runs, and audits it afterwards. */
 @Component
 public final class Gate {
     private final Security security;
@@ -22,14 +22,14 @@ public final class Gate {
     }
 
     /**
-     * The call that a request is, if it may be made.
+     * Authenticates and authorizes a request.
      *
-     * @throws DeniedException if not
+     * @throws DeniedException if the request is not allowed
      */
     public Call admit(HttpServletRequest request, Access access) {
         Call call = Callers.of(request, security);
         if (!access.isOpen()) {
-            // First who it is: what is wrong with the rest is nobody else's business.
+            // Authenticate first, so that unknown callers learn nothing from validation errors.
             security.requireKnown(call);
             if (security.isOn()) {
                 for (Need need : access.needs().apply(request)) {
@@ -40,12 +40,12 @@ public final class Gate {
         return call;
     }
 
-    /** What to throw where nobody declared who may call this. */
+    /** The denial for a handler that declares no access rule. */
     public DeniedException undeclared(HttpServletRequest request) {
         return security.undeclared(Callers.of(request, security));
     }
 
-    /** A request that was admitted was answered. */
+    /** Audits an admitted request after its response. */
     public void answered(HttpServletRequest request, Access access, int status) {
         boolean changed = switch (request.getMethod()) {
             case "GET", "HEAD", "OPTIONS" -> false;

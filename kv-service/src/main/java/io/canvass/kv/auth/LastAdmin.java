@@ -12,9 +12,9 @@ import io.canvass.kv.store.Right;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns when a change took the right {@code admin} from the last principal that had it, which may be the caller. */
+/** Warns when a change leaves no principal with the {@code admin} right. */
 final class LastAdmin {
-    private static final String WARNING = "No token or certificate has the right 'admin' any more. Only the token of"
+    private static final String WARNING = "No token or certificate has the right 'admin' any more. Only the token in"
             + " kv.security.admin-token-file can change rights or members now.";
     private static final Logger LOG = LoggerFactory.getLogger(LastAdmin.class);
 
@@ -27,7 +27,7 @@ final class LastAdmin {
     }
 
     /**
-     * What to say with the answer to a change that was made.
+     * Returns the warning for the response to a successful change, if one is needed.
      *
      * @param before the rights before the change
      */
@@ -38,7 +38,7 @@ final class LastAdmin {
         try {
             cluster.awaitFreshness(Consistency.LINEARIZABLE);
         } catch (ProblemException e) {
-            // The change was made. An answer that says otherwise would be worse than one without a warning.
+            // The change succeeded. Omitting the warning is better than reporting a failure.
             return Optional.empty();
         }
         if (hasAdmin(security.auth())) {

@@ -19,9 +19,9 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * The gate of all that Spring's servlet serves: controllers, the actuator on either port, the description of the API. Judges the
- * handler that was found and not the path, so that no other spelling of a path comes to the same handler by another rule. What
- * is of no kind that is named here is served to nobody.
+ * Applies the {@link Gate} to the handlers that Spring provides: the actuator on either port, the OpenAPI document and the
+ * error page. It checks the matched handler, so a different spelling of the path cannot bypass it. Any other handler is
+ * denied.
  */
 final class SpringGate implements HandlerInterceptor {
     private static final String ACCESS = SpringGate.class.getName();
@@ -67,7 +67,7 @@ final class SpringGate implements HandlerInterceptor {
         }
     }
 
-    /** Empty: nobody has said who may call it. */
+    /** Returns empty for an unknown kind of handler. */
     static Optional<Access> access(HttpServletRequest request, Object handler) {
         if (handler instanceof HandlerMethod method) {
             if (method.hasMethodAnnotation(OpenToAll.class)) {
@@ -85,14 +85,14 @@ final class SpringGate implements HandlerInterceptor {
                 return Optional.of(Access.OPEN);
             }
             if (request.getMethod().equals("OPTIONS")) {
-                // Spring's own, which tells the methods of a path.
+                // Spring's built-in handler, which lists the methods of a path.
                 return Optional.of(Access.KNOWN);
             }
         }
         return Optional.empty();
     }
 
-    /** By the pattern that was matched, which only the mapping sets. */
+    /** Uses the matched pattern, which the client cannot forge. */
     private static boolean isProbe(HttpServletRequest request) {
         Object pattern = request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE);
         return pattern != null && (pattern.toString().equals("/livez") || pattern.toString().equals("/readyz"));

@@ -1,6 +1,6 @@
 /**
- * Who may call what: the gate before every handler, and the paths under which tokens, certificates, roles and the audit are
- * managed. What rights mean is {@link io.canvass.kv.security.Security}'s.
+ * The gate that authorizes every request, and the endpoints for tokens, certificates, roles and the audit log.
+ * {@link io.canvass.kv.security.Security} defines what rights mean.
  */
 @NullMarked
 package io.canvass.kv.auth;

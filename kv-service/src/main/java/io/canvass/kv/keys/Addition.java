@@ -14,7 +14,7 @@ import io.canvass.kv.store.ApplyLimits;
 import io.canvass.proto.kv.v1.Add;
 import jakarta.servlet.http.HttpServletRequest;
 
-/** What a request asks of a counter. Each member may stand in the query or in the body, but not in both. */
+/** Parses a counter update. Each option may be in the query or in the body, but not in both. */
 final class Addition {
     private static final String ADD = "add";
     private static final String MIN = "min";
@@ -30,7 +30,7 @@ final class Addition {
     private Addition() {}
 
     /**
-     * The command, still without its key.
+     * Returns the command without its key.
      *
      * @throws ProblemException 400 {@code invalid-request}, 413, 415 {@code unsupported-media-type}
      */
@@ -48,7 +48,7 @@ final class Addition {
         }
         SmallJson.read(request, MEMBERS, (name, json) -> {
             if (query.text(name).isPresent()) {
-                throw QueryParameters.invalid("Both the query and the body say '" + name + "'; give one of them.");
+                throw QueryParameters.invalid("Both the query and the body contain '" + name + "'; give one of them.");
             }
             if (name.equals(TTL)) {
                 addition.live("The body's member 'ttl'", json.text());
@@ -93,9 +93,9 @@ final class Addition {
                 return Long.parseLong(text);
             }
         } catch (NumberFormatException e) {
-            // As any other text: told below.
+            // Reported below, like any other invalid number.
         }
-        throw QueryParameters.invalid("The query parameter '" + name + "' is '" + Excerpt.of(text) + "'. It can be " + FORM
+        throw QueryParameters.invalid("The query parameter '" + name + "' is '" + Excerpt.of(text) + "'. It must be " + FORM
                 + ".");
     }
 }

@@ -36,7 +36,7 @@ final class BatchOperations {
         }
     }
 
-    /** Of an operation that writes. */
+    /** The operation must be a write. */
     static Command command(Operation operation) {
         Command.Builder command = Command.newBuilder();
         switch (operation.getKindCase()) {

@@ -33,12 +33,12 @@ import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * One batch: lines are begun while those before them are under way, and answered in their order. A line waits for those before
- * it that name the same key, and one of a range for all; so what a client sees is as if each had waited for the one before. For
- * one thread.
+ * Runs one batch. Lines are pipelined, and their results are returned in order. A line waits for earlier lines with the same
+ * key, and a range delete waits for all earlier lines. The results are therefore the same as if the lines ran one by one. Not
+ * thread-safe.
  */
 final class BatchRun {
-    /** Lines under way; beside that, so many bytes as one transaction may have. */
+    /** The maximum number of lines in flight. Their total size is limited to that of one transaction. */
     static final int MAX_IN_FLIGHT = 64;
 
     private final ClusterCalls cluster;
@@ -52,10 +52,10 @@ final class BatchRun {
     private final Deque<Begun> begun = new ArrayDeque<>();
     private long begunBytes;
 
-    /** @param key empty for a line that names none */
+    /** @param key empty if the line has no single key */
     private record Begun(long line, ByteString key, int bytes, Answer answer) {}
 
-    /** Waits for what became of a line, and writes the members that say it. */
+    /** Waits for a line's result, and returns a writer for its JSON members. */
     private interface Answer {
         Consumer<JsonGenerator> await();
     }
@@ -89,8 +89,8 @@ final class BatchRun {
     }
 
     /**
-     * Who waits for answers gets them. And where the rest of the body is broken, Tomcat lets nothing more be written, or answers
-     * that nothing was done, unless an answer has begun.
+     * Sends results before a read blocks, because the client may be waiting for them. Flushing also commits the response.
+     * Otherwise, if the rest of the body is malformed, Tomcat would discard the results or report that nothing was done.
      */
     private void answerBeforeReading() throws IOException {
         if (lines.number() > 1) {
@@ -106,7 +106,7 @@ final class BatchRun {
         try {
             line = lines.next();
         } catch (ProblemException e) {
-            // No further line can be told from this one.
+            // The start of the next line cannot be found, so the batch ends.
             begin(ByteString.EMPTY, 0, failed(e.problem(), true));
             return false;
         }
@@ -140,7 +140,7 @@ final class BatchRun {
         begunBytes += bytes;
     }
 
-    /** What comes back is not counted when it is asked for: one at a time is. */
+    /** The size of a previous value is not known in advance, so such lines run one at a time. */
     private static boolean returnsPrevious(Operation operation) {
         return operation.getPut().getReturnPrevious() || operation.getDelete().getReturnPrevious();
     }
@@ -182,7 +182,7 @@ final class BatchRun {
         };
     }
 
-    /** Read when it is answered: until then, no later line of this key has begun. */
+    /** The store is read when the result is due. No later line with this key starts before then. */
     private Answer read(ByteString key) {
         CompletableFuture<Void> fresh = cluster.beginRead();
         return () -> {
@@ -233,7 +233,7 @@ final class BatchRun {
                 yield failed(unmet, true).await();
             }
             case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            default -> throw new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
         };
     }
 

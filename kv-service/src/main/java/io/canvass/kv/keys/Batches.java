@@ -25,7 +25,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
-/** {@code POST /v1/batch} (KV-API.md, section 6): single operations, one on a line, each of which succeeds or fails by itself. */
+/** {@code POST /v1/batch}: runs one operation per line. Each succeeds or fails independently. */
 @Component
 final class Batches implements Endpoints {
     private final KvQueries queries;
@@ -62,8 +62,8 @@ final class Batches implements Endpoints {
         QueryParameters.parse(request.getQueryString(), List.of());
         RequestHeaders.requireKeepable(request);
         if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("If-Match and If-None-Match are of one key. In a batch each line has its own"
-                    + " ifRevision or ifExists.");
+            throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. In a batch, use ifRevision or"
+                    + " ifExists on each line.");
         }
         NdjsonLines.requireType(request);
         Optional<ByteString> key = IdempotencyKeys.of(request);

@@ -5,7 +5,7 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.WriteLimits;
 
-/** What is left of the bounds of one request that is made of several operations. For one thread. */
+/** Counts a request's operations and bytes against their limits. Not thread-safe. */
 final class Budget {
     static final String OPERATIONS_PROPERTY = "kv.txn.max-ops";
     static final String BYTES_PROPERTY = "kv.request.max-size";
@@ -30,14 +30,14 @@ final class Budget {
     }
 
     /**
-     * So much of keys and values, as they are stored.
+     * Counts decoded bytes of keys and values.
      *
      * @throws ProblemException 413 {@code too-many-operations}
      */
     void bytes(int size) {
         bytes += size;
         if (bytes > maxBytes) {
-            throw exceeded("The request has " + bytes + " bytes of keys and values so far, decoded; at most " + maxBytes
+            throw exceeded("The request has " + bytes + " or more decoded bytes of keys and values, but at most " + maxBytes
                     + " are allowed.", maxBytes, bytes, BYTES_PROPERTY);
         }
     }

@@ -38,8 +38,8 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /**
- * Counters (KV-API.md, section 6). A counter is the key of its name, whose value is a decimal 64-bit number: a PUT sets it, a
- * watch sees it, and it may have a TTL.
+ * {@code /v1/counters}. A counter is an ordinary key whose value is a decimal 64-bit number. It can be set with PUT, watched
+ * and given a TTL.
  */
 @Component
 final class CounterRequests implements Endpoints {
@@ -72,7 +72,7 @@ final class CounterRequests implements Endpoints {
         response.setHeader("Kv-Store-Revision", Long.toString(lookup.revision()));
         StoredValue entry = lookup.value()
                 .orElseThrow(() -> Problem.of(ProblemType.KEY_NOT_FOUND, "There is no such counter at revision "
-                                + lookup.revision() + " of the store. Nothing was read. The first POST makes it, from 0.")
+                                + lookup.revision() + " of the store. Nothing was read. The first POST creates it, starting from 0.")
                         .asException());
         OptionalLong value = Counters.parse(UnsafeByteOperations.unsafeWrap(entry.value().array()));
         if (value.isEmpty()) {
@@ -125,8 +125,8 @@ final class CounterRequests implements Endpoints {
     private static void requireNoCondition(HttpServletRequest request) {
         RequestHeaders.requireKeepable(request);
         if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("A counter is changed without If-Match and If-None-Match; min and max bound it. With"
-                    + " conditions, use its key under " + KeyPath.TEXT_ROOT + ".");
+            throw QueryParameters.invalid("Counters do not support If-Match or If-None-Match. Use min and max, or write the"
+                    + " key conditionally under " + KeyPath.TEXT_ROOT + ".");
         }
     }
 
@@ -138,7 +138,7 @@ final class CounterRequests implements Endpoints {
     }
 
     private static IllegalStateException unexpected(Result result) {
-        return new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+        return new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
     }
 
     private static ByteString unsafe(Bytes bytes) {

@@ -26,8 +26,8 @@ import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 
 /**
- * One import: entries are gathered into transactions within the bounds of one, which are written one after another. One of them
- * is in memory. For one thread.
+ * Runs one import. It groups entries into transactions and writes them in order, with one transaction in memory at a time.
+ * Not thread-safe.
  */
 final class ImportRun {
     private static final List<String> MEMBERS = List.of("key", "key64", "value", "value64", "revision", "createRevision",
@@ -45,10 +45,10 @@ final class ImportRun {
     private Txn.Builder chunk = Txn.newBuilder();
     private long chunkBytes;
     private long chunks;
-    /** Of the entry that was gathered first, and last. */
+    /** The first and last line numbers of the current transaction. */
     private long chunkStart;
     private long chunkEnd;
-    /** The first line of a transaction that is being written; 0 where none is. */
+    /** The first line of the transaction being written, or 0. */
     private long unwritten;
     private long read;
     private long imported;
@@ -71,40 +71,40 @@ final class ImportRun {
         this.lines = lines;
     }
 
-    /** Entries that are surely written. */
+    /** The number of entries known to be written. */
     long imported() {
         return imported;
     }
 
-    /** Of the store, after the last transaction; 0 if there was none. */
+    /** The store's revision after the last transaction, or 0 if there was none. */
     long revision() {
         return revision;
     }
 
-    /** The one that is wrong, or the first of those that were not written. */
+    /** The number of the invalid line, or of the first line that was not written. */
     long line() {
         return unwritten > 0 ? unwritten : lines.number();
     }
 
-    /** Where it ended, for the beginning of a sentence. */
+    /** Where the import stopped, worded as the start of an error message. */
     String place() {
         return unwritten > 0 && unwritten < chunkEnd
                 ? "In lines " + unwritten + " to " + chunkEnd
                 : "At line " + line();
     }
 
-    /** @throws ProblemException whatever is wrong with a line, or became of a transaction */
+    /** @throws ProblemException if a line is invalid or a transaction fails */
     void run() throws IOException {
         for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
             take(line.get());
         }
         if (headed && !ended) {
-            throw QueryParameters.invalid("The body begins as an export, but lacks its last line, so it was cut short.");
+            throw QueryParameters.invalid("The export was cut short: its last line is missing.");
         }
         write();
     }
 
-    /** What one line says: an entry, or the first or last line of an export. */
+    /** A parsed line: an entry, or the header or trailer of an export. */
     private static final class Line {
         private long version;
         private boolean end;
@@ -143,7 +143,7 @@ final class ImportRun {
             case "export" -> line.version = json.number(1, VERSION);
             case "count" -> line.count = json.number(0, Long.MAX_VALUE);
             case "end" -> line.end = json.isFlag() && json.flag();
-            // What an entry had where it was exported, and which range that was: neither is imported.
+            // The exported revisions, leases and range are not imported.
             default -> json.ignoreScalar();
         }
     }
@@ -160,14 +160,14 @@ final class ImportRun {
             throw json.invalid("is the last line of an export whose first line is missing");
         }
         if (line.count != read) {
-            throw json.invalid("says that the export has " + line.count + " entries, but " + read + " came");
+            throw json.invalid("says that the export has " + line.count + " entries, but " + read + " were received");
         }
         ended = true;
     }
 
     private void add(Put put) {
         protection.require(Bytes.wrap(put.getKey().toByteArray()), "Write it in a transaction that compares the key.");
-        // Here, where the line is known: the transaction would be refused as a whole.
+        // Check now, so that the error can name the line. Later, the whole transaction would be rejected.
         cluster.requireAllowed(Command.newBuilder().setPut(put).build());
         int bytes = put.getKey().size() + put.getValue().size();
         if (chunk.getThenCount() == bounds.maxTxnOperations()
@@ -207,7 +207,7 @@ final class ImportRun {
                 revision = result.getRevision();
             }
             case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            default -> throw new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
         }
     }
 }

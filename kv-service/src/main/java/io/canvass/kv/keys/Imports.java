@@ -28,7 +28,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** {@code POST /v1/import} (KV-API.md, section 6): the entries that {@code GET /v1/export} gives, in transactions. */
+/** {@code POST /v1/import}: writes the output of {@code GET /v1/export} as a series of transactions. */
 @Component
 final class Imports implements Endpoints {
     private final ClusterCalls cluster;
@@ -55,8 +55,8 @@ final class Imports implements Endpoints {
         QueryParameters.parse(request.getQueryString(), List.of());
         RequestHeaders.requireKeepable(request);
         if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("If-Match and If-None-Match are of one key; an import overwrites. A batch (POST"
-                    + " /v1/batch) has conditions.");
+            throw QueryParameters.invalid("An import always overwrites, and does not support If-Match or If-None-Match. For"
+                    + " conditional writes, use POST /v1/batch.");
         }
         NdjsonLines.requireType(request);
         Optional<ByteString> key = IdempotencyKeys.of(request);
@@ -77,14 +77,14 @@ final class Imports implements Endpoints {
         }
     }
 
-    /** What was written before stays, so the import as a whole is not one that was not applied. */
+    /** Earlier transactions are not rolled back, so the outcome of a partial import is {@code unknown}. */
     private static ProblemException broken(Problem problem, ImportRun run) {
         ProblemType.Outcome outcome = run.imported() > 0 ? ProblemType.Outcome.UNKNOWN : problem.outcome();
-        String detail = run.place() + " the import ended: " + problem.detail() + " "
+        String detail = run.place() + " the import stopped: " + problem.detail() + " "
                 + (run.imported() == 0
-                        ? "No entry before was written."
-                        : "The first " + run.imported() + " entries were written and stay.")
-                + " The import can be sent again as a whole: it writes the same once more.";
+                        ? "No earlier entries were written."
+                        : "The first " + run.imported() + " entries were written and remain.")
+                + " You can safely send the whole import again.";
         return new Problem(
                         problem.reference(), problem.status(), problem.title(), detail, outcome, problem.retryable(),
                         problem.headers(), json -> {

@@ -17,7 +17,7 @@ import io.canvass.kv.store.KeySpan;
 import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.raft.core.Bytes;
 
-/** Which keys are to be deleted: a prefix, a half-open run, or, if that is said, all. */
+/** Parses the range of a delete: a prefix, a half-open interval, or explicitly all keys. */
 final class KeyRanges {
     static final String ALL = "all";
     static final List<String> PARAMETERS =
@@ -35,8 +35,8 @@ final class KeyRanges {
     }
 
     /**
-     * @param invalid makes the refusal of a predicate, such as "names a prefix and a start"
-     * @throws ProblemException that refusal; 400 {@code refusing-to-delete-everything}
+     * @param invalid builds the error from a phrase such as "names a prefix and a start"
+     * @throws ProblemException that error, or 400 {@code refusing-to-delete-everything}
      */
     static KeyRange of(
             Optional<Bytes> prefix,
@@ -45,19 +45,18 @@ final class KeyRanges {
             boolean all,
             Function<String, ProblemException> invalid) {
         if (prefix.isPresent() && (start.isPresent() || end.isPresent())) {
-            throw invalid.apply("names a prefix and a start or an end, of which only one can count");
+            throw invalid.apply("cannot combine a prefix with a start or an end");
         }
         boolean bounded = isSomething(prefix) || isSomething(start) || end.isPresent();
         if (all) {
             if (bounded) {
-                throw invalid.apply("names a range and says all, of which only one can count");
+                throw invalid.apply("cannot combine a range with 'all'");
             }
             return KeyRange.newBuilder().setUnbounded(true).build();
         }
         if (!bounded) {
-            throw Problem.of(ProblemType.REFUSING_TO_DELETE_EVERYTHING, "Neither a prefix nor a start nor an end of at least"
-                            + " one byte is named, so that would be all keys of the store. Nothing was done. Name a prefix,"
-                            + " or say all=true.")
+            throw Problem.of(ProblemType.REFUSING_TO_DELETE_EVERYTHING, "Without a non-empty prefix, start or end, this"
+                    + " request would delete every key. Nothing was done. Specify a prefix, or add all=true.")
                     .asException();
         }
         if (prefix.isPresent()) {
@@ -71,7 +70,7 @@ final class KeyRanges {
         return (end.isPresent() ? range.setEnd(unsafe(end.get())) : range.setUnbounded(true)).build();
     }
 
-    /** @param range as made here */
+    /** @param range a range created by this class */
     static KeySpan span(KeyRange range) {
         Bytes start = Bytes.wrap(range.getStart().toByteArray());
         if (range.hasEnd()) {

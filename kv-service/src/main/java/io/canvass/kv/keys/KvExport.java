@@ -23,10 +23,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
-/**
- * {@code GET /v1/export?prefix=}: all keys and values of one revision, in a form that {@code POST /v1/import} reads
- * (KV-API.md, section 6).
- */
+/** {@code GET /v1/export?prefix=}: streams keys and values at one revision, in the format that {@code POST /v1/import} reads. */
 @Component
 final class KvExport implements Endpoints {
     static final String PATH = "/v1/export";
@@ -60,7 +57,7 @@ final class KvExport implements Endpoints {
         OptionalLong revision = terms.revision();
         streams.send(
                 revision.isPresent() ? first.at(revision.getAsLong()) : first,
-                // Of a prefix, or of everything, the start is the prefix.
+                // An export's range always starts at its prefix.
                 new NdJson.Export(span.start()),
                 read -> {
                     Replies.stamp(request, response, cluster.view());

@@ -19,7 +19,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code GET /v1/kv/{key}?history=true}: what a key held, newest first, as far as it is kept (KV-API.md, section 3). */
+/** {@code GET /v1/kv/{key}?history=true}: lists a key's retained versions, newest first. */
 final class KvHistory {
     static final String PARAMETER = "history";
     static final String LIMIT = "limit";
@@ -39,7 +39,7 @@ final class KvHistory {
             Bytes key, QueryParameters query, ReadTerms terms, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         query.requireAbsent("a history is always JSON", "format");
-        query.requireAbsent("a history is of all revisions; before says where it begins", ReadTerms.REVISION);
+        query.requireAbsent("use 'before' to choose where the history starts", ReadTerms.REVISION);
         int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
 

@@ -27,10 +27,7 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/**
- * {@code GET /v1/kv?prefix=}: a page of keys and values, as one consistent view; how many there are; or, as {@code
- * application/x-ndjson}, all of them (KV-API.md, section 3).
- */
+/** {@code GET /v1/kv?prefix=}: returns a consistent page of a range, its key count, or the whole range as NDJSON. */
 @Component
 final class KvPages implements Endpoints {
     static final String PATH = "/v1/kv";
@@ -98,7 +95,7 @@ final class KvPages implements Endpoints {
                 query.text(PageCursor.PARAMETER).map(text -> PageCursor.parse(text, range));
         cursor.ifPresent(given -> requireSame(terms.revision(), given));
 
-        // A node that is behind the one that gave the cursor catches up first.
+        // If this node is behind the one that issued the cursor, it catches up first.
         Freshness freshness = cluster.awaitFreshness(
                 request, cursor.map(given -> terms.atLeast(given.revision())).orElse(terms));
         KvQueries.RangePage page = reader.range(cursor
@@ -117,8 +114,8 @@ final class KvPages implements Endpoints {
 
     private static void requireSame(OptionalLong revision, PageCursor cursor) {
         if (revision.isPresent() && revision.getAsLong() != cursor.revision()) {
-            throw QueryParameters.invalid("The cursor is of revision " + cursor.revision() + ", and the parameter '"
-                    + ReadTerms.REVISION + "' is " + revision.getAsLong() + ". All pages are of one revision.");
+            throw QueryParameters.invalid("The cursor is for revision " + cursor.revision() + ", but the parameter '"
+                    + ReadTerms.REVISION + "' is " + revision.getAsLong() + ". All pages must use the same revision.");
         }
     }
 
@@ -165,8 +162,8 @@ final class KvPages implements Endpoints {
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
-        query.requireAbsent("a stream is of the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
-        query.requireAbsent("it is for pages", RangeRequest.COUNT_ONLY, RangeRequest.SEPARATOR);
+        query.requireAbsent("a stream returns the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
+        query.requireAbsent("it applies only to pages", RangeRequest.COUNT_ONLY, RangeRequest.SEPARATOR);
         Freshness freshness = cluster.awaitFreshness(request, terms);
         streams.send(
                 range.query(limits.maxPageItems(), limits.maxPageBytes(), terms.revision()),

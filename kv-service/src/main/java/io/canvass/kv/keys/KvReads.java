@@ -39,8 +39,8 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code GET} and {@code HEAD} of one key (KV-API.md, section 3). The body is the value; {@code format=json} is another
- * URL and so another representation, which is why both may have the same strong ETag.
+ * {@code GET} and {@code HEAD} for one key. The body is the raw value. {@code format=json} has a different URL, so both
+ * representations may share a strong ETag.
  */
 @Component
 final class KvReads implements Endpoints {
@@ -80,7 +80,7 @@ final class KvReads implements Endpoints {
             history.get(key, query, terms, request, response);
             return;
         }
-        query.requireAbsent("it belongs to history=true", KvHistory.LIMIT, KvHistory.BEFORE);
+        query.requireAbsent("it requires history=true", KvHistory.LIMIT, KvHistory.BEFORE);
         Format format = Format.of(query);
         RequestHeaders.requireAccepts(request, format.mediaType, format.advice);
         Condition condition = Condition.of(request);
@@ -88,7 +88,7 @@ final class KvReads implements Endpoints {
         if (terms.revision().isEmpty()) {
             wait = longPoll.of(request, query);
         } else {
-            query.requireAbsent("what stood at a revision never changes", LongPoll.PARAMETER);
+            query.requireAbsent("a past revision never changes", LongPoll.PARAMETER);
         }
 
         Freshness freshness = cluster.awaitFreshness(request, terms);
@@ -121,7 +121,7 @@ final class KvReads implements Endpoints {
             switch (condition) {
                 case Condition.MustNotExist unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
                 case Condition.NoneOf unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
-                case Condition.None unmet -> throw new IllegalStateException("No condition always holds");
+                case Condition.None unmet -> throw new IllegalStateException("An empty condition cannot fail");
                 case Condition.MustExist unmet -> throw conflict(entry, request);
                 case Condition.AnyOf unmet -> throw conflict(entry, request);
             }
@@ -129,7 +129,7 @@ final class KvReads implements Endpoints {
         }
         switch (format) {
             case RAW -> {
-                // Whoever stores HTML here must not get it run in this service's origin (CVE-2020-25864).
+                // Browsers must not run stored HTML in this service's origin (CVE-2020-25864).
                 response.setHeader("Content-Security-Policy", "sandbox");
                 Replies.send(response, format.mediaType, entry.value().array());
             }
@@ -138,7 +138,7 @@ final class KvReads implements Endpoints {
         }
     }
 
-    /** As it was granted or last set: only the leader knows what is left of it. It may be gone by now. */
+    /** Reports the full TTL, because only the leader knows the remaining time. The lease may have expired since the read. */
     private void describeLease(long lease, HttpServletResponse response) {
         reader.lease(lease).ifPresent(info -> response.setHeader(
                 "Kv-Ttl", Durations.format(Duration.ofMillis(info.getTtlMillis()))));
@@ -146,9 +146,8 @@ final class KvReads implements Endpoints {
 
     private static ProblemException notFound(long revision) {
         return Problem.of(ProblemType.KEY_NOT_FOUND, "There is no such key at revision " + revision
-                + " of the store. Nothing was read. Write it with PUT, or list what exists with GET"
-                + " /v1/kv?prefix=.")
-                // With it, a long poll waits for the key.
+                + " of the store. Nothing was read. Create it with PUT, or list the keys with GET /v1/kv?prefix=.")
+                // A long poll can use this tag to wait for the key to be created.
                 .withHeader("ETag", EntityTags.format(0))
                 .asException();
     }
@@ -178,7 +177,7 @@ final class KvReads implements Endpoints {
                 return JSON;
             }
             throw QueryParameters.invalid("The query parameter 'format' is '" + Excerpt.of(word.get())
-                    + "'. It can be json; without it the answer is the value itself.");
+                    + "'. Use format=json, or omit it to get the raw value.");
         }
     }
 }

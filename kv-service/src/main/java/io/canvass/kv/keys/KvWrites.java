@@ -45,10 +45,10 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code PUT} and {@code DELETE} of one key (KV-API.md, section 3). Everything that the headers and the URL can be
- * refused for is refused before the body is read, so a client that waits for {@code 100 Continue} need not send it.
+ * {@code PUT} and {@code DELETE} for one key. The URL and headers are validated before the body is read, so a client that
+ * waits for {@code 100 Continue} does not upload a value in vain.
  *
- * <p>A created key is answered 201 without {@code Location}: the key's URL is the request's (RFC 9110, section 15.3.2).
+ * <p>A 201 response has no {@code Location}, because the key's URL is the request's URL (RFC 9110, section 15.3.2).
  */
 @Component
 final class KvWrites implements Endpoints {
@@ -111,13 +111,13 @@ final class KvWrites implements Endpoints {
         }
     }
 
-    /** How long the key lives. */
+    /** Sets the key's TTL or lease. */
     private static void live(Put.Builder put, QueryParameters query) {
         Optional<String> ttl = query.text(TTL);
         Optional<String> lease = query.text(LEASE);
         if (ttl.isPresent() && lease.isPresent()) {
-            throw QueryParameters.invalid("The query has both 'ttl' and 'lease'. ttl grants the key a lease of its own, so"
-                    + " only one of them can count.");
+            throw QueryParameters.invalid("The query has both 'ttl' and 'lease'. Use only one, because 'ttl' creates a new"
+                    + " lease for the key.");
         }
         ttl.ifPresent(text -> put.setTtlMillis(Durations.parse(
                         "The query parameter 'ttl'", text, Duration.ofMillis(1),
@@ -132,7 +132,7 @@ final class KvWrites implements Endpoints {
         Bytes key = KeyPath.parse(RawPath.of(request), limits.maxKeyBytes());
         RequestHeaders.requireKeepable(request);
         boolean wantsPrevious = query.flag(PREV);
-        // Both at once cannot be had; a preference may be passed over (RFC 7240), what the URL asks for may not.
+        // prev=true needs a body. It wins, because a server may ignore a preference (RFC 7240).
         boolean minimal = !wantsPrevious && RequestHeaders.prefersMinimal(request);
         Condition condition = Condition.of(request);
         if (condition instanceof Condition.None) {
@@ -189,10 +189,10 @@ final class KvWrites implements Endpoints {
     }
 
     private static IllegalStateException unexpected(Result result) {
-        return new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+        return new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
     }
 
-    /** Protobuf's pair of {@code has} and {@code get} as one value. */
+    /** Combines protobuf's {@code has} and {@code get} into an Optional. */
     private static Optional<StoredValue> stored(boolean present, KeyValue entry) {
         return present ? Optional.of(stored(entry)) : Optional.empty();
     }
@@ -201,11 +201,11 @@ final class KvWrites implements Endpoints {
         return WriteRefusals.stored(entry);
     }
 
-    /** Without a copy: {@link Bytes} promises that nobody writes to the array. */
+    /** Avoids a copy. The array inside {@link Bytes} is never modified. */
     private static ByteString unsafe(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 
-    /** @param minimal whether the answer is to be 204 */
+    /** @param minimal whether to respond with 204 */
     private record Ask(Bytes key, Condition condition, boolean wantsPrevious, boolean minimal) {}
 }

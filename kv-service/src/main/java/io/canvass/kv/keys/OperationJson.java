@@ -25,8 +25,8 @@ import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One operation as JSON has it: {@code {"put":{…}}}, {@code {"delete":{…}}} or {@code {"get":{…}}}. Keys and values are text, or
- * base64 in {@code key64} (as it follows {@code /v1/kv64/}) and {@code value64} (as answers have it). For one thread.
+ * Parses one operation: {@code {"put":{…}}}, {@code {"delete":{…}}} or {@code {"get":{…}}}. Binary keys use {@code key64}
+ * (base64url), and binary values use {@code value64} (base64). Not thread-safe.
  */
 final class OperationJson {
     static final List<String> KINDS = List.of("put", "delete", "get");
@@ -44,7 +44,7 @@ final class OperationJson {
     private final Budget budget;
     private final boolean conditional;
 
-    /** Without conditions of their own: a transaction compares. */
+    /** For transactions, whose operations have no conditions of their own. */
     OperationJson(JsonReader json, ApiLimits limits, Budget budget) {
         this(json, limits, budget, false);
     }
@@ -56,7 +56,7 @@ final class OperationJson {
         this.conditional = conditional;
     }
 
-    /** Puts and deletes may say {@code ifRevision}, as If-Match with one tag, or {@code ifExists}. */
+    /** For batches, whose puts and deletes may have {@code ifRevision} or {@code ifExists}. */
     static OperationJson conditional(JsonReader json, ApiLimits limits, Budget budget) {
         return new OperationJson(json, limits, budget, true);
     }
@@ -65,18 +65,18 @@ final class OperationJson {
         return Stream.concat(members.stream(), CONDITIONS.stream()).toList();
     }
 
-    /** The longest string that a key or a value within the limits can be. */
+    /** The maximum length of a valid key or value in base64. */
     static int maxTextChars(ApiLimits limits) {
         return Math.max(limits.maxValueBytes(), limits.maxKeyBytes()) / 3 * 4 + 8;
     }
 
-    /** The operation that is next, an object of one member. */
+    /** Reads the next operation, an object with one member. */
     Operation read() {
         budget.operation();
         Operation.Builder operation = Operation.newBuilder();
         json.object(KINDS, kind -> {
             if (operation.getKindCase() != Operation.KindCase.KIND_NOT_SET) {
-                throw json.invalid("is a second kind: an operation is one of put, delete and get");
+                throw json.invalid("is a second operation in one object; use only one of put, delete and get");
             }
             switch (kind) {
                 case "put" -> operation.setPut(put());
@@ -85,7 +85,7 @@ final class OperationJson {
             }
         });
         if (operation.getKindCase() == Operation.KindCase.KIND_NOT_SET) {
-            throw json.invalid("says nothing of what to do: an operation is one of put, delete and get");
+            throw json.invalid("is empty; it needs one of put, delete and get");
         }
         return operation.build();
     }
@@ -109,8 +109,7 @@ final class OperationJson {
 
     private String once(Put.Builder put, String name) {
         if (put.getLifeCase() != Put.LifeCase.LIFE_NOT_SET) {
-            throw json.invalid("is one too many: ttl grants a lease of the key's own, so '" + name + "' cannot stand beside"
-                    + " the other");
+            throw json.invalid("is not allowed, because ttl and lease cannot be combined; remove '" + name + "'");
         }
         return json.text();
     }
@@ -137,7 +136,7 @@ final class OperationJson {
         boolean all = flags[1];
         if (slots.key == null) {
             if (prev || conditions.found().isPresent()) {
-                throw json.invalid("asks for prev or has a condition, which single keys have, of a range");
+                throw json.invalid("deletes a range, but prev and conditions apply only to single keys");
             }
             operation.setDeleteRange(KeyRanges.of(slots.prefix(), slots.start(), slots.end(), all, json::invalid));
             return;
@@ -161,7 +160,7 @@ final class OperationJson {
                 .orElseThrow(() -> json.invalid("is '" + Excerpt.of(text) + "'. It must be " + LeaseIds.FORM));
     }
 
-    /** At most one of those that an operation may have. */
+    /** Reads an operation's optional condition. */
     private final class Conditions {
         private @Nullable Precondition precondition;
 
@@ -185,7 +184,7 @@ final class OperationJson {
         }
     }
 
-    /** The keys and the value of one object, each of which has two spellings. */
+    /** Collects the keys and the value of one object. Each has a text form and a base64 form. */
     final class Slots {
         private @Nullable Bytes key;
         private @Nullable Bytes prefix;
@@ -258,7 +257,7 @@ final class OperationJson {
 
         private Bytes single(@Nullable Bytes before, Bytes read) {
             if (before != null) {
-                throw json.invalid("says again what its other spelling says; give one of the two");
+                throw json.invalid("is given both as text and as base64; give one of the two");
             }
             budget.bytes(read.size());
             return read;

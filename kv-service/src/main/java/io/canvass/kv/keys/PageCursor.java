@@ -13,9 +13,9 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.raft.core.Bytes;
 
 /**
- * Where a page ended: the revision that all pages show, and the last key or folder. Clients hold it as base64url and
- * hand it back to any node. It begins with a check of itself and of the range that it belongs to: no protection against
- * forgery, which would gain nothing, but against mistakes. Immutable.
+ * The position after a page: the revision of all pages, and the last key or folder. Clients receive it as base64url and can
+ * send it to any node. A checksum over the cursor and its range catches mistakes. It does not prevent forgery, which would
+ * gain a client nothing.
  */
 record PageCursor(long revision, Bytes last) {
     static final String PARAMETER = "cursor";
@@ -33,15 +33,14 @@ record PageCursor(long revision, Bytes last) {
                 .array()));
     }
 
-    /** @throws ProblemException 400 {@code invalid-request} if it is none, or one of another range */
+    /** @throws ProblemException 400 {@code invalid-request} if the cursor is malformed or belongs to another range */
     static PageCursor parse(String text, RangeRequest range) {
         return Base64Url.decode(text)
                 .filter(bytes -> bytes.size() > HEAD_BYTES)
                 .flatMap(bytes -> decode(bytes.array(), range))
-                .orElseThrow(() -> QueryParameters.invalid("The query parameter '" + PARAMETER + "' is not one that a"
-                        + " page of this range gave: it is damaged, or the prefix, start, end, order or separator is another"
-                        + " one. Repeat the request that gave it with nothing but the cursor added, or follow the"
-                        + " header Link."));
+                .orElseThrow(() -> QueryParameters.invalid("The query parameter '" + PARAMETER + "' is damaged, or belongs to"
+                        + " a different prefix, start, end, order or separator. Repeat the original request with only the"
+                        + " cursor added, or follow the Link header."));
     }
 
     private static Optional<PageCursor> decode(byte[] bytes, RangeRequest range) {
@@ -78,7 +77,7 @@ record PageCursor(long revision, Bytes last) {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java platform has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

@@ -10,7 +10,7 @@ import io.canvass.kv.store.KeySpan;
 import io.canvass.raft.core.Bytes;
 import org.springframework.stereotype.Component;
 
-/** Keys that the operator has protected from being overwritten blindly (RFC 6585, section 3). Thread-safe. */
+/** Rejects unconditional writes to the prefixes that the operator has protected (RFC 6585, section 3). Thread-safe. */
 @Component
 final class Protection {
     private static final String PROPERTY = "kv.require-precondition-prefixes";
@@ -35,19 +35,19 @@ final class Protection {
     /** @throws ProblemException 428 {@code precondition-required} if the key is protected */
     void require(Bytes key, String advice) {
         if (holds(key)) {
-            throw refusal("The key begins as " + PROPERTY + " says", advice);
+            throw refusal("The key has a prefix that " + PROPERTY + " lists", advice);
         }
     }
 
     /**
-     * A range is deleted without a look at its keys, so none of them may be protected.
+     * A range delete is unconditional, so it must not overlap a protected prefix.
      *
      * @throws ProblemException 428 {@code precondition-required}
      */
     void require(KeySpan span) {
         for (KeySpan prefix : prefixes) {
             if (meet(prefix, span)) {
-                throw refusal("The range has room for keys that begin as " + PROPERTY + " says",
+                throw refusal("The range overlaps a prefix that " + PROPERTY + " lists",
                         "Delete its keys one by one, each with If-Match, or in a transaction that compares them.");
             }
         }
@@ -58,8 +58,8 @@ final class Protection {
     }
 
     private static ProblemException refusal(String what, String advice) {
-        return Problem.of(ProblemType.PRECONDITION_REQUIRED, what + ": such keys are not overwritten or deleted without a"
-                        + " precondition. Nothing was done. " + advice)
+        return Problem.of(ProblemType.PRECONDITION_REQUIRED, what + ". Writing or deleting such keys requires a precondition."
+                + " Nothing was done. " + advice)
                 .withMembers(json -> json.writeStringProperty("property", PROPERTY))
                 .asException();
     }

@@ -15,11 +15,11 @@ import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
 
 /**
- * Counts a range, of whatever size, at one revision: slice by slice, so that memory is constant, nothing of the store
- * is held for long, and the request's time is kept.
+ * Counts a range of any size at one revision. Counting in slices keeps memory constant, holds store resources only briefly
+ * and lets the request time out.
  */
 final class RangeCounts {
-    /** Some ten milliseconds. */
+    /** A slice takes about ten milliseconds. */
     private static final int SLICE = 10_000;
 
     private final KvQueries reader;
@@ -33,11 +33,11 @@ final class RangeCounts {
     }
 
     /**
-     * @param startNanos when the request's time began
-     * @throws ProblemException 503 {@code overloaded} if the time is over before the end is reached
+     * @param startNanos when the request started
+     * @throws ProblemException 503 {@code overloaded} if the count times out
      */
     Count count(RangeRequest range, ReadTerms terms, long startNanos) {
-        // How many keys there are in all is known; anything else has to be walked.
+        // The store tracks its total key count. Any other count needs a scan.
         boolean isKnown = range.span().equals(KeySpan.ALL)
                 && range.separator().isEmpty()
                 && terms.revision().isEmpty();
@@ -60,7 +60,7 @@ final class RangeCounts {
     private static ProblemException tooLong(ReadTerms terms, long count) {
         return Problem.of(ProblemType.OVERLOADED, "The range was not counted within "
                         + Durations.format(terms.timeout()) + " (kv.request.timeout); it has more than " + count
-                        + " keys. Nothing was changed. Count narrower ranges, ask another node, or take it all as "
+                        + " keys. Nothing was changed. Count smaller ranges, use another node, or stream the range as "
                         + NdJson.MEDIA_TYPE + ".")
                 .asException();
     }

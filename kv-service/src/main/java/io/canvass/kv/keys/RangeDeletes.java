@@ -31,7 +31,10 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** {@code DELETE} of a range of keys, in one revision or, with {@code partial}, as many as one entry may. */
+/**
+ * {@code DELETE /v1/kv}: deletes a range in one revision. With {@code partial}, it deletes as many keys as one log entry
+ * allows.
+ */
 @Component
 final class RangeDeletes implements Endpoints {
     private static final String DRY_RUN = "dry-run";
@@ -63,8 +66,8 @@ final class RangeDeletes implements Endpoints {
         boolean dryRun = query.flag(DRY_RUN);
         boolean partial = query.flag(PARTIAL);
         if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("If-Match and If-None-Match are of one key, and this is a range. A transaction"
-                    + " (POST /v1/txn) can compare keys and delete a range.");
+            throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. To delete a range conditionally,"
+                    + " use a transaction (POST /v1/txn).");
         }
         if (dryRun) {
             count(range, request, response);
@@ -78,7 +81,7 @@ final class RangeDeletes implements Endpoints {
         switch (result.getOutcomeCase()) {
             case DELETED -> deleted(result, partial, request, response);
             case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            default -> throw new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
         }
     }
 
@@ -96,7 +99,7 @@ final class RangeDeletes implements Endpoints {
         }));
     }
 
-    /** Counts as far as one entry may delete, and says whether there are more. */
+    /** Counts up to the limit for one delete, and reports whether there are more keys. */
     private void count(KeyRange range, HttpServletRequest request, HttpServletResponse response) throws IOException {
         cluster.awaitFreshness(Consistency.LINEARIZABLE);
         KvQueries.RangePage page = queries.range(RangeQuery.of(KeyRanges.span(range), ApplyLimits.MAX_DELETED_KEYS, 0)

@@ -14,7 +14,7 @@ import io.canvass.kv.store.RangeQuery.Content;
 import io.canvass.kv.store.RangeQuery.Order;
 import io.canvass.raft.core.Bytes;
 
-/** Which keys are asked for and what is shown of them; not how many at once, and not of which revision. Immutable. */
+/** The keys, order and content of a range read, without its page size and revision. */
 record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> separator) {
     static final String REVERSE = "reverse";
     static final String KEYS_ONLY = "keys-only";
@@ -40,7 +40,7 @@ record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> 
         }
         if (keys) {
             throw QueryParameters.invalid("The query parameters '" + KEYS_ONLY + "' and '" + COUNT_ONLY
-                    + "' are both true; one answer is keys, or how many.");
+                    + "' cannot both be true.");
         }
         return Content.COUNT;
     }
@@ -49,12 +49,12 @@ record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> 
         Bytes separator = Bytes.ofUtf8(text);
         if (separator.size() == 0 || separator.size() > maxBytes) {
             throw QueryParameters.invalid("The query parameter '" + SEPARATOR + "' is " + separator.size()
-                    + " bytes long. It can have 1 to " + maxBytes + ".");
+                    + " bytes long. Its length must be 1 to " + maxBytes + ".");
         }
         return separator;
     }
 
-    /** @param revision empty: as it stands */
+    /** @param revision empty for the latest revision */
     RangeQuery query(int limit, long maxBytes, OptionalLong revision) {
         return new RangeQuery(span, limit, maxBytes, order, content, separator, revision, Optional.empty());
     }

@@ -29,9 +29,9 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.stereotype.Component;
 
 /**
- * Sends whole ranges, of whatever size, line by line: page after page at the first page's revision, so that memory is
- * constant and the store goes on meanwhile. A client that takes nothing for {@code server.tomcat.connection-timeout} is
- * hung up on. What goes wrong after the beginning is the last line; one that is neither that nor the end was cut off.
+ * Streams a range of any size as NDJSON. It reads page by page at one revision, so memory is constant and writes continue. A
+ * client that reads nothing for {@code server.tomcat.connection-timeout} is disconnected. The last line is a trailer or an
+ * error. A stream with neither was cut off.
  */
 @Component
 final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
@@ -63,13 +63,13 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
                 .register(meters));
     }
 
-    /** Before the web server waits for the requests under way. */
+    /** Runs before the web server waits for requests in progress. */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         close();
     }
 
-    /** Those under way end with a problem once their clients have taken what is written; further ones are refused. */
+    /** Rejects new streams. Open streams end with a problem after their current page. */
     void close() {
         closing = true;
     }
@@ -79,13 +79,13 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     }
 
     /**
-     * Returns when the last line is sent.
+     * Sends the whole range.
      *
-     * @param first the first page
-     * @param headers sets those that depend on the revision
-     * @throws ProblemException 503 {@code overloaded} or {@code draining} before anything is sent, or what reading the
-     *     first page throws
-     * @throws IOException if the client has gone
+     * @param first the query for the first page
+     * @param headers sets the headers that depend on the revision
+     * @throws ProblemException before anything is sent: 503 {@code overloaded} or {@code draining}, or an error from the
+     *     first page
+     * @throws IOException if the client disconnects
      */
     void send(
             RangeQuery first,
@@ -103,7 +103,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
             headers.accept(page.revision());
             response.setContentType(NdJson.MEDIA_TYPE);
             response.setHeader("X-Content-Type-Options", "nosniff");
-            // Tomcat would leave the body out, but only once all of it has been read.
+            // Tomcat would drop the body for HEAD, but the whole range would still be read.
             if (!request.getMethod().equals("HEAD")) {
                 write(first, page, lines, request, response.getOutputStream());
             }
@@ -128,7 +128,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
                 out.write(lines.item(item));
                 count++;
             }
-            // Here a client that has gone is noticed, however little there was to send.
+            // Flushing detects a disconnected client, even if the page was small.
             out.flush();
             if (!page.more()) {
                 out.write(lines.last(first.revision(), count));
@@ -146,21 +146,20 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     }
 
     private void breakOff(RuntimeException failure, HttpServletRequest request, OutputStream out) throws IOException {
-        log.debug("Request {}: the stream was broken off", RequestIds.of(request), failure);
+        log.debug("Request {}: the stream was aborted", RequestIds.of(request), failure);
         out.write(replies.errorLine(request, problems.problemOf(request, failure)));
     }
 
     private void requireNotClosing() {
         if (closing) {
-            throw Problem.of(ProblemType.DRAINING, "This node is stopping. What was sent is incomplete. Send the request"
-                            + " to another node.").asException();
+            throw Problem.of(ProblemType.DRAINING, "This node is stopping, so the response is incomplete. Send the request to"
+                    + " another node.").asException();
         }
     }
 
     private ProblemException tooMany() {
-        return Problem.of(ProblemType.OVERLOADED, limits.maxOpen() + " ranges are being streamed from this node, as many"
-                        + " as may (" + StreamLimits.MAX_OPEN_PROPERTY + "). Nothing was read. Send the request again"
-                        + " later or to another node, or take pages.")
+        return Problem.of(ProblemType.OVERLOADED, limits.maxOpen() + " ranges are being streamed from this node, which is the limit (" + StreamLimits.MAX_OPEN_PROPERTY + "). Nothing was read. Retry later, use another node,"
+                        + " or read in pages.")
                 .withMembers(json -> {
                     json.writeNumberProperty("limit", limits.maxOpen());
                     json.writeStringProperty("property", StreamLimits.MAX_OPEN_PROPERTY);

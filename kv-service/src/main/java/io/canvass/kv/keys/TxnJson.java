@@ -16,7 +16,7 @@ import io.canvass.proto.kv.v1.Compare.Relation;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;
 
-/** A transaction as JSON has it (KV-API.md, section 6): {@code if}, {@code then} and {@code else}. For one thread. */
+/** Parses a transaction: {@code if}, {@code then} and {@code else}. Not thread-safe. */
 final class TxnJson {
     private static final List<String> MEMBERS = List.of("if", "then", "else");
     private static final List<String> COMPARE = List.of("key", "key64", "revision", "createRevision", "version", "value",
@@ -51,7 +51,7 @@ final class TxnJson {
             }
         });
         if (txn.getCompareCount() + txn.getThenCount() + txn.getOtherwiseCount() == 0) {
-            throw json.invalid("asks for nothing: give then, or if, or both");
+            throw json.invalid("is an empty transaction; add 'if', 'then' or both");
         }
         json.end();
         return txn.build();
@@ -65,7 +65,7 @@ final class TxnJson {
                 ByteString key = operation.hasPut() ? operation.getPut().getKey() : operation.getDelete().getKey();
                 String before = written.putIfAbsent(key, json.subject());
                 if (before != null) {
-                    throw json.invalid("writes a key that is written before, by t" + before.substring(1)
+                    throw json.invalid("writes the same key as t" + before.substring(1)
                             + "; a transaction writes each key at most once");
                 }
             }
@@ -92,7 +92,7 @@ final class TxnJson {
 
     private void target(Compare.Builder compare, String name) {
         if (compare.getTargetCase() != Compare.TargetCase.TARGET_NOT_SET) {
-            throw json.invalid("is a second comparison; each is an element of its own");
+            throw json.invalid("is a second comparison; put each in its own array element");
         }
         if (name.equals("exists")) {
             compare.setRelation(Relation.EQUAL).setExists(json.flag());
@@ -100,7 +100,7 @@ final class TxnJson {
         }
         json.object(RELATIONS, relation -> {
             if (compare.getRelation() != Relation.UNKNOWN) {
-                throw json.invalid("is a second relation; each comparison is an element of its own");
+                throw json.invalid("is a second relation; put each comparison in its own array element");
             }
             compare.setRelation(relation(relation));
             switch (name) {

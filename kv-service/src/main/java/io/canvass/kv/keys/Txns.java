@@ -46,16 +46,16 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code POST /v1/txn} (KV-API.md, section 6): comparisons, then one of two lists of operations, in one revision. */
+/** {@code POST /v1/txn}: evaluates comparisons, then runs one of two lists of operations in a single revision. */
 @Component
 final class Txns implements Endpoints {
     private static final String ON_FAIL = "on-fail";
     private static final List<String> PARAMETERS = List.of(ON_FAIL);
-    /** An escape has six bytes for one; the rest is for names, brackets and blanks. */
+    /** A JSON escape takes six bytes for one byte of data. The rest is for names, brackets and whitespace. */
     private static final long RAW_PER_BYTE = 8;
 
     private static final long RAW_BESIDE = 1 << 20;
-    /** As JSON, a result can be six times as large. A larger one is written piece by piece, without a Content-Length. */
+    /** Larger results are streamed without a Content-Length, because JSON can make them six times as large. */
     private static final int MAX_BUFFERED_BYTES = 64 << 10;
 
     private final ClusterCalls cluster;
@@ -80,14 +80,14 @@ final class Txns implements Endpoints {
         boolean failIs412 = failIs412(query);
         RequestHeaders.requireKeepable(request);
         if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("If-Match and If-None-Match are of one key. A transaction compares in its 'if'.");
+            throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. Put a transaction's conditions in 'if'.");
         }
         JsonBody.requireJson(request);
         Txn txn = TxnJson.read(
                 BodyStream.bounded(request, RAW_PER_BYTE * bounds.maxRequestBytes() + RAW_BESIDE), limits, bounds);
         if (failIs412 && txn.getOtherwiseList().stream().anyMatch(operation -> !operation.hasGet())) {
-            throw QueryParameters.invalid("With on-fail=412 the answer 412 says that nothing was changed, so 'else' can"
-                    + " only read.");
+            throw QueryParameters.invalid("With on-fail=412, 'else' can only read, because a 412 response means that nothing"
+                    + " was changed.");
         }
         Command command = Command.newBuilder().setTxn(txn).build();
         Optional<Refused> problem = Validity.problem(command);
@@ -100,7 +100,7 @@ final class Txns implements Endpoints {
         switch (result.getOutcomeCase()) {
             case TXN -> reply(txn, result, failIs412, request, response);
             case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            default -> throw new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
         }
     }
 
@@ -108,12 +108,12 @@ final class Txns implements Endpoints {
         Optional<String> onFail = query.text(ON_FAIL);
         if (onFail.isPresent() && !onFail.get().equals("412")) {
             throw QueryParameters.invalid("The query parameter '" + ON_FAIL + "' is '" + Excerpt.of(onFail.get())
-                    + "'. It can be 412; without it the answer is 200, whether the comparisons held or not.");
+                    + "'. It must be 412. Without it, the status is 200 even if a comparison fails.");
         }
         return onFail.isPresent();
     }
 
-    /** A protected key must be compared to be written. */
+    /** A transaction may write a protected key only if it also compares that key. */
     private void requireUnprotected(Txn txn) {
         Set<ByteString> compared = new HashSet<>();
         txn.getCompareList().stream().map(Compare::getKey).forEach(compared::add);
@@ -138,8 +138,8 @@ final class Txns implements Endpoints {
         TxnDone done = result.getTxn();
         List<Operation> operations = done.getSucceeded() ? txn.getThenList() : txn.getOtherwiseList();
         if (failIs412 && !done.getSucceeded()) {
-            throw Problem.of(ProblemType.PRECONDITION_FAILED, "A comparison of 'if' does not hold. Nothing was changed."
-                            + " Read the keys, decide anew, and compare with what you read.")
+            throw Problem.of(ProblemType.PRECONDITION_FAILED, "A comparison in 'if' failed. Nothing was changed. Read the"
+                    + " keys again, and retry with their current state.")
                     .withMembers(json -> done(json, operations, result))
                     .asException();
         }
@@ -165,7 +165,7 @@ final class Txns implements Endpoints {
         json.writeEndArray();
     }
 
-    /** Of the same name as the operation. */
+    /** Writes the result under the operation's name. */
     private static void result(JsonGenerator json, Operation operation, OperationResult result) {
         switch (result.getOutcomeCase()) {
             case WRITTEN -> {

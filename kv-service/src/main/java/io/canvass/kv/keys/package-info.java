@@ -1,6 +1,8 @@
 /**
- * Reads: one key, its history, pages and counts of ranges, and whole ranges as streams (KV-API.md, sections 3 and
- * 4). Writes nothing.
+ * The endpoints for keys: single reads and writes, history, ranges, transactions, batches, counters, import and export.
+ *
+ * <p>A PUT goes from {@code server.KvRoutes} to {@code KvWrites}, which builds the command. {@code http.calls.ClusterCalls}
+ * replicates it, and {@code KvWrites} turns the result into the response.
  */
 @NullMarked
 package io.canvass.kv.keys;

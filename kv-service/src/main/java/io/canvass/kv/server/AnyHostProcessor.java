@@ -8,8 +8,8 @@ import org.apache.coyote.http11.Http11Processor;
 import org.apache.tomcat.util.buf.MessageBytes;
 
 /**
- * Takes requests for hosts such as {@code canvass_backend} or {@code kv_1:8080}, which Tomcat refuses with 400: containers have such
- * names, and nginx sends that of its upstream. The API does not depend on the host.
+ * Accepts host names such as {@code canvass_backend} or {@code kv_1:8080}, which Tomcat rejects with 400. Containers and
+ * nginx upstreams often have such names. The API does not depend on the host.
  */
 final class AnyHostProcessor extends Http11Processor {
     AnyHostProcessor(AbstractHttp11Protocol<?> protocol, Adapter adapter) {
@@ -22,7 +22,7 @@ final class AnyHostProcessor extends Http11Processor {
             super.parseHost(host);
             return;
         }
-        // Tomcat judges and splits a name of the same length; the request keeps the one that was sent.
+        // Let Tomcat parse a valid name of the same length, then restore the original.
         String sent = host.toString();
         byte[] usual = sent.replace('_', 'x').replace('-', 'x').getBytes(StandardCharsets.ISO_8859_1);
         MessageBytes judged = MessageBytes.newInstance();
@@ -34,7 +34,7 @@ final class AnyHostProcessor extends Http11Processor {
         }
     }
 
-    /** Has an underscore, or a label that begins or ends with a hyphen. */
+    /** Whether the name has an underscore, or a label that begins or ends with a hyphen. */
     private static boolean hasUnusualName(String host) {
         char previous = '.';
         for (int index = 0; index < host.length(); index++) {

@@ -10,7 +10,7 @@ import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Hands the HTTP API what the settings name. */
+/** Creates the web server's shutdown, thread and timeout helpers. */
 @Configuration(proxyBeanMethods = false)
 class ApiConfiguration {
     @Bean

@@ -9,9 +9,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * The description of this API (OpenAPI 3.1), which springdoc serves under {@code /v3/api-docs}. It is written by hand, in {@code
- * openapi.yaml}: what the handlers read strictly from raw requests cannot be told from their signatures. Tests hold it against the
- * endpoints, their parameters and their answers.
+ * Loads {@code openapi.yaml}, which springdoc serves at {@code /v3/api-docs}. The file is handwritten, because handlers parse
+ * raw requests and their signatures reveal nothing. Tests compare it with the real endpoints.
  */
 @Configuration(proxyBeanMethods = false)
 class ApiDescription {

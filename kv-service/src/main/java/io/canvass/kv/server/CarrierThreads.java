@@ -9,16 +9,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps requests running while others wait for a disk. A request has a virtual thread, and one that reads the state is in native code:
- * it keeps its carrier thread, of which there are as many as processors. If the disk hangs, so many reads would stop all requests,
- * probes included.
+ * Keeps requests running while others wait for the disk. A virtual thread that reads from RocksDB pins its carrier thread,
+ * and there is only one carrier per processor. A few reads on a stalled disk could therefore block all requests, including
+ * probes.
  *
- * <p>So a platform thread starts a virtual thread now and then. If it does not run in time, the scheduler gets more carriers, and
- * fewer again when they are idle. This covers every native call, and costs the requests nothing.
+ * <p>A platform thread periodically starts a virtual thread. If that thread does not run in time, the scheduler gets more
+ * carriers until they are idle again. This covers every native call and adds no cost to requests.
  */
 public final class CarrierThreads implements AutoCloseable {
     private static final String JDK_LIMIT = "jdk.virtualThreadScheduler.maxPoolSize";
-    /** The JDK's own limit where none is set. So many reads are never in progress ({@code StoreReads.MAX_READS}). */
+    /** The JDK's default. It is higher than the limit on concurrent reads ({@code StoreReads.MAX_READS}). */
     private static final int DEFAULT_JDK_LIMIT = 256;
 
     private static final long PATIENCE_MILLIS = 100;
@@ -49,7 +49,7 @@ public final class CarrierThreads implements AutoCloseable {
                 Thread.sleep(PAUSE_MILLIS);
             }
         } catch (InterruptedException _) {
-            LOG.debug("The watch over carrier threads ends");
+            LOG.debug("The carrier thread monitor stopped");
         }
     }
 
@@ -58,11 +58,11 @@ public final class CarrierThreads implements AutoCloseable {
         int now = scheduler.getParallelism();
         int more = Math.min(2 * now, limit);
         if (more > now) {
-            LOG.info("Requests wait because others are busy or wait for a disk. Threads for requests: {} instead of {}", more, now);
+            LOG.info("All request threads are busy or waiting for the disk. Threads for requests: {} instead of {}", more, now);
             scheduler.setParallelism(more);
         }
-        // The scheduler starts a carrier only when work comes into an empty queue. Each platform thread has a queue of its own, and that of
-        // the watcher is not empty now.
+        // The scheduler starts a carrier only when work enters an empty queue. Each platform thread has its own queue, and the
+        // watcher's is not empty, so submit from a new thread.
         Thread.ofPlatform().name("kv-carriers-work").daemon(true).start(() -> Thread.startVirtualThread(() -> {}));
     }
 

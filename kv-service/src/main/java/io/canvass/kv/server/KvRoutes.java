@@ -29,9 +29,10 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /**
- * Which request of the key-value API goes where, by the raw path and the method; whatever is thrown becomes a problem.
+ * Dispatches every API request. It finds the endpoint, applies the rate limit, checks rights, runs the handler and records
+ * the time. Exceptions become problems.
  *
- * <p>Tomcat leaves out the body of an answer to HEAD, which is otherwise a GET.
+ * <p>HEAD runs the GET handler, and Tomcat drops the body.
  */
 @Component
 final class KvRoutes {
@@ -63,7 +64,6 @@ final class KvRoutes {
         this.spans = spans.getIfAvailable(() -> Spans.OFF);
     }
 
-    /** All that are served here. */
     List<Endpoint> endpoints() {
         return table.endpoints();
     }
@@ -78,7 +78,7 @@ final class KvRoutes {
         }
     }
 
-    /** In a span of the name that Spring gives to those of its own requests. */
+    /** Names the span as Spring would. */
     private void traced(
             String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
         String template = endpoint.map(Endpoint::template).orElse(UNKNOWN_TEMPLATE);
@@ -103,7 +103,7 @@ final class KvRoutes {
             boolean begun = response.isCommitted();
             problems.answer(request, response, e);
             if (begun) {
-                // Tomcat then closes the connection: a client must not take half an answer for a whole one.
+                // Rethrowing makes Tomcat close the connection, so the client sees that the response is incomplete.
                 throw e;
             }
         } finally {
@@ -136,7 +136,7 @@ final class KvRoutes {
         }
     }
 
-    /** From here on, whatever is read or written on this thread is for that call. */
+    /** Binds the caller to this thread, so that the handler's reads and writes are checked against its rights. */
     private static void handle(
             Endpoint.Handler handler, Call call, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
@@ -159,8 +159,8 @@ final class KvRoutes {
     }
 
     private static ProblemException notFound() {
-        return Problem.of(ProblemType.NOT_FOUND, "Nothing is served under this path, or it is spelt with"
-                + " percent-encoding before the name. Nothing was done. Keys are under " + KeyPath.TEXT_ROOT
+        return Problem.of(ProblemType.NOT_FOUND, "Nothing is served under this path. Only keys and names may be"
+                + " percent-encoded. Nothing was done. Keys are under " + KeyPath.TEXT_ROOT
                 + "{key}.").asException();
     }
 }

@@ -13,8 +13,8 @@ import org.springframework.context.annotation.Conditional;
 import org.springframework.core.type.AnnotatedTypeMetadata;
 
 /**
- * Gives the actuator's port, where it has one of its own, what the port of the API has of {@link TomcatSettings}: its errors and
- * its bounds of time. Spring Boot makes that port in a context of its own, which sees no customizers but Boot's.
+ * Applies the error handling and timeouts of {@link TomcatSettings} to a separate actuator port. Spring Boot creates that
+ * port in a child context, which sees only Boot's own customizers.
  */
 @ManagementContextConfiguration(value = ManagementContextType.CHILD, proxyBeanMethods = false)
 @Conditional(ManagementTomcat.InChild.class)
@@ -24,7 +24,7 @@ class ManagementTomcat {
         return factory -> ofApi.ifAvailable(settings -> settings.customizeManagement(factory));
     }
 
-    /** A scan for components finds this class, too. */
+    /** Keeps the main context's component scan from loading this configuration. */
     static final class InChild implements Condition {
         @Override
         public boolean matches(ConditionContext context, AnnotatedTypeMetadata metadata) {

@@ -18,19 +18,19 @@ import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.stereotype.Component;
 
 /**
- * Bounds the requests of one client address per second ({@code kv.request.max-rate}): as many at once as in a second, and from
- * then on evenly. Of addresses, those seen last are known. Thread-safe.
+ * Limits the requests per second from each client address ({@code kv.request.max-rate}). A burst may use one second's
+ * allowance. Only recently seen addresses are tracked. Thread-safe.
  */
 @Component
 final class RateLimits {
     static final int MAX_ADDRESSES = 100_000;
 
-    /** A bucket that was left alone for so long is full again. */
+    /** An idle bucket is full again by then, so it can be dropped. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
 
     private final int perSecond;
     private final TimeMeter clock;
-    /** Empty where there is no bound: then a request costs one look at this. */
+    /** Empty if rate limiting is off. */
     private final Optional<LoadingCache<String, Bucket>> buckets;
 
     @Autowired
@@ -68,7 +68,7 @@ final class RateLimits {
         }
         long seconds = 1 + TimeUnit.NANOSECONDS.toSeconds(probe.getNanosToWaitForRefill() - 1);
         throw Problem.of(ProblemType.RATE_LIMITED, "More than " + perSecond + " requests in a second came from " + address
-                        + " (kv.request.max-rate). Nothing was done. Send the request again after " + seconds + " s.")
+                        + " (kv.request.max-rate). Nothing was done. Retry after " + seconds + " s.")
                 .withHeader("Retry-After", Long.toString(seconds))
                 .withMembers(json -> {
                     json.writeNumberProperty("limit", perSecond);

@@ -11,8 +11,8 @@ import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 
 /**
- * Opens the scope of each request, so that all that its thread logs has its id. A valve and no servlet filter: what Tomcat logs
- * after the filters, and the dispatch to an error page, are of the request, too.
+ * Adds the request ID to everything that the request's thread logs. A valve, unlike a servlet filter, also covers Tomcat's
+ * own log messages and the error dispatch.
  */
 final class RequestScopes extends ValveBase {
     RequestScopes() {

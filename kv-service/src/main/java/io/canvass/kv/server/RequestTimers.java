@@ -12,7 +12,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /**
- * Times requests for keys in the meter that Boot times all others in, with the same tags, so that one query shows both.
+ * Times API requests. It uses the same meter and tags as Spring Boot does for the actuator, so one query covers both.
  * Thread-safe.
  */
 @Component
@@ -26,14 +26,14 @@ final class RequestTimers {
 
     private record Key(String method, String uri, int status) {}
 
-    /** @param registry of no effect where metrics are switched off */
+    /** @param registry absent if metrics are disabled */
     RequestTimers(ObjectProvider<MeterRegistry> registry) {
         this.registry = registry.getIfAvailable(CompositeMeterRegistry::new);
     }
 
-    /** @param uri the route's template, one of a few */
+    /** @param uri the route's template, never the actual path */
     void record(String method, String uri, int status, long nanos) {
-        // Anyone can make up a method; each would be a meter of its own.
+        // Clients can invent methods, and each would create a new meter.
         Key key = new Key(METHODS.contains(method) ? method : "UNKNOWN", uri, status);
         Timer timer = timers.get(key);
         if (timer == null) {

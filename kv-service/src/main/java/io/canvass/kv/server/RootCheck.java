@@ -10,10 +10,7 @@ import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.RequestMapping;
 import org.springframework.web.bind.annotation.RequestMethod;
 
-/**
- * {@code OPTIONS /}, with which HAProxy asks for a server's health unless it is told otherwise: 200 where {@code /readyz} says so,
- * else 503.
- */
+/** Serves {@code OPTIONS /}, HAProxy's default health check. Like {@code /readyz}, it returns 200 or 503. */
 @Controller
 final class RootCheck {
     private static final String READINESS = "readiness";

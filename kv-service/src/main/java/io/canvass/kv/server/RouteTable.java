@@ -8,7 +8,7 @@ import java.util.Optional;
 
 import io.canvass.kv.http.request.Endpoint;
 
-/** Which endpoint a raw path belongs to: the most specific one, whatever the order in which they came. Immutable. */
+/** Finds the most specific endpoint for a raw path, regardless of registration order. Immutable. */
 final class RouteTable {
     private final List<Route> routes;
 

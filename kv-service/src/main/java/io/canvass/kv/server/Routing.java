@@ -13,9 +13,9 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 /**
- * What {@code Kv-Routing} asks a node to do with a write while another one leads: {@code forward}, as without the header, hands
- * it on; {@code redirect} is 307 to the leader; {@code local} is 421. Judged when the request arrives: one that finds no leader
- * any more is handed on like all others.
+ * Applies the {@code Kv-Routing} header to a write that reaches a follower. {@code forward}, the default, forwards it to the
+ * leader. {@code redirect} returns 307, and {@code local} returns 421. The header is checked only on arrival: if the node
+ * loses leadership later, the write is forwarded.
  */
 final class Routing {
     static final String HEADER = "Kv-Routing";
@@ -23,7 +23,7 @@ final class Routing {
     private Routing() {}
 
     /**
-     * Whether this node is to go on with the request; if not, it is answered.
+     * Returns true if this node should handle the request, or false after sending a redirect.
      *
      * @throws ProblemException 421 {@code not-leader}, 503 {@code no-quorum}, 400
      */
@@ -50,7 +50,7 @@ final class Routing {
                 yield false;
             }
             default -> throw QueryParameters.invalid("The header " + HEADER + " is '" + Excerpt.of(asked)
-                    + "'. It can be forward, redirect or local.");
+                    + "'. It must be forward, redirect or local.");
         };
     }
 
@@ -58,7 +58,7 @@ final class Routing {
         return method.equals("GET") || method.equals("HEAD") || method.equals("OPTIONS");
     }
 
-    /** Neither 301, after which clients send a GET, nor 308, which is for ever (RFC 9110, section 15.4). */
+    /** Uses 307, because 301 makes clients switch to GET and 308 is permanent (RFC 9110, section 15.4). */
     private static void redirect(HttpServletRequest request, HttpServletResponse response, ClusterView view) {
         if (view.leaderUrl().isEmpty()) {
             throw elsewhere(view);
@@ -76,15 +76,15 @@ final class Routing {
 
     private static ProblemException elsewhere(ClusterView view) {
         if (view.leaderId().isEmpty()) {
-            return Problem.of(ProblemType.NO_QUORUM, view.nodeId() + " does not lead and knows no leader at the moment."
-                            + " The write was not applied. Send it again after a second, here or to another node.")
+            return Problem.of(ProblemType.NO_QUORUM, view.nodeId() + " is not the leader and currently knows no leader. The"
+                    + " write was not applied. Retry after a second, here or on another node.")
                     .asException();
         }
         String where = view.leaderUrl().isEmpty()
                 ? "Its URL is not known here."
                 : "Send it to " + view.leaderUrl() + ".";
-        return Problem.of(ProblemType.NOT_LEADER, view.nodeId() + " does not lead; " + view.leaderId() + " does. The write was"
-                        + " not applied. " + where + " Without the header " + HEADER + " it would have been handed on.")
+        return Problem.of(ProblemType.NOT_LEADER, view.nodeId() + " is not the leader; " + view.leaderId() + " is. The write was"
+                + " not applied. " + where + " Without the header " + HEADER + " it would have been forwarded.")
                 .asException();
     }
 }

@@ -10,11 +10,11 @@ import io.micrometer.core.instrument.MeterRegistry;
 import org.apache.catalina.connector.Connector;
 
 /**
- * Hangs up on clients that take too long for the head of a request. Tomcat's own timeout bounds each pause, so that a byte now and
- * then would keep a connection for days. Looks every now and then, on a thread of its own.
+ * Closes connections whose request headers take too long to arrive. Tomcat limits only each pause, so a client could keep a
+ * connection for days by sending an occasional byte. A background thread checks periodically.
  */
 public final class SlowHeads implements AutoCloseable {
-    /** The setting, as {@code kv.limit.refusals} names it. */
+    /** The tag value in {@code kv.limit.refusals}. */
     static final String LIMIT = "kv.request.head-timeout";
 
     private static final long MOST_MILLIS_BETWEEN_LOOKS = 1000;
@@ -26,7 +26,7 @@ public final class SlowHeads implements AutoCloseable {
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, task -> Thread.ofPlatform().name("kv-slow-heads").daemon(true).unstarted(task));
 
-    /** @param limit from the first byte of a head to its last; a client is hung up on at most a second later */
+    /** @param limit the time from the first to the last header byte; the connection closes at most a second after that */
     public SlowHeads(Duration limit, MeterRegistry registry) {
         this.limit = limit;
         this.registry = registry;
@@ -37,7 +37,6 @@ public final class SlowHeads implements AutoCloseable {
         connectors.add(connector);
     }
 
-    /** Begins to look. */
     public void start() {
         long millis = Math.clamp(limit.toMillis() / LOOKS_PER_LIMIT, 1, MOST_MILLIS_BETWEEN_LOOKS);
         var _ = executor.scheduleWithFixedDelay(this::look, millis, millis, TimeUnit.MILLISECONDS);
@@ -48,7 +47,7 @@ public final class SlowHeads implements AutoCloseable {
             if (connector.getProtocolHandler() instanceof OpenHttp11Protocol http) {
                 int ended = http.endHeadsOlderThan(limit);
                 if (ended > 0) {
-                    // As with the other limits: there once it was met.
+                    // As with the other limits, the counter appears only after the first refusal.
                     registry.counter("kv.limit.refusals", "limit", LIMIT).increment(ended);
                 }
             }

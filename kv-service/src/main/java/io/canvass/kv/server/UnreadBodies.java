@@ -15,10 +15,9 @@ import org.apache.coyote.ActionCode;
 import org.apache.tomcat.util.net.ApplicationBufferHandler;
 
 /**
- * What is left of a body when its request has been answered, as of one that was refused, is read and dropped for a while, so that a
- * client that is still sending sees the answer; then the connection is closed. Many clients, such as Python's, read no answer before
- * they have sent the whole body, so its length has no limit, only its time. Tomcat alone would read up to 2 MiB, for as long as a
- * byte comes now and then.
+ * Discards the unread part of a request body after the response, so that a client that is still sending can see the response.
+ * Many clients, such as Python's, read nothing until they have sent the whole body. The limit is therefore on time, after
+ * which the connection is closed. Tomcat alone would read only 2 MiB, with no limit on the total time.
  */
 final class UnreadBodies extends ValveBase {
     private static final Duration LONGEST = Duration.ofSeconds(30);
@@ -30,7 +29,7 @@ final class UnreadBodies extends ValveBase {
     @Override
     public void invoke(Request request, Response response) throws IOException, ServletException {
         getNext().invoke(request, response);
-        // Who waits to be told to go on has sent nothing, and a stream of HTTP/2 ends by itself.
+        // A client that waits for 100 Continue has sent no body, and an HTTP/2 stream ends by itself.
         if (!request.isAsync()
                 && !request.isFinished()
                 && !request.getCoyoteRequest().hasExpectation()
@@ -43,16 +42,16 @@ final class UnreadBodies extends ValveBase {
         }
     }
 
-    /** Tomcat knows no more where in the connection it is, and ends it without reading on. */
+    /** After a framing error, Tomcat closes the connection without reading further. */
     private static boolean isBroken(Request request) {
         AtomicBoolean broken = new AtomicBoolean();
         request.getCoyoteRequest().action(ActionCode.IS_ERROR, broken);
         return broken.get();
     }
 
-    /** Whether the end of the body came. */
+    /** Returns true if the end of the body was reached. */
     private static boolean drop(Request request) {
-        // What Tomcat refuses by its head alone has come to no context.
+        // A request that Tomcat rejected for its headers has no context.
         Duration most = request.getContext() == null ? LONGEST : BodyTime.of(request);
         long limitNanos = Math.min(most.toNanos(), LONGEST.toNanos());
         long startNanos = System.nanoTime();
@@ -65,12 +64,12 @@ final class UnreadBodies extends ValveBase {
                 }
             }
         } catch (IOException e) {
-            // It paused for too long, or has gone, or what it sends is no body.
+            // The client stalled, disconnected or sent a malformed body.
         }
         return false;
     }
 
-    /** Where Tomcat shows what it has read. */
+    /** Receives the bytes that Tomcat reads. */
     private static final class Dropped implements ApplicationBufferHandler {
         private ByteBuffer shown = ByteBuffer.allocate(0);
 
@@ -86,7 +85,7 @@ final class UnreadBodies extends ValveBase {
 
         @Override
         public void expand(int size) {
-            // Nothing is collected.
+            // The bytes are discarded, so the buffer never needs to grow.
         }
     }
 }

@@ -1,6 +1,6 @@
 /**
- * Where requests come in: the servlet, its routes, and the settings of Tomcat. Of what serves a path it knows the
- * {@code Endpoints}, and where locks and elections are, whose clients Tomcat watches. Nobody knows this package.
+ * The entry point for HTTP requests: Tomcat's settings, the servlet and the dispatcher, {@code KvRoutes}. Handlers belong in
+ * the feature packages, which provide them as {@code Endpoints} components.
  */
 @NullMarked
 package io.canvass.kv.server;

@@ -10,11 +10,11 @@ import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.StoredValue;
 import tools.jackson.core.JsonGenerator;
 
-/** Events of {@code change}: all that one revision did to the keys of a stream. */
+/** Writes {@code change} events. Each contains one revision's changes to the watched keys. */
 final class ChangeJson {
     private ChangeJson() {}
 
-    /** A part of a revision has {@code "more":true} and no id: who resumes after it gets the revision again. */
+    /** A partial revision has {@code "more":true} and no ID, so a client that resumes there gets the whole revision again. */
     static void write(EventWriter out, RevisionChanges revision, Previous previous) throws IOException {
         OptionalLong id = revision.complete() ? OptionalLong.of(revision.revision()) : OptionalLong.empty();
         out.event("change", id, json -> {
@@ -52,7 +52,7 @@ final class ChangeJson {
                     KvJson.previous(json, delete.previous());
                 }
             }
-            case Change.Lock lock -> throw new IllegalArgumentException("A queue is no key: " + lock.name());
+            case Change.Lock lock -> throw new IllegalArgumentException("Unexpected lock change in a key watch: " + lock.name());
         }
         json.writeEndObject();
     }

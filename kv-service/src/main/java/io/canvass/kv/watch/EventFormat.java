@@ -12,11 +12,11 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
 
-/** How a stream of events is written. */
+/** The wire format of an event stream. */
 public enum EventFormat {
-    /** Server-sent events, as browsers' {@code EventSource} reads them. */
+    /** Server-sent events, for a browser's {@code EventSource}. */
     SSE("text/event-stream"),
-    /** One JSON object per line, whose first member says what the event is. */
+    /** One JSON object per line. Its first member is the event type. */
     NDJSON("application/x-ndjson");
 
     private final String mediaType;
@@ -30,9 +30,9 @@ public enum EventFormat {
     }
 
     /**
-     * What {@code Accept} prefers; server-sent events if it does not say.
+     * Chooses the format from {@code Accept}. The default is server-sent events.
      *
-     * @throws ProblemException 406 if it excludes both, 400 if it is malformed
+     * @throws ProblemException 406 if the header excludes both formats, 400 if it is malformed
      */
     public static EventFormat of(HttpServletRequest request) {
         if (request.getHeader("Accept") == null) {

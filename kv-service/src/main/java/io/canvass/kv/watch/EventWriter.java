@@ -16,37 +16,37 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 
 /**
- * Writes events as they come, without a copy of them. A write waits for a client that does not read, and fails after the
- * server's {@code connection-timeout}. For one thread.
+ * Writes events straight to the response. If the client stops reading, a write blocks and then fails after the server's
+ * {@code connection-timeout}. Not thread-safe.
  */
 public final class EventWriter {
     private static final JsonFactory FACTORY =
             JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
-    /** After which an EventSource connects again. */
+    /** How long an EventSource waits before it reconnects. */
     private static final int RETRY_MILLIS = 2000;
 
     private final EventFormat format;
     private final OutputStream out;
 
-    /** Sets the headers that a stream has; nothing is sent yet. */
+    /** Sets the stream's headers, but sends nothing yet. */
     public EventWriter(HttpServletResponse response, EventFormat format) throws IOException {
         this.format = format;
         describe(response, format);
-        // While the stream waits, its connection is watched for the client's leaving, and cannot take another request after that.
+        // The connection cannot be reused after it has been checked for a disconnect.
         response.setHeader("Connection", "close");
         this.out = response.getOutputStream();
     }
 
-    /** Sets the headers that a stream has; sends nothing. */
+    /** Sets the stream's headers, but sends nothing. */
     public static void describe(HttpServletResponse response, EventFormat format) {
         response.setContentType(format.mediaType());
         response.setHeader("Cache-Control", "no-store");
         response.setHeader("X-Content-Type-Options", "nosniff");
-        // Proxies of the nginx kind hold answers back otherwise.
+        // Keeps nginx and similar proxies from buffering the stream.
         response.setHeader("X-Accel-Buffering", "no");
     }
 
-    /** @param id where the client would go on if the connection broke now */
+    /** @param id where the client would resume if the connection broke now */
     public void connected(ClusterView view, OptionalLong id) throws IOException {
         switch (format) {
             case SSE -> {
@@ -65,7 +65,7 @@ public final class EventWriter {
         flush();
     }
 
-    /** @param id from where the client goes on after it; empty: from where it would have before */
+    /** @param id where the client resumes after this event; empty to keep the previous position */
     public void event(String name, OptionalLong id, Consumer<JsonGenerator> members) throws IOException {
         if (format == EventFormat.SSE) {
             text("event: " + name + "\n");
@@ -87,7 +87,6 @@ public final class EventWriter {
         text(format == EventFormat.SSE ? "\n\n" : "\n");
     }
 
-    /** Sends what was written until now. */
     public void flush() throws IOException {
         out.flush();
     }
@@ -96,7 +95,7 @@ public final class EventWriter {
         out.write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** A generator ends with its event, the stream does not; and when it is flushed, the stream's owner decides. */
+    /** Keeps each event's JSON generator from flushing or closing the response. */
     private static final class Unclosed extends FilterOutputStream {
         Unclosed(OutputStream out) {
             super(out);
@@ -109,12 +108,12 @@ public final class EventWriter {
 
         @Override
         public void flush() {
-            // Not now.
+            // The owner of the stream decides when to flush.
         }
 
         @Override
         public void close() {
-            // Nor closed.
+            // The stream stays open for the next event.
         }
     }
 }

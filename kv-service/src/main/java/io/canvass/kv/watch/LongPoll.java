@@ -26,19 +26,18 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code GET /v1/kv/x?wait=30s} with {@code If-None-Match} (KV-API.md, section 5): waits while the key is as the client
- * knows it, and then the read is answered as it would be without. The tag {@code "0"} stands for a key that is not there.
+ * {@code GET /v1/kv/x?wait=30s} with {@code If-None-Match}: delays a read until the key differs from the client's version.
+ * The tag {@code "0"} stands for a missing key.
  */
 @Component
 public final class LongPoll {
-    /** The query parameter that says how long to wait at most. */
     public static final String PARAMETER = "wait";
 
     private static final String NONE_MATCH = "If-None-Match";
     private static final String MISSING = "0";
-    /** A deadline is later by up to this part of the wait, so that those who began together do not end so. */
+    /** Waits are extended randomly by up to 1/16, so that polls that start together do not end together. */
     private static final int JITTER = 16;
-    /** Of the preference: no unit, as RFC 7240 has it. */
+    /** {@code Prefer: wait} is in seconds and has no unit (RFC 7240). */
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
 
     private final KvQueries queries;
@@ -54,17 +53,19 @@ public final class LongPoll {
     }
 
     /**
-     * How long, and while what.
+     * A requested wait.
      *
-     * @param known how the client knows the key
-     * @param preferred whether it was asked for by {@code Prefer}, in seconds
+     * @param known the client's version of the key
+     * @param preferred whether the wait came from the {@code Prefer} header
      */
     public record Wait(Duration duration, Known known, boolean preferred) {}
 
     /**
-     * @param revisions at one of which the key is as known
-     * @param any whether it is at each
-     * @param missing whether it is when it does not exist
+     * The states of a key in which the poll keeps waiting.
+     *
+     * @param revisions wait while the key has one of these revisions
+     * @param any wait while the key exists
+     * @param missing wait while the key does not exist
      */
     record Known(Set<Long> revisions, boolean any, boolean missing) {
         boolean holds(Optional<StoredValue> found) {
@@ -73,10 +74,9 @@ public final class LongPoll {
     }
 
     /**
-     * What the request asks for; empty: not to wait.
+     * Parses the requested wait, if there is one.
      *
-     * @param query with {@link #PARAMETER} among its names
-     * @throws ProblemException 400 {@code invalid-request} if it asks to wait without saying for what, or for too long
+     * @throws ProblemException 400 {@code invalid-request} if the wait is too long or has no {@code If-None-Match}
      */
     public Optional<Wait> of(HttpServletRequest request, QueryParameters query) {
         Optional<String> text = query.text(PARAMETER);
@@ -85,16 +85,15 @@ public final class LongPoll {
             Duration wait = Durations.parse(
                     "The query parameter 'wait'", text.get(), Duration.ZERO, times.maxWait());
             if (!conditional) {
-                throw QueryParameters.invalid("The query parameter 'wait' is given without the header If-None-Match, so"
-                        + " it is not clear what to wait for. Send the ETag that you know, or \"0\" for a key that is"
-                        + " not there.");
+                throw QueryParameters.invalid("The query parameter 'wait' requires the header If-None-Match. Send the key's"
+                        + " last ETag, or \"0\" to wait for the key to be created.");
             }
             return Optional.of(new Wait(wait, known(request), false));
         }
         return conditional ? preferred(request).map(wait -> new Wait(wait, known(request), true)) : Optional.empty();
     }
 
-    /** A preference may be kept in part: a longer one than the bound is cut. */
+    /** A server may honour a preference in part, so a wait above the limit is shortened. */
     private Optional<Duration> preferred(HttpServletRequest request) {
         for (String preference : String.join(",", Collections.list(request.getHeaders("Prefer"))).split(",", -1)) {
             String word = preference.split(";", 2)[0].replaceAll("[ \t\"]", "").toLowerCase(Locale.ROOT);
@@ -123,15 +122,14 @@ public final class LongPoll {
     }
 
     private static boolean isOfMissingKey(EntityTags.Tag tag) {
-        // A proxy that compresses may add the name of the coding.
+        // A compressing proxy may append the encoding's name.
         return tag.opaque().equals(MISSING) || tag.opaque().startsWith(MISSING + "-");
     }
 
     /**
-     * Returns when the key is not as known, when the time is over, or when the node stops; what a read finds then is the
-     * answer.
+     * Waits until the key changes, the time is up or the node stops. The caller then reads the key as usual.
      *
-     * @throws ProblemException 429 {@code too-many-watches}; 401, 403 or 503 if the wait is of no use any more
+     * @throws ProblemException 429 {@code too-many-watches}; 401, 403 or 503 if {@link Waits} ends the wait
      */
     public void await(Wait wait, Bytes key, HttpServletRequest request, HttpServletResponse response) {
         if (wait.preferred()) {
@@ -153,7 +151,7 @@ public final class LongPoll {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        // The node stops: what it answers is right, and the next request must go to another one.
+        // The node is stopping. This response is still valid, but the next request must go to another node.
         response.setHeader("Connection", "close");
     }
 

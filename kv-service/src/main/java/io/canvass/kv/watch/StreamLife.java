@@ -8,9 +8,9 @@ import java.util.OptionalLong;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Waits;
 
-/** What every stream does beside its events: words of progress, and a look now and then whether the node may go on. */
+/** Sends a stream's progress events, and periodically checks whether the stream must end. */
 public final class StreamLife {
-    /** So often it is looked at whether there is a leader, and whether this node is a member. */
+    /** The interval between checks for a leader and for this node's membership. */
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     private final EventWriter out;
@@ -23,9 +23,8 @@ public final class StreamLife {
     private long leaderSeenNanos = System.nanoTime();
 
     /**
-     * @param wait of the stream's request
-     * @param requireLeader whether the stream ends when this node has known no leader for {@link
-     * WatchTimes#leaderless()}
+     * @param progressInterval the time between progress events
+     * @param requireLeader whether the stream ends after three election timeouts without a leader
      */
     public StreamLife(EventWriter out, ClusterCalls cluster, WatchTimes times, boolean requireLeader, Waits.Wait wait) {
         this.out = out;
@@ -37,16 +36,16 @@ public final class StreamLife {
         this.lookNanos = Math.min(LOOK.toNanos(), shortest);
     }
 
-    /** How long to wait for an event before {@link #mustEnd}. */
+    /** How long to wait for an event before calling {@link #mustEnd}. */
     public long waitNanos() {
         return lookNanos;
     }
 
     /**
-     * Tells progress when it is time to.
+     * Sends a progress event if one is due.
      *
-     * @param revision all events up to it have been written to this stream
-     * @return whether the stream must end; a client that is still there has been told why
+     * @param revision the revision up to which all events have been written
+     * @return whether the stream must end; if so, the reason has been sent to the client
      */
     public boolean mustEnd(long revision) throws IOException {
         Optional<Waits.End> end = wait.end();
@@ -79,18 +78,18 @@ public final class StreamLife {
         }
     }
 
-    /** The last event: why the stream ends. */
+    /** Sends the last event, with the reason why the stream ends. */
     public void goodbye(String reason) throws IOException {
         out.event("goodbye", OptionalLong.empty(), json -> json.writeStringProperty("reason", reason));
         out.flush();
     }
 
-    /** Whether who opened the stream may still see what it tells; to be asked before each event. */
+    /** Whether the caller still has the right to read the stream. Check this before each event. */
     public boolean isAllowed() {
         return wait.isAllowed();
     }
 
-    /** Tells the client that it may not see any more of this. */
+    /** Notifies the client that it has lost the right to read the stream. */
     public void revoked() throws IOException {
         goodbye("revoked");
     }

@@ -5,7 +5,7 @@ import io.canvass.kv.store.KvStore;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Joins the hub of all watches to the store and to the settings. */
+/** Creates the watch hub and connects it to the store. */
 @Configuration(proxyBeanMethods = false)
 class WatchConfiguration {
     /** After so many election timeouts without a leader, a stream that asked for one ends; as readiness judges. */

@@ -154,7 +154,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     private void admit() {
         if (closed) {
-            throw new WatchRefusedException(WatchRefusedException.Why.CLOSED, "This node stops.");
+            throw new WatchRefusedException(WatchRefusedException.Why.CLOSED, "This node is stopping.");
         }
         if (open.incrementAndGet() > limits.maxStreams()) {
             open.decrementAndGet();
@@ -225,7 +225,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
                 }
             } catch (RuntimeException e) {
                 // End the watches on any error, so that clients do not wait forever.
-                LOG.error("The change feed cannot be read; all watches of this node end", e);
+                LOG.error("Cannot read the change feed, ending all watches on this node", e);
                 endAll(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
             }
         }
@@ -254,7 +254,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
             skipTo(e.compactRevision());
             return true;
         } catch (StoreException e) {
-            LOG.warn("The change feed cannot be read; all watches of this node end: {}", e.getMessage());
+            LOG.warn("Cannot read the change feed, ending all watches on this node: {}", e.getMessage());
             endAll(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
             return false;
         } finally {

@@ -18,17 +18,17 @@ public final class WatchMeters implements MeterBinder {
     @Override
     public void bindTo(MeterRegistry registry) {
         Gauge.builder("kv.watch.streams", hub, WatchHub::openCount)
-                .description("Watches and long polls that are open")
+                .description("Open watches and long polls")
                 .register(registry);
         Gauge.builder("kv.watch.lagging", hub, WatchHub::laggingCount)
-                .description("Streams of whose room more than half is full of what they have not read: near to be ended")
+                .description("Streams whose buffer is more than half full")
                 .register(registry);
         Gauge.builder("kv.watch.buffered", hub, WatchHub::bufferedBytes)
                 .baseUnit("bytes")
-                .description("Keys and values that wait for streams to be read")
+                .description("Size of the changes buffered for streams")
                 .register(registry);
         FunctionCounter.builder("kv.watch.events", hub.counts(), WatchCounts::events)
-                .description("Revisions that streams have taken, each stream's counted")
+                .description("Revisions delivered, summed over all streams")
                 .register(registry);
         FunctionCounter.builder("kv.watch.refused", hub.counts(), WatchCounts::refusals)
                 .description("Watches and long polls refused because too many were open")

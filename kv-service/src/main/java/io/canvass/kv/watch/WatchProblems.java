@@ -5,10 +5,10 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.store.RevisionCompactedException;
 
-/** Why a stream or a wait does not begin. */
+/** The problems for a watch or long poll that cannot start. */
 public final class WatchProblems {
     private static final String LIMIT_PROPERTY = "kv.watch.max-streams";
-    /** Streams live long: sooner would only cost. */
+    /** Streams are long-lived, so an earlier retry would probably fail too. */
     private static final String RETRY_AFTER_SECONDS = "5";
 
     private WatchProblems() {}
@@ -17,8 +17,8 @@ public final class WatchProblems {
     public static ProblemException refused(WatchHub hub, WatchRefusedException e) {
         return switch (e.why()) {
             case TOO_MANY -> Problem.of(ProblemType.TOO_MANY_WATCHES, e.getMessage()
-                            + " Nothing was begun. Watch a longer prefix in place of several keys, close watches, or use"
-                            + " another node; or raise " + LIMIT_PROPERTY + ".")
+                            + " The watch was not started. Watch one prefix instead of several keys, close some watches, use"
+                            + " another node, or raise " + LIMIT_PROPERTY + ".")
                     .withHeader("Retry-After", RETRY_AFTER_SECONDS)
                     .withMembers(json -> {
                         json.writeNumberProperty("limit", hub.limits().maxStreams());
@@ -27,23 +27,22 @@ public final class WatchProblems {
                     .ofLimit(LIMIT_PROPERTY)
                     .asException();
             case CLOSED -> Problem.of(ProblemType.DRAINING, e.getMessage()
-                    + " Nothing was begun. Send the request to another node.").asException();
+                    + " The watch was not started. Send the request to another node.").asException();
         };
     }
 
     static ProblemException compacted(RevisionCompactedException e) {
-        return Problem.of(ProblemType.REVISION_COMPACTED, "The changes from revision " + e.revision()
-                        + " on are not kept any more; the history begins at revision " + e.compactRevision()
-                        + ". Nothing was sent. Begin anew with initial=true.")
+        return Problem.of(ProblemType.REVISION_COMPACTED, "Revision " + e.revision()
+                        + " has been compacted; the history begins at revision " + e.compactRevision()
+                        + ". Nothing was sent. Start again with initial=true.")
                 .withMembers(json -> json.writeNumberProperty("compactRevision", e.compactRevision()))
                 .asException();
     }
 
     static ProblemException inFuture(long revision, long storeRevision) {
         return Problem.of(ProblemType.REVISION_IN_FUTURE, "The stream would begin at revision " + revision
-                        + ", but the cluster has come to revision " + storeRevision
-                        + " only, so the number is not one of its own. Nothing was sent. Begin anew with initial=true,"
-                        + " or at revision " + (storeRevision + 1) + " at most.")
+                        + ", but this cluster has only reached revision " + storeRevision
+                        + ". Nothing was sent. Start again with initial=true, or at revision " + (storeRevision + 1) + " or earlier.")
                 .withMembers(json -> json.writeNumberProperty("revision", storeRevision))
                 .asException();
     }

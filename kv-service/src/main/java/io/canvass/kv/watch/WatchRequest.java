@@ -18,11 +18,11 @@ import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * What a request for a stream asks for (KV-API.md, section 5).
+ * The parsed options of a watch.
  *
- * @param span the same keys as the interest
- * @param from the first revision; empty: from now on
- * @param initial whether all that is there comes first; then from is empty
+ * @param span the watched keys as a range
+ * @param from the first revision; empty to start now
+ * @param initial whether to send the existing keys first; if so, {@code from} is empty
  * @param terms how fresh this node must be when the stream begins
  */
 record WatchRequest(
@@ -51,10 +51,10 @@ record WatchRequest(
         long from = query.count("from-revision", 0, MAX_REVISION);
         boolean initial = query.flag("initial");
         if (initial && from > 0) {
-            throw QueryParameters.invalid("Both initial=true and from-revision are given: a stream begins with what is"
-                    + " there, or with history.");
+            throw QueryParameters.invalid("Both initial=true and from-revision are given. A stream starts with either the"
+                    + " current keys or the history.");
         }
-        // An EventSource that connects again sends the URL that it was given, and where it was.
+        // A reconnecting EventSource sends its original URL, so Last-Event-ID takes precedence.
         OptionalLong first = resumed.isPresent()
                 ? OptionalLong.of(resumed.getAsLong() + 1)
                 : from > 0 ? OptionalLong.of(from) : OptionalLong.empty();
@@ -75,11 +75,11 @@ record WatchRequest(
             case Interest.Key(Bytes key) -> KeySpan.between(key, successor(key));
             case Interest.Prefix(Bytes prefix) -> KeySpan.prefix(prefix);
             case Interest.Span(KeySpan span) -> span;
-            case Interest.Queue queue -> throw new IllegalArgumentException("A queue is no range of keys");
+            case Interest.Queue queue -> throw new IllegalArgumentException("A lock queue has no key range");
         };
     }
 
-    /** The next key after it. */
+    /** The smallest key that is greater than this one. */
     private static Bytes successor(Bytes key) {
         byte[] next = new byte[key.size() + 1];
         System.arraycopy(key.array(), 0, next, 0, key.size());
@@ -93,7 +93,7 @@ record WatchRequest(
         }
         if (!REVISION.matcher(text.strip()).matches()) {
             throw QueryParameters.invalid("The header " + LAST_EVENT_ID + " is '" + Excerpt.of(text)
-                    + "'. It must be the id of an event of such a stream, which is a revision.");
+                    + "'. It must be the ID of a watch event, which is a revision.");
         }
         return OptionalLong.of(Long.parseLong(text.strip()));
     }
@@ -106,19 +106,19 @@ record WatchRequest(
                 case "put" -> Watch.Kind.PUT;
                 case "delete" -> Watch.Kind.DELETE;
                 default -> throw QueryParameters.invalid("The query parameter 'events' is '" + Excerpt.of(text)
-                        + "'. It can be put, delete, or put,delete, which is meant without it.");
+                        + "'. It must be 'put', 'delete' or 'put,delete' (the default).");
             };
             kinds.add(kind);
         }
         return kinds;
     }
 
-    /** Which of the ways to name keys is used. */
+    /** Parses the watched keys: a key, a prefix, or a start and an end. */
     private record Range(QueryParameters query, int maxKeyBytes) {
         Interest interest() {
             Optional<Bytes> key = KeySpans.bytes(query, "key", maxKeyBytes);
             Optional<Bytes> prefix = KeySpans.bytes(query, KeySpans.PREFIX, maxKeyBytes);
-            // One byte more: behind the longest key there is still a place.
+            // Allow one extra byte, so that a bound can lie just after the longest key.
             Optional<Bytes> start = KeySpans.bytes(query, KeySpans.START, maxKeyBytes + 1);
             Optional<Bytes> end = KeySpans.bytes(query, KeySpans.END, maxKeyBytes + 1);
             List<String> ways = new ArrayList<>();
@@ -126,10 +126,9 @@ record WatchRequest(
             prefix.ifPresent(_ -> ways.add("prefix"));
             start.or(() -> end).ifPresent(_ -> ways.add("start and end"));
             if (ways.size() != 1) {
-                throw QueryParameters.invalid("What to watch is named "
-                        + (ways.isEmpty() ? "in no way" : "in several ways: " + String.join(", ", ways))
-                        + ". Give key, or prefix (empty: all keys), or start and end; each with 64 behind its name for"
-                        + " base64url.");
+                throw QueryParameters.invalid("The keys to watch are "
+                        + (ways.isEmpty() ? "not specified" : "specified in several ways: " + String.join(", ", ways))
+                        + ". Use key, prefix (empty for all keys), or start and end. Append 64 to a parameter's name for base64url.");
             }
             if (key.isPresent()) {
                 if (key.get().size() == 0) {

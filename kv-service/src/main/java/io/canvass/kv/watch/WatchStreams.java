@@ -31,8 +31,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code GET /v1/watch}: from this node's applied state, written by the request's own thread. When a stream ends, {@link Waits}
- * says.
+ * {@code GET /v1/watch}: streams this node's applied changes on the request's thread. {@link Waits} decides when a stream
+ * must end.
  */
 @Component
 final class WatchStreams implements Endpoints {
@@ -78,7 +78,7 @@ final class WatchStreams implements Endpoints {
     private void watch(HttpServletRequest request, HttpServletResponse response) throws IOException {
         EventFormat format = EventFormat.of(request);
         WatchRequest wanted = WatchRequest.of(request, limits.maxKeyBytes(), times, plain);
-        // Of the whole range, also where it has no end: what is outside is not left out in silence.
+        // Require the right on the whole range, even an unbounded one. Forbidden keys are never silently filtered out.
         security.requireCurrent(Need.on(Right.READ, wanted.span()));
         Freshness freshness = cluster.awaitFreshness(request, wanted.terms());
         requireOwn(wanted.from());
@@ -91,14 +91,14 @@ final class WatchStreams implements Endpoints {
         } catch (WatchRefusedException e) {
             throw WatchProblems.refused(hub, e);
         } catch (InterruptedException e) {
-            // Nobody but the server's end does that.
+            // Only server shutdown interrupts this thread.
             Thread.currentThread().interrupt();
         }
     }
 
     /**
-     * A place that this node has not come to is one that another node showed, or none of this cluster: the leader knows.
-     * Without one, the stream waits.
+     * Rejects a start revision that the cluster has not reached. This node may just be behind, so it checks with the leader.
+     * Without a leader, the stream starts and waits.
      */
     private void requireOwn(OptionalLong from) {
         if (from.isEmpty() || from.getAsLong() <= queries.revision() + 1) {
@@ -119,7 +119,7 @@ final class WatchStreams implements Endpoints {
             WatchRequest wanted, EventFormat format, HttpServletRequest request, HttpServletResponse response)
             throws IOException, InterruptedException {
         RangeQuery all = RangeQuery.of(wanted.span(), PAGE_ITEMS, PAGE_BYTES);
-        // Before the first page is read, too: a refusal should cost little.
+        // Check the limit before reading the first page, to keep rejections cheap.
         hub.requireRoom();
         RangePage first = wanted.initial()
                 ? queries.range(all)
@@ -147,7 +147,7 @@ final class WatchStreams implements Endpoints {
         return new StreamLife(out, cluster, wanted.times(), wanted.requireLeader(), wait);
     }
 
-    /** One that has begun. */
+    /** An open stream. */
     private final class Stream {
         private final Watch watch;
         private final EventWriter out;
@@ -161,7 +161,7 @@ final class WatchStreams implements Endpoints {
             this.life = life;
         }
 
-        /** @return whether all of them were sent */
+        /** Sends the existing keys. Returns false if the stream ended early. */
         boolean items(RangeQuery all, RangePage first) throws IOException {
             RangePage page = first;
             while (true) {

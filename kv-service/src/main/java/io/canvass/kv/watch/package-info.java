@@ -1,6 +1,6 @@
 /**
- * Watches. One thread per node reads the change feed and distributes it to subscribers. This package depends on the
- * store but not on HTTP.
+ * Watches and long polls. {@code WatchHub} reads the change feed on one thread per node and distributes it to subscribers.
+ * {@code WatchStreams} and {@code LongPoll} deliver the changes over HTTP.
  */
 @NullMarked
 package io.canvass.kv.watch;

@@ -33,8 +33,8 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.stereotype.Component;
 
 /**
- * Waits for the cluster on behalf of a request, on the request's own virtual thread, and turns its failures into
- * problems (KV-API.md, section 8): 503 says that a write was surely not applied, 504 that nobody knows.
+ * Runs a request's writes and reads against the cluster, blocking the request's virtual thread. {@link ClusterProblems} turns
+ * failures into problems.
  */
 @Component
 public final class ClusterCalls {
@@ -63,17 +63,15 @@ public final class ClusterCalls {
         this.waits = waits;
     }
 
-    /** Who leads, as this node knows it at the moment; asks nobody. */
+    /** This node's current view of the leader. Makes no network call. */
     public ClusterView view() {
         return replication.view();
     }
 
     /**
-     * What apply made of the command that a request asks for; of one with an {@code Idempotency-Key}, what it made of it the
-     * first time.
+     * Replicates a command and returns its result. A retry with the same {@code Idempotency-Key} returns the first result.
      *
-     * @param repeat whether the same request could be sent again without harm, told if its outcome is not known; with an
-     *     {@code Idempotency-Key} it always can
+     * @param repeat whether a retry is safe if the outcome is unknown; with an {@code Idempotency-Key} it always is
      * @throws ProblemException 503 or 504; 409 {@code idempotency-in-flight}, 422 {@code idempotency-key-reused}
      */
     public Result write(HttpServletRequest request, Command command, Problem.Repeat repeat) {
@@ -91,13 +89,13 @@ public final class ClusterCalls {
         }
     }
 
-    /** Waits while the results of other requests take all the memory that there is for them. */
+    /** Reserves memory for the result, and waits if other requests are using all of it. */
     private void reserveResult(HttpServletRequest request, Command command) {
         Duration longest = limits.requestTimeout().dividedBy(2);
         try {
             ResultMemory.Hold hold = results.reserve(sizes.of(command), longest)
-                    .orElseThrow(() -> writeFailed(Reason.OVERLOADED, "The results of other requests take all "
-                            + results.maxBytes() + " bytes that this node has for results.", Problem.Repeat.SAFE));
+                    .orElseThrow(() -> writeFailed(Reason.OVERLOADED, "Other requests are using all "
+                            + results.maxBytes() + " bytes of this node's result memory.", Problem.Repeat.SAFE));
             ResultHolds.keep(request, hold);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -106,16 +104,16 @@ public final class ClusterCalls {
     }
 
     /**
-     * The same for a command that is idempotent by itself, or one of several of a request: an {@code Idempotency-Key} of the
-     * request does not stand for it.
+     * Replicates a command and ignores the request's {@code Idempotency-Key}. Use it for idempotent commands and for requests
+     * that issue several commands.
      */
     public Result write(Command command, Problem.Repeat repeat) {
         return await(begin(command), repeat);
     }
 
     /**
-     * Takes a place out of the queue of a lock or an election, in the name of this node: a caller that has lost its right must not
-     * keep the place.
+     * Removes a waiter from a lock or election queue. Skips authorization, because a caller that has lost its right must
+     * still leave the queue.
      */
     public Result giveUp(LockRelease place) {
         Command command = Command.newBuilder().setLockRelease(place).build();
@@ -123,8 +121,8 @@ public final class ClusterCalls {
     }
 
     /**
-     * A command of a request that makes several: without its {@code Idempotency-Key}, which stands for one. Who begins more than
-     * one bounds how many. All writes of this API go through here, and none without the right to it.
+     * Authorizes a command and starts replicating it. Ignores the request's {@code Idempotency-Key}. The caller must limit
+     * how many commands it has in flight.
      */
     public CompletableFuture<Result> begin(Command command) {
         try {
@@ -143,7 +141,7 @@ public final class ClusterCalls {
     }
 
     /**
-     * Asks for the rights that a command needs, before it is proposed as part of another one.
+     * Authorizes a command that will be proposed as part of a larger one.
      *
      * @throws ProblemException 401, 403
      */
@@ -156,9 +154,9 @@ public final class ClusterCalls {
     }
 
     /**
-     * What apply made of a command that was begun.
+     * Waits for the result of {@link #begin}.
      *
-     * @throws ProblemException as {@link #write}
+     * @throws ProblemException see {@link #write}
      */
     public Result await(CompletableFuture<Result> begun, Problem.Repeat repeat) {
         try {
@@ -174,15 +172,15 @@ public final class ClusterCalls {
             throw writeFailed(e.reason(), message(e), repeat);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw writeFailed(Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the answer.", repeat);
+            throw writeFailed(Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the result.", repeat);
         }
     }
 
     /**
-     * Returns once a read of the local store is as fresh as asked for.
+     * Waits until the local store is fresh enough for the requested consistency.
      *
-     * @return what to label the answer with: a lease read that had to be confirmed is linearizable
-     * @throws ProblemException 503; 400 where lease reads are off
+     * @return the consistency achieved; a lease read may fall back to linearizable
+     * @throws ProblemException 503; 400 if lease reads are disabled
      */
     public Consistency awaitFreshness(Consistency consistency) {
         return awaitFreshness(consistency, limits.requestTimeout());
@@ -213,7 +211,7 @@ public final class ClusterCalls {
         }
     }
 
-    /** Begins what {@link #awaitFreshness} of a linearizable read waits for. */
+    /** Starts a linearizable read. Pass the result to {@link #awaitRead}. */
     public CompletableFuture<Void> beginRead() {
         return beginRead(limits.requestTimeout());
     }
@@ -227,7 +225,7 @@ public final class ClusterCalls {
     }
 
     /**
-     * Returns once a read that was begun may look at the local store.
+     * Waits until a started read may query the local store.
      *
      * @throws ProblemException 503
      */
@@ -243,9 +241,9 @@ public final class ClusterCalls {
     }
 
     /**
-     * Returns once a read of the local store is as fresh as asked for.
+     * Waits until the local store satisfies the read options.
      *
-     * @return what to label the answer with
+     * @return the freshness to report in the response
      * @throws ProblemException 503
      */
     public Freshness awaitFreshness(HttpServletRequest request, ReadTerms terms) {
@@ -284,7 +282,7 @@ public final class ClusterCalls {
         while (!reached.isDone()) {
             Optional<Waits.End> end = wait.end();
             if (end.isPresent()) {
-                // Frees its place among the requests in progress.
+                // Cancelling frees the request's in-flight slot.
                 reached.cancel(false);
                 if (end.get() == Waits.End.CLIENT_LEFT) {
                     return false;
@@ -294,7 +292,7 @@ public final class ClusterCalls {
             try {
                 reached.get(wait.step(Long.MAX_VALUE), TimeUnit.NANOSECONDS);
             } catch (TimeoutException | ExecutionException _) {
-                // Another look, or the end, which join tells.
+                // After a timeout the loop checks again. After a failure, join() throws it.
             }
         }
         return join(reached);
@@ -302,13 +300,12 @@ public final class ClusterCalls {
 
     private void requireLeaseReads() {
         if (!replication.offersLeaseReads()) {
-            throw QueryParameters.invalid("The query parameter 'consistency' is 'lease', and lease reads are off on this"
-                    + " node: kv.read.lease.enabled is false. Ask for consistency=linearizable, or turn them on on all"
-                    + " nodes.");
+            throw QueryParameters.invalid("Lease reads are disabled on this node (kv.read.lease.enabled is false). Use"
+                    + " consistency=linearizable, or enable them on all nodes.");
         }
     }
 
-    /** Waits on the request's virtual thread, without a limit: replication keeps the deadline that it is given. */
+    /** Needs no timeout, because replication enforces the deadline that it was given. */
     private static <T> T join(CompletableFuture<T> future) throws InterruptedException {
         try {
             return future.get();

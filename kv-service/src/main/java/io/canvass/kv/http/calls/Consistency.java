@@ -4,16 +4,18 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
 
-/** How fresh a read must be (KV-API.md, section 4); every answer to a read is labelled with it. */
+/** How fresh a read must be. Responses report it in {@code Kv-Consistency}. */
 public enum Consistency {
-    /** Real-time order: the read sees every write that was answered before the read was sent. */
+    /** The read sees every write that was acknowledged before the read was sent. */
     LINEARIZABLE("linearizable"),
-    /** The same without a round trip, on a leader, if clocks drift less than the bound; elsewhere {@link #LINEARIZABLE}. */
+    /**
+     * Linearizable without a round trip on the leader, provided that clock drift stays within its limit. Other nodes fall
+     * back to {@link #LINEARIZABLE}.
+     */
     LEASE("lease"),
-    /** A prefix of history, as this node has it, even without a quorum. */
+    /** Reads this node's state, which may be stale. Works without a quorum. */
     LOCAL("local");
 
-    /** The query parameter that asks for it. */
     public static final String PARAMETER = "consistency";
 
     private final String word;
@@ -22,23 +24,23 @@ public enum Consistency {
         this.word = word;
     }
 
-    /** As requests ask for it and answers tell it. */
+    /** The name used in requests and responses. */
     public String word() {
         return word;
     }
 
     /**
-     * The one asked for, or {@link #LINEARIZABLE}.
+     * Parses the requested level. The default is {@link #LINEARIZABLE}.
      *
-     * @throws ProblemException 400 {@code invalid-request} if the word is not known
+     * @throws ProblemException 400 {@code invalid-request} for an unknown level
      */
     public static Consistency of(QueryParameters query) {
         return of(query, LINEARIZABLE);
     }
 
     /**
-     * @param plain what holds where nothing is said
-     * @throws ProblemException 400 {@code invalid-request} if the word is not known
+     * @param defaults the level to use if the parameter is absent
+     * @throws ProblemException 400 {@code invalid-request} for an unknown level
      */
     static Consistency of(QueryParameters query, Consistency plain) {
         String word = query.text(PARAMETER).orElse(plain.word);
@@ -48,6 +50,6 @@ public enum Consistency {
             }
         }
         throw QueryParameters.invalid("The query parameter 'consistency' is '" + Excerpt.of(word)
-                + "'. It can be linearizable, lease or local.");
+                + "'. It must be linearizable, lease or local.");
     }
 }

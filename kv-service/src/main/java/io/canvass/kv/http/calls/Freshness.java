@@ -5,9 +5,9 @@ import java.util.Optional;
 import io.canvass.kv.replica.Replication.Staleness;
 
 /**
- * How fresh a read is, which its answer is labelled with.
+ * The freshness that a read achieved.
  *
- * @param had what it was confirmed by: a lease read that had to be confirmed by a majority is linearizable
- * @param staleness of a local read: how old what is read next may be at most
+ * @param had the consistency achieved; a lease read may fall back to linearizable
+ * @param staleness the maximum age of the data, for local reads only
  */
 public record Freshness(Consistency had, Optional<Staleness> staleness) {}

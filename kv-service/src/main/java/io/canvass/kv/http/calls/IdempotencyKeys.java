@@ -18,11 +18,10 @@ import io.canvass.proto.kv.v1.Idempotency;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * The header {@code Idempotency-Key} (draft-ietf-httpapi-idempotency-key-header): a string of RFC 9651, so in quotes. Most
- * clients leave these out; a bare word without blanks, quotes, commas and semicolons means the same.
+ * Handles the {@code Idempotency-Key} header (draft-ietf-httpapi-idempotency-key-header). Its value is a quoted RFC 9651
+ * string. Most clients omit the quotes, so a bare word without spaces, quotes, commas or semicolons is accepted too.
  */
 public final class IdempotencyKeys {
-    /** The request's header that carries the key. */
     public static final String HEADER = "Idempotency-Key";
 
     private static final String REPLAYED = IdempotencyKeys.class.getName() + ".replayed";
@@ -33,7 +32,7 @@ public final class IdempotencyKeys {
     private IdempotencyKeys() {}
 
     /**
-     * Empty if the header is not there.
+     * Returns the key, or empty if the header is absent.
      *
      * @throws ProblemException 400 {@code invalid-request} if it is malformed
      */
@@ -44,7 +43,7 @@ public final class IdempotencyKeys {
         List<String> values = Collections.list(request.getHeaders(HEADER));
         if (values.size() > 1) {
             throw QueryParameters.invalid("The header " + HEADER + " is given " + values.size()
-                    + " times, so it is not clear which one counts.");
+                    + " times. Send it only once.");
         }
         String text = values.getFirst().strip();
         Optional<String> key = parse(text);
@@ -70,7 +69,7 @@ public final class IdempotencyKeys {
                 : Optional.empty();
     }
 
-    /** What stands between the quotes of a string (RFC 9651, section 3.3.3). A pattern for it would recurse for each character. */
+    /** Unescapes a quoted string (RFC 9651, section 3.3.3). A regular expression would recurse for each character. */
     private static Optional<String> unescaped(String text) {
         StringBuilder key = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
@@ -89,7 +88,7 @@ public final class IdempotencyKeys {
         return Optional.of(key.toString());
     }
 
-    /** The command under this key. What is digested is the command without it. */
+    /** Adds the key and a digest of the original command to the command. */
     public static Command under(ByteString key, Command command) {
         byte[] digest = sha256().digest(command.toByteArray());
         return command.toBuilder()
@@ -97,7 +96,7 @@ public final class IdempotencyKeys {
                 .build();
     }
 
-    /** The key of one of the many commands that a request with {@code key} is made of. */
+    /** Derives the key for one command of a batch or import. */
     public static ByteString ofPart(ByteString key, long number) {
         MessageDigest digest = sha256();
         digest.update(key.asReadOnlyByteBuffer());
@@ -105,7 +104,7 @@ public final class IdempotencyKeys {
         return ByteString.copyFrom(digest.digest(Long.toString(number).getBytes(StandardCharsets.US_ASCII)));
     }
 
-    /** Remembers that the request is answered as one before it was. */
+    /** Records that the response is the stored result of an earlier request. */
     static void markReplayed(HttpServletRequest request) {
         request.setAttribute(REPLAYED, true);
     }
@@ -118,7 +117,7 @@ public final class IdempotencyKeys {
         try {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every Java has SHA-256", e);
+            throw new IllegalStateException("SHA-256 is not available", e);
         }
     }
 }

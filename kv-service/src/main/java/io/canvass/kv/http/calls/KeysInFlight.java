@@ -14,8 +14,8 @@ import io.canvass.kv.security.Security;
 import org.springframework.stereotype.Component;
 
 /**
- * Which idempotency keys this node is busy with. It only spares a client that asks twice at once the wait; that nothing is
- * applied twice is the state machine's doing. Thread-safe.
+ * Tracks the idempotency keys in flight on this node, so that a concurrent duplicate fails fast. The state machine, not this
+ * class, guarantees that nothing is applied twice. Thread-safe.
  */
 @Component
 public final class KeysInFlight {
@@ -35,13 +35,12 @@ public final class KeysInFlight {
         this.room = new Semaphore(bound);
     }
 
-    /** Ends the request's hold on its key; does nothing where there is none. */
+    /** Releases the request's key, if it has one. */
     public interface Hold extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** Whether no request with a key is under way. */
     public boolean isEmpty() {
         return keys.isEmpty();
     }
@@ -54,8 +53,8 @@ public final class KeysInFlight {
     private Hold hold(ByteString key) {
         Held held = new Held(security.current().caller().name(), key);
         if (!room.tryAcquire()) {
-            throw Problem.of(ProblemType.OVERLOADED, bound + " requests with an Idempotency-Key are under way on this node"
-                            + " (kv.request.max-in-flight). Nothing was done. Send the request again after a second.")
+            throw Problem.of(ProblemType.OVERLOADED, bound + " requests with an Idempotency-Key are in progress on this node"
+                    + " (kv.request.max-in-flight). Nothing was done. Retry after a second.")
                     .ofLimit("kv.request.max-in-flight")
                     .asException();
         }

@@ -12,13 +12,13 @@ import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.QueryParameters;
 
 /**
- * How fresh a read must be, or how old it shall be (KV-API.md, section 4). Immutable.
+ * The consistency and revision options of a read.
  *
- * @param revision read the state of this revision; empty: as it stands
- * @param minRevision wait until the store has come to this revision; 0: to none
- * @param maxStaleness of a local read: how long ago the leader may have been heard
- * @param maxLag of a local read: how many entries may be missing
- * @param timeout how long the read may wait for all of this together
+ * @param revision the revision to read at; empty for the latest
+ * @param minRevision the revision that the store must reach first, or 0
+ * @param maxStaleness for local reads, the maximum time since the last message from the leader
+ * @param maxLag for local reads, the maximum number of missing log entries
+ * @param timeout the total time that the read may wait
  */
 public record ReadTerms(
         Consistency consistency,
@@ -27,48 +27,47 @@ public record ReadTerms(
         Optional<Duration> maxStaleness,
         OptionalLong maxLag,
         Duration timeout) {
-    /** The query parameter that asks for the state of one revision. */
     public static final String REVISION = "revision";
     static final String MIN_REVISION = "min-revision";
     static final String MAX_STALENESS = "max-staleness";
     static final String MAX_LAG = "max-lag";
     static final String TIMEOUT = "timeout";
-    /** All query parameters that are read here, for endpoints to name among those they know. */
+    /** The query parameters that this class parses. */
     public static final List<String> PARAMETERS =
             List.of(Consistency.PARAMETER, MAX_STALENESS, MAX_LAG, MIN_REVISION, REVISION, TIMEOUT);
 
-    /** The same for what is no read of one moment. */
+    /** For streams, which do not read at a single revision. */
     private static final List<String> BUT_REVISION =
             PARAMETERS.stream().filter(name -> !name.equals(REVISION)).toList();
 
     private static final Duration LEAST = Duration.ofMillis(1);
     private static final Duration LONGEST_STALENESS = Duration.ofDays(365);
 
-    /** What a read without parameters asks for. */
+    /** The defaults for linearizable reads. */
     public static ReadTerms plain(ApiLimits limits) {
         return new ReadTerms(
                 Consistency.LINEARIZABLE, OptionalLong.empty(), 0, Optional.empty(), OptionalLong.empty(),
                 limits.requestTimeout());
     }
 
-    /** What is read from the node as it stands, if nothing is said. */
+    /** The defaults for endpoints that read local state. */
     public static ReadTerms local(ApiLimits limits) {
         return new ReadTerms(
                 Consistency.LOCAL, OptionalLong.empty(), 0, Optional.empty(), OptionalLong.empty(), limits.requestTimeout());
     }
 
-    /** The parameters of a path that has no {@link #REVISION}: its own, then the others. */
+    /** Returns the endpoint's own parameters plus all read parameters except {@link #REVISION}. */
     public static List<String> butRevisionAnd(List<String> own) {
         return Stream.concat(own.stream(), BUT_REVISION.stream()).toList();
     }
 
-    /** The parameters of a path: its own, then those of every read. */
+    /** Returns the endpoint's own parameters plus all read parameters. */
     public static List<String> parametersAnd(String... own) {
         return Stream.concat(Stream.of(own), PARAMETERS.stream()).toList();
     }
 
     /**
-     * @param plain what holds where nothing is said, and, its timeout, at most; returned itself if nothing is said
+     * @param defaults used for absent parameters; its timeout is also the maximum
      * @throws ProblemException 400 {@code invalid-request}
      */
     public static ReadTerms of(QueryParameters query, ReadTerms plain) {
@@ -94,15 +93,14 @@ public record ReadTerms(
                         .orElse(plain.timeout()));
     }
 
-    /** The same, of a store that has come to this revision at least. */
+    /** Returns a copy that waits for at least this revision. */
     public ReadTerms atLeast(long least) {
         return new ReadTerms(consistency, revision, Math.max(minRevision, least), maxStaleness, maxLag, timeout);
     }
 
     private static void requireAbsent(String name, boolean present) {
         if (present) {
-            throw QueryParameters.invalid("The query parameter '" + name + "' bounds a read with consistency=local, and"
-                    + " this one is not.");
+            throw QueryParameters.invalid("The query parameter '" + name + "' requires consistency=local.");
         }
     }
 

@@ -10,13 +10,13 @@ import io.canvass.kv.store.StoredValue;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
-/** The headers that answers carry (KV-API.md, section 3), and how a body is sent. */
+/** Writes the standard response headers and bodies. */
 public final class Replies {
     private Replies() {}
 
     /**
-     * Which request this answers, and who answered it. {@code Kv-Leader} is a node's name, as {@code Kv-Served-By} is,
-     * and absent while no leader is known.
+     * Sets the headers that identify the request, this node and the leader. {@code Kv-Leader} is a node ID, and is absent
+     * while no leader is known.
      */
     public static void stamp(HttpServletRequest request, HttpServletResponse response, ClusterView view) {
         stamp(request, response);
@@ -30,16 +30,16 @@ public final class Replies {
         }
     }
 
-    /** Which request this answers, and nothing of the cluster. */
+    /** Sets only the request ID, and reveals nothing about the cluster. */
     public static void stamp(HttpServletRequest request, HttpServletResponse response) {
         response.setHeader("Kv-Request-Id", RequestIds.of(request));
         RequestIds.echo(request, response);
     }
 
     /**
-     * What a read was promised and what it saw.
+     * Sets the headers that report a read's freshness.
      *
-     * @param revision of the store, which was read
+     * @param revision the store revision that was read
      */
     public static void label(HttpServletResponse response, Freshness freshness, long revision) {
         response.setHeader("Kv-Consistency", freshness.had().word());
@@ -49,7 +49,7 @@ public final class Replies {
         }
     }
 
-    /** The key as it stands: {@code Kv-Revision} is the revision that last wrote it, its ETag without the quotes. */
+    /** Sets the headers that describe an entry. {@code Kv-Revision} is its ETag without the quotes. */
     public static void describe(HttpServletResponse response, StoredValue entry) {
         response.setHeader("ETag", EntityTags.format(entry.modRevision()));
         response.setHeader("Kv-Revision", Long.toString(entry.modRevision()));
@@ -60,19 +60,19 @@ public final class Replies {
         }
     }
 
-    /** A cache may keep the answer but must ask before each use; that is what the ETag is for. */
+    /** Lets caches store the response, but makes them revalidate it before each use. */
     public static void mustRevalidate(HttpServletResponse response) {
         response.setHeader("Cache-Control", "no-cache");
     }
 
-    /** Sends the body of an answer whose status and headers stand. A client that has gone away is not an error. */
+    /** Sends the body. Set the status and headers first. */
     public static void send(HttpServletResponse response, String mediaType, byte[] body) throws IOException {
         begin(response, mediaType);
         response.setContentLength(body.length);
         response.getOutputStream().write(body);
     }
 
-    /** Before a body whose length is not known. */
+    /** Sets the headers for a body of unknown length. */
     public static void begin(HttpServletResponse response, String mediaType) {
         response.setContentType(mediaType);
         response.setHeader("X-Content-Type-Options", "nosniff");

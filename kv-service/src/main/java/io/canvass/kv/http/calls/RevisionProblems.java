@@ -19,6 +19,6 @@ public final class RevisionProblems {
     public static Problem of(RevisionInFutureException e) {
         return Problem.of(
                 ProblemType.REVISION_IN_FUTURE,
-                e.getMessage() + " Name a revision that an answer gave; to wait for one, say min-revision.");
+                e.getMessage() + " Use a revision from an earlier response, or wait for this one with min-revision.");
     }
 }

@@ -9,13 +9,13 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.replica.Replication.Staleness;
 
-/** What is told of a local read's age, and the refusal of one that would be too old. */
+/** Reports the staleness of a local read, and rejects reads that are too stale. */
 final class Stalenesses {
     static final String HEADER = "Kv-Staleness";
 
     private Stalenesses() {}
 
-    /** {@code contact=41ms, lag=0}; {@code contact=never} and {@code lag=unknown} on a node that has just started. */
+    /** For example {@code contact=41ms, lag=0}. A node that has just started reports {@code contact=never, lag=unknown}. */
     static String format(Staleness staleness) {
         return "contact=" + contact(staleness) + ", lag=" + lag(staleness);
     }
@@ -40,25 +40,25 @@ final class Stalenesses {
         }
     }
 
-    /** A wait for a revision that did not come. */
+    /** The problem for a {@code min-revision} that was not reached in time. */
     static ProblemException behind(ReadTerms terms, String node) {
-        return Problem.of(ProblemType.TOO_STALE, node + " has not come to revision " + terms.minRevision()
-                + " within " + Durations.format(terms.timeout()) + ". Nothing was read. Send the request again, or to"
-                + " another node; if no answer ever gave that revision, name another one.")
+        return Problem.of(ProblemType.TOO_STALE, node + " did not reach revision " + terms.minRevision()
+                + " within " + Durations.format(terms.timeout()) + ". Nothing was read. Retry here or on another node, and"
+                + " check that the revision came from this cluster.")
                 .asException();
     }
 
     private static ProblemException tooStale(String why, Staleness staleness) {
-        return Problem.of(ProblemType.TOO_STALE, why + " Nothing was read. Ask another node, allow more, or read with"
-                        + " consistency=linearizable.")
+        return Problem.of(ProblemType.TOO_STALE, why + " Nothing was read. Use another node, a higher limit or"
+                + " consistency=linearizable.")
                 .withHeader(HEADER, format(staleness))
                 .asException();
     }
 
     private static String heard(OptionalLong contact) {
         return contact.isEmpty()
-                ? "has not heard a leader since it started"
-                : "heard its leader " + contact.getAsLong() + " ms ago";
+                ? "has not heard from a leader since it started"
+                : "last heard from the leader " + contact.getAsLong() + " ms ago";
     }
 
     private static String missing(OptionalLong lag) {

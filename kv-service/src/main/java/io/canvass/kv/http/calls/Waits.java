@@ -22,13 +22,13 @@ import org.springframework.context.event.EventListener;
 import org.springframework.stereotype.Component;
 
 /**
- * The rule for everything that waits for a client: long polls, places in the queues of locks and elections, streams, and reads that
- * wait for a revision. A wait ends, and its place is free, within about a second once it is of no use: its client has left, its
- * caller has lost the token or the right, or this node stops or is no member any more. Thread-safe.
+ * Decides when a waiting request must end. This covers long polls, lock and election queues, streams and {@code min-revision}
+ * reads. A wait ends within about a second if the client disconnects, the caller loses its right, or the node stops or leaves
+ * the cluster. Thread-safe.
  */
 @Component
 public final class Waits {
-    /** Between two looks at the client's connection, which cost a system call. */
+    /** The interval between connection checks. Each check costs a system call. */
     private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Replication replication;
@@ -46,7 +46,7 @@ public final class Waits {
         wakeups.add(wakeup);
     }
 
-    /** Why a wait is of no use any more. */
+    /** Why a wait must end. */
     public enum End {
         CLIENT_LEFT,
         NODE_STOPS,
@@ -54,7 +54,7 @@ public final class Waits {
         RIGHT_LOST
     }
 
-    /** Before the web server waits for the requests in progress. */
+    /** Runs before the web server waits for requests in progress. */
     @EventListener(ContextClosedEvent.class)
     void nodeStops() {
         stopping = true;
@@ -62,15 +62,15 @@ public final class Waits {
     }
 
     /**
-     * Begins a wait of the current caller.
+     * Starts a wait for the current caller.
      *
-     * @param needs what the caller must have the right to as long as it waits
+     * @param needs the rights that the caller must keep while it waits
      */
     public Wait begin(HttpServletRequest request, Need... needs) {
         return new Wait(request, security.current(), List.of(needs));
     }
 
-    /** One wait, on the request's own thread. */
+    /** One request's wait. Use it only on the request's thread. */
     public final class Wait {
         private final HttpServletRequest request;
         private final Call call;
@@ -83,17 +83,17 @@ public final class Waits {
             this.needs = needs;
         }
 
-        /** How long to wait, of the nanoseconds that are left, before {@link #end} is asked again. */
+        /** Returns how many nanoseconds to sleep before the next call to {@link #end}. */
         public long step(long leftNanos) {
             return Math.max(0, Math.min(leftNanos, LOOK_NANOS - (System.nanoTime() - lookedNanos)));
         }
 
-        /** Why the wait must end; empty while it may go on. */
+        /** Returns why the wait must end, or empty if it may continue. */
         public Optional<End> end() {
             return System.nanoTime() - lookedNanos < LOOK_NANOS ? withoutTheClient() : endNow();
         }
 
-        /** The same, with a look at the client's connection in any case: before something is done for it. */
+        /** Like {@link #end}, but always checks the connection. Call it before acting for the client. */
         public Optional<End> endNow() {
             lookedNanos = System.nanoTime();
             return withoutTheClient()
@@ -115,14 +115,14 @@ public final class Waits {
             return needs.stream().allMatch(need -> security.may(call.caller(), need));
         }
 
-        /** What to answer a client that is still there. */
+        /** The problem to send to a client that is still connected. */
         public ProblemException problem(End end) {
             return switch (end) {
-                case NODE_STOPS -> Problem.of(ProblemType.DRAINING, "This node is stopping, so the request does not wait here any"
-                        + " longer. Send it to another node.").asException();
+                case NODE_STOPS -> Problem.of(ProblemType.DRAINING, "This node is stopping, so the wait was cancelled. Send"
+                        + " the request to another node.").asException();
                 case NOT_A_MEMBER -> ClusterCalls.noMember(whyNoMember().orElseThrow()).asException();
                 case RIGHT_LOST -> denial();
-                case CLIENT_LEFT -> throw new IllegalArgumentException("Nobody reads the answer");
+                case CLIENT_LEFT -> throw new IllegalArgumentException("The client has disconnected");
             };
         }
 
@@ -132,12 +132,13 @@ public final class Waits {
             } catch (DeniedException e) {
                 return Denials.of(e).asException();
             }
-            return Problem.of(ProblemType.FORBIDDEN, "The right was missing while the request waited. Send it again.")
+            return Problem.of(ProblemType.FORBIDDEN, "The caller temporarily lost a required right while the request waited."
+                    + " Retry the request.")
                     .asException();
         }
     }
 
-    /** For good: a node that was removed, or whose data is damaged, stays so until it starts again. */
+    /** A removed or damaged node stays in that state until it restarts. */
     private Optional<ReplicationException> whyNoMember() {
         try {
             replication.requireMember();

@@ -1,6 +1,6 @@
 /**
- * What requests ask of the cluster and what came of it: how fresh a read is, which writes are repetitions, what
- * apply refused, and the headers that say so. Waits on the request's own virtual thread.
+ * Connects request handlers to the cluster: writes, read consistency, idempotency and waits, and the headers and problems
+ * that report their results. Calls block the request's virtual thread.
  */
 @NullMarked
 package io.canvass.kv.http.calls;

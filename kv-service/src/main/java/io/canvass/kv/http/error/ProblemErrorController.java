@@ -16,7 +16,7 @@ import org.springframework.boot.webmvc.error.ErrorController;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.RequestMapping;
 
-/** Replaces Boot's error page, where the container's error dispatch ends. Asked for directly it is not there. */
+/** Replaces Spring Boot's error page, the target of Tomcat's error dispatch. A direct request for it gets 404. */
 @Controller
 final class ProblemErrorController implements ErrorController {
     private static final Logger log = LoggerFactory.getLogger(ProblemErrorController.class);
@@ -31,7 +31,7 @@ final class ProblemErrorController implements ErrorController {
     @RequestMapping("${spring.web.error.path:${error.path:/error}}")
     void error(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (response.isCommitted()) {
-            // The container adds this page to an answer that broke off, in the middle of its lines.
+            // Tomcat would append this page to a response that was interrupted.
             return;
         }
         if (request.getDispatcherType() != DispatcherType.ERROR) {
@@ -40,7 +40,7 @@ final class ProblemErrorController implements ErrorController {
         }
         if (request.getAttribute(RequestDispatcher.ERROR_EXCEPTION) instanceof Throwable cause
                 && !(cause instanceof IOException)) {
-            // An IOException is the client's connection, and not worth a line.
+            // An IOException means that the client's connection failed, which is not worth logging.
             log.error("Request {} failed outside of any handler", RequestIds.of(request), cause);
         }
         int status = request.getAttribute(RequestDispatcher.ERROR_STATUS_CODE) instanceof Integer code

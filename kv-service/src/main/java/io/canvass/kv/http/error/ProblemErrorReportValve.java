@@ -20,17 +20,17 @@ import org.apache.coyote.ActionCode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replaces Tomcat's HTML page for what never reaches Spring: a malformed request line, a bad header, a path that does
- * not decode. Says nothing of the exception, which may quote what another layer sent.
+ * Replaces Tomcat's HTML page for errors that never reach a servlet, such as a malformed request line, header or path. The
+ * exception is not shown, because it may quote data that a proxy added.
  *
- * <p>Refuses request lines without a version. They are HTTP/0.9, which Tomcat answers with a body and nothing before it: for a
- * client whose request before was longer than it said, that is bytes out of nowhere. The answer has a head here.
+ * <p>Also rejects request lines without an HTTP version. Tomcat treats them as HTTP/0.9 and sends a body without headers.
+ * That would confuse a client whose previous request was longer than its Content-Length, so this valve adds the headers.
  */
 public final class ProblemErrorReportValve extends ErrorReportValve {
     private final Supplier<ProblemReplies> replies;
     private final ApiLimits limits;
 
-    /** @param replies asked for at the first error only: the server is configured before the cluster's beans exist */
+    /** @param replies resolved at the first error, because Tomcat is configured before the cluster's beans exist */
     public ProblemErrorReportValve(Supplier<ProblemReplies> replies, ApiLimits limits) {
         this.replies = replies;
         this.limits = limits;
@@ -48,7 +48,7 @@ public final class ProblemErrorReportValve extends ErrorReportValve {
     }
 
     private static boolean isVersionless(Request request) {
-        // Null where the line could not be read as far: such answers have a head.
+        // The protocol is null if parsing failed earlier. Tomcat does send headers in that case.
         return "".equals(request.getProtocol());
     }
 
@@ -72,15 +72,15 @@ public final class ProblemErrorReportValve extends ErrorReportValve {
                 response.finishResponse();
             }
         } catch (IOException e) {
-            container.getLogger().debug("The client went away before its answer", e);
+            container.getLogger().debug("The client disconnected before the response was sent", e);
         }
     }
 
-    /** What Tomcat leaves out. It closes the connection behind the answer. */
+    /** Builds the status line and headers that Tomcat omits for HTTP/0.9. Tomcat closes the connection afterwards. */
     private static String head(Response response, int length) {
         StringBuilder head = new StringBuilder("HTTP/1.1 ").append(response.getStatus()).append(" \r\n");
         for (String name : response.getHeaderNames()) {
-            // Its own idea of these is that of a body without a head.
+            // The content headers are added below.
             if (!name.regionMatches(true, 0, "Content-", 0, "Content-".length())) {
                 head.append(name).append(": ").append(response.getHeader(name)).append("\r\n");
             }
@@ -90,7 +90,7 @@ public final class ProblemErrorReportValve extends ErrorReportValve {
         return head.toString();
     }
 
-    /** Of a status that was set without a body, too, as the actuator's endpoints do for a path they do not know. */
+    /** Whether the error still needs a body. The actuator sets only a status for unknown paths. */
     private static boolean isUntold(Response response) {
         return response.setErrorReported() || response.getContentType() == null;
     }
@@ -101,7 +101,7 @@ public final class ProblemErrorReportValve extends ErrorReportValve {
         return allowed.get();
     }
 
-    /** Tomcat refuses some keys before they get to {@link KeyPath}, which would have said what is wrong with them. */
+    /** Tomcat rejects some invalid keys itself. {@link KeyPath} gives a more useful message for them. */
     private Problem problemOf(Request request, int status) {
         Optional<Problem> answered = ProblemReplies.answered(request);
         if (answered.isPresent()) {

@@ -15,7 +15,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Controller;
 import org.springframework.web.bind.annotation.GetMapping;
 
-/** {@code GET /problems/{name}}: what a problem's {@code type} means, as plain text that a terminal shows too. */
+/** {@code GET /problems/{name}}: explains a problem type in plain text. */
 @Controller
 final class ProblemPages {
     private static final String MEDIA_TYPE = "text/plain;charset=utf-8";
@@ -35,7 +35,7 @@ final class ProblemPages {
         String path = RawPath.of(request);
         ProblemType type = ProblemType.bySlug(path.startsWith(ROOT) ? path.substring(ROOT.length()) : "")
                 .orElseThrow(() -> Problem.of(ProblemType.NOT_FOUND,
-                        "There is no problem type of this name. GET /problems lists them all.").asException());
+                        "Unknown problem type. GET /problems lists all types.").asException());
         send(response, render(type));
     }
 
@@ -45,9 +45,9 @@ final class ProblemPages {
 
     private static String render(ProblemType type) {
         String applied = switch (type.outcome()) {
-            case NONE -> "Only reads end so.";
-            case NOT_APPLIED -> "A write that ends so was surely not applied (\"outcome\":\"not-applied\").";
-            case UNKNOWN -> "A write that ends so may or may not have been applied (\"outcome\":\"unknown\").";
+            case NONE -> "Only reads return this problem.";
+            case NOT_APPLIED -> "A write that returns this problem was not applied (\"outcome\":\"not-applied\").";
+            case UNKNOWN -> "A write that returns this problem may or may not have been applied (\"outcome\":\"unknown\").";
         };
         return type.title() + " (" + type.status() + " " + type.slug() + ")\n\n" + type.meaning() + "\n\n" + applied
                 + "\n\nWhat to do: " + type.remedy() + "\n";

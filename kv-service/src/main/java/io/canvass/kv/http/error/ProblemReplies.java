@@ -19,11 +19,11 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** Answers with {@code application/problem+json} (RFC 9457; KV-API.md, section 8), whoever raised the error. */
+/** Writes every error response as {@code application/problem+json} (RFC 9457). */
 @Component
 public final class ProblemReplies {
     private static final String MEDIA_TYPE = "application/problem+json";
-    /** One election takes less; clients that wait add jitter of their own. */
+    /** Long enough for an election. Clients add their own jitter. */
     private static final String RETRY_AFTER_SECONDS = "1";
 
     private static final String REFUSALS = "kv.limit.refusals";
@@ -40,7 +40,7 @@ public final class ProblemReplies {
         this.meters = Optional.ofNullable(meters.getIfAvailable());
     }
 
-    /** Has what was refused for a limit counted, where the answer is not written here. */
+    /** Counts the problem if a limit caused it. Call this for problems that this class does not send. */
     public void count(Problem problem) {
         if (!problem.limit().isEmpty()) {
             meters.ifPresent(registry -> registry.counter(REFUSALS, "limit", problem.limit()).increment());
@@ -48,14 +48,14 @@ public final class ProblemReplies {
     }
 
     /**
-     * Remembers what a handler would answer. Where Tomcat found the body broken it takes the answer over, and only the handler
-     * knows what was written until then.
+     * Saves a handler's problem. Tomcat takes over the response if the request body is malformed, but only the handler knows
+     * which writes were already applied.
      */
     static void remember(HttpServletRequest request, Problem problem) {
         request.setAttribute(ANSWERED, problem);
     }
 
-    /** What a handler would have answered. */
+    /** The problem saved by {@link #remember}, if any. */
     static Optional<Problem> answered(HttpServletRequest request) {
         return request.getAttribute(ANSWERED) instanceof Problem problem ? Optional.of(problem) : Optional.empty();
     }
@@ -71,7 +71,7 @@ public final class ProblemReplies {
         Replies.send(response, MEDIA_TYPE, body);
     }
 
-    /** Sets the status and the headers, those of the body included, and returns the body, which is ASCII. */
+    /** Sets the status and all headers, and returns the body as ASCII. */
     byte[] prepare(HttpServletRequest request, HttpServletResponse response, Problem problem, Occurrence occurrence) {
         count(problem);
         ClusterView view = replication.view();
@@ -95,7 +95,7 @@ public final class ProblemReplies {
         return body;
     }
 
-    /** The line that ends an answer of many lines: {@code {"error":{…}}}, the problem as it would be sent. */
+    /** Returns the last line of a failed NDJSON stream: the problem, wrapped in {@code {"error":{…}}}. */
     public byte[] errorLine(HttpServletRequest request, Problem problem) {
         count(problem);
         return KvJson.object(json -> {
@@ -148,17 +148,17 @@ public final class ProblemReplies {
     }
 
     /**
-     * What was asked when the problem arose.
+     * The request that caused a problem.
      *
-     * @param method the request's; empty if it could not be read
-     * @param path as it came over the wire; empty if it could not be read
+     * @param method the HTTP method; empty if it could not be parsed
+     * @param path the raw path; empty if it could not be parsed
      */
     record Occurrence(String method, String path) {
         static Occurrence of(HttpServletRequest request) {
             return new Occurrence(text(request.getMethod()), text(request.getRequestURI()));
         }
 
-        /** Reads have no outcome; what could not be read may have been meant as a write. */
+        /** Reads have no outcome. A request that could not be parsed may have been a write. */
         boolean mayWrite() {
             return switch (method) {
                 case "GET", "HEAD", "OPTIONS", "TRACE" -> false;

@@ -39,9 +39,8 @@ import org.springframework.web.servlet.HandlerExceptionResolver;
 import org.springframework.web.servlet.ModelAndView;
 
 /**
- * Turns whatever a handler, or Spring on the way to one, throws into a problem. First of all resolvers, so that no
- * other body than a problem ever leaves. What it cannot explain is 500 without a word of the cause, which goes to the
- * log.
+ * Converts exceptions from handlers and from Spring into problems. It precedes Spring's resolvers, so that every error body
+ * is a problem. An unexpected exception is logged, and the client gets a 500 without details.
  */
 @Component
 public final class ProblemResolver implements HandlerExceptionResolver, Ordered {
@@ -63,15 +62,15 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
     @Override
     public @Nullable ModelAndView resolveException(
             HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception exception) {
-        // Unresolved, Tomcat closes the connection: a client must not take half an answer for a whole one.
+        // Returning null makes Tomcat close the connection, so the client sees that the response is incomplete.
         boolean broken = response.isCommitted() && !isClientsDoing(exception);
         answer(request, response, exception);
         return broken ? null : new ModelAndView();
     }
 
-    /** After an answer has begun: then the client hung up, or sent what Tomcat has refused by itself. */
+    /** Whether a failure in mid-response was caused by the client, which disconnected or sent invalid data. */
     private static boolean isClientsDoing(Exception exception) {
-        // Spring reads the bodies of its own endpoints, and wraps what Tomcat says of broken chunks.
+        // Spring wraps Tomcat's errors about malformed chunks when it reads an actuator request.
         boolean wasBody = exception instanceof HttpMessageNotReadableException;
         return exception instanceof ProblemException
                 || exception instanceof DeniedException
@@ -79,17 +78,17 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
                 || (wasBody && exception.getCause() instanceof IOException);
     }
 
-    /** Sends the problem that the exception is. */
+    /** Sends the problem for an exception. */
     public void answer(HttpServletRequest request, HttpServletResponse response, Exception exception) {
         if (exception instanceof ProblemException known) {
             ProblemReplies.remember(request, known.problem());
         }
         if (response.isCommitted()) {
             if (isClientsDoing(exception)) {
-                // The client hung up, which closes the answer too. Anyone can do that as often as they like.
-                log.debug("Request {}: the client went away before its answer", RequestIds.of(request), exception);
+                // Debug level only, because any client could flood the log by disconnecting.
+                log.debug("Request {}: the client disconnected before the response was sent", RequestIds.of(request), exception);
             } else {
-                log.warn("Request {} failed after its answer had begun; the connection is of no more use",
+                log.warn("Request {} failed in the middle of its response, closing the connection",
                         RequestIds.of(request), exception);
             }
             return;
@@ -97,18 +96,18 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
         Problem problem = problemOf(request, exception);
         try {
             if (exception instanceof ProblemException) {
-                // Keeps what the handler knew already, such as the revision at which a key was not there.
+                // Keep the headers that the handler has set, such as the revision at which a key was missing.
                 response.resetBuffer();
             } else {
                 response.reset();
             }
             replies.send(request, response, problem);
         } catch (IOException e) {
-            log.debug("Request {}: the client went away before its answer", RequestIds.of(request), e);
+            log.debug("Request {}: the client disconnected before the response was sent", RequestIds.of(request), e);
         }
     }
 
-    /** What the exception is to whoever sent the request. */
+    /** Returns the problem to report for an exception. */
     public Problem problemOf(HttpServletRequest request, Exception exception) {
         if (exception instanceof ProblemException known) {
             return known.problem();
@@ -121,7 +120,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
         }
         if (exception instanceof BusyStoreException busy) {
             return Problem.of(ProblemType.OVERLOADED, busy.getMessage()
-                    + " Nothing was done. Send the request to another node, or here again after a second.");
+                    + " Nothing was done. Use another node, or retry after a second.");
         }
         if (exception instanceof RevisionCompactedException gone) {
             return RevisionProblems.of(gone);
@@ -142,12 +141,12 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
             return ContainerProblems.ofStatus(HttpServletResponse.SC_NOT_ACCEPTABLE);
         }
         if (exception instanceof InvalidParameterException) {
-            // Spring's own endpoints, health and metrics, have Tomcat read the query string.
+            // The actuator's endpoints let Tomcat parse the query string.
             return Problem.of(ProblemType.INVALID_REQUEST, "The query string is not percent-encoded correctly, or is not"
                     + " UTF-8. Nothing was done.");
         }
         Optional<HttpStatusCode> status = statusOf(exception);
-        // Tomcat resolves .. before it looks for a servlet, so such a key ends up here.
+        // Tomcat resolves .. before it picks a servlet, so a key that contains it can end up here.
         if (status.isPresent() && status.get().value() == HttpServletResponse.SC_NOT_FOUND) {
             return KeyPath.problemOf(RawPath.of(request), limits.maxKeyBytes())
                     .orElseGet(() -> ContainerProblems.ofStatus(HttpServletResponse.SC_NOT_FOUND));

@@ -1,7 +1,4 @@
-/**
- * Answers where something went wrong, whoever raised it: a handler, Spring, or Tomcat; and the pages that problems'
- * types lead to.
- */
+/** Sends the error responses for handlers, Spring and Tomcat, and serves the pages that explain the problem types. */
 @NullMarked
 package io.canvass.kv.http.error;
 

@@ -23,12 +23,9 @@ import tools.jackson.core.ObjectReadContext;
 import tools.jackson.core.StreamReadFeature;
 import tools.jackson.core.json.JsonFactory;
 
-/**
- * A JSON object of texts, read as strictly as a query string: every member must be known, none may occur twice, and each
- * is a string. What is wrong is told by its name.
- */
+/** Reads a request body that is a small JSON object. Unknown and duplicate members are rejected. */
 public final class JsonBody {
-    /** More than all members of any request here, at their longest. */
+    /** Larger than any valid request. */
     public static final int MAX_BYTES = 16 * 1024;
 
     private static final JsonFactory FACTORY =
@@ -41,9 +38,9 @@ public final class JsonBody {
     }
 
     /**
-     * Reads the body; one that is empty is as good as an object without members.
+     * Reads an object whose members are all strings. An empty body counts as an empty object.
      *
-     * @param known the members of this path and method
+     * @param known the allowed member names
      * @throws ProblemException 400 {@code invalid-request}, 413, 415 {@code unsupported-media-type}
      */
     public static JsonBody read(HttpServletRequest request, List<String> known) throws IOException {
@@ -59,7 +56,6 @@ public final class JsonBody {
         }
     }
 
-    /** The member; empty if it is missing. */
     public Optional<String> text(String name) {
         return Optional.ofNullable(members.get(name));
     }
@@ -71,8 +67,8 @@ public final class JsonBody {
     }
 
     /**
-     * @param form what the text must be, for the sentence "… must be" of the refusal
-     * @throws ProblemException 400 if it is there and is of another form
+     * @param form describes a valid value; it follows "It must be" in the error message
+     * @throws ProblemException 400 if the member is present but invalid
      */
     public Optional<String> text(String name, String form, Predicate<String> isOfForm) {
         Optional<String> text = text(name);
@@ -125,7 +121,7 @@ public final class JsonBody {
 
     private static ProblemException tooLarge(long actual) {
         String length = actual < 0 ? "longer than " + MAX_BYTES + " bytes" : actual + " bytes long";
-        return Problem.of(ProblemType.BODY_TOO_LARGE, "The body is " + length + ", at most " + MAX_BYTES
+        return Problem.of(ProblemType.BODY_TOO_LARGE, "The body is " + length + ", but at most " + MAX_BYTES
                         + " are allowed here. Nothing was done. Correct it.")
                 .withMembers(json -> {
                     json.writeNumberProperty("limit", MAX_BYTES);

@@ -31,10 +31,9 @@ import tools.jackson.core.exc.StreamConstraintsException;
 import tools.jackson.core.json.JsonFactory;
 
 /**
- * Reads JSON of a known shape, as strictly as a query string: every member must be known, none may occur twice, each is of its
- * type. Nothing is kept but what the caller keeps, and it goes no deeper than the caller asks. What is wrong is told by its
- * place, such as {@code then[3].put.key}. For one thread; every method throws {@link ProblemException}, 400 {@code
- * invalid-request}.
+ * A strict streaming JSON reader. It rejects unknown and duplicate members and values of the wrong type, and descends only as
+ * far as the caller asks. Errors name their location, such as {@code then[3].put.key}. Every method can throw a
+ * {@link ProblemException} with 400 {@code invalid-request}. Not thread-safe.
  */
 public final class JsonReader implements AutoCloseable {
     private final String what;
@@ -42,8 +41,8 @@ public final class JsonReader implements AutoCloseable {
     private final List<String> place = new ArrayList<>();
 
     /**
-     * @param what is read, for the errors' sentences: "The body"
-     * @param maxTextChars the longest string; a longer one is 413 {@code value-too-large}
+     * @param what names the input in error messages, such as "The body"
+     * @param maxTextChars the maximum string length; a longer string gets 413 {@code value-too-large}
      */
     public JsonReader(String what, InputStream in, int maxTextChars) {
         this.what = what;
@@ -65,26 +64,26 @@ public final class JsonReader implements AutoCloseable {
         json.close();
     }
 
-    /** Moves on to the one value that the text is; it must be an object. */
+    /** Advances to the top-level value, which must be an object. */
     public void begin() {
         next();
     }
 
-    /** Nothing may follow. */
+    /** Checks that the input ends here. */
     public void end() {
         if (next() != null) {
-            throw QueryParameters.invalid(what + " must be one JSON object, and nothing behind it.");
+            throw QueryParameters.invalid(what + " must be one JSON object, with nothing after it.");
         }
     }
 
-    /** As {@link #end}, of a text that is one line of a body. */
+    /** Like {@link #end}, for one line of NDJSON. */
     public void endOfLine() {
         if (next() != null) {
-            throw QueryParameters.invalid(what + " must be one JSON object, and nothing behind it. " + SentFiles.KEEP_LINES);
+            throw QueryParameters.invalid(what + " must be one JSON object, with nothing after it. " + SentFiles.KEEP_LINES);
         }
     }
 
-    /** @param member told of each name when its value is next to be read, which it must do */
+    /** @param member called with each member's name; it must read the value */
     public void object(List<String> known, Consumer<String> member) {
         require(JsonToken.START_OBJECT, "an object");
         Set<String> seen = new HashSet<>();
@@ -104,7 +103,7 @@ public final class JsonReader implements AutoCloseable {
         }
     }
 
-    /** @param element called for each; it must read it */
+    /** @param element called for each element; it must read the element */
     public void array(Runnable element) {
         require(JsonToken.START_ARRAY, "an array");
         for (int i = 0; next() != JsonToken.END_ARRAY; i++) {
@@ -114,13 +113,13 @@ public final class JsonReader implements AutoCloseable {
         }
     }
 
-    /** The value that the reader stands at, which must be a string. */
+    /** Returns the current value, which must be a string. */
     public String text() {
         require(JsonToken.VALUE_STRING, "a string");
         return guarded(json::getString);
     }
 
-    /** The value that the reader stands at, which must be {@code true} or {@code false}. */
+    /** Returns the current value, which must be a boolean. */
     public boolean flag() {
         if (!isFlag()) {
             throw invalid("must be true or false");
@@ -128,20 +127,20 @@ public final class JsonReader implements AutoCloseable {
         return json.currentToken() == JsonToken.VALUE_TRUE;
     }
 
-    /** Whether the reader stands at {@code true} or {@code false}. */
+    /** Whether the current value is a boolean. */
     public boolean isFlag() {
         JsonToken token = json.currentToken();
         return token == JsonToken.VALUE_TRUE || token == JsonToken.VALUE_FALSE;
     }
 
-    /** Passes over a string, a number, true, false or null. */
+    /** Skips a string, number, boolean or null. */
     public void ignoreScalar() {
         if (!json.currentToken().isScalarValue()) {
             throw invalid("must be neither an object nor an array");
         }
     }
 
-    /** Without fraction and exponent. */
+    /** Returns the current value, which must be an integer in this range, without fraction or exponent. */
     public long number(long least, long most) {
         boolean fits = json.currentToken() == JsonToken.VALUE_NUMBER_INT
                 && guarded(json::getNumberType) != JsonParser.NumberType.BIG_INTEGER;
@@ -152,7 +151,7 @@ public final class JsonReader implements AutoCloseable {
         return number;
     }
 
-    /** A string as UTF-8. */
+    /** Returns the current string as UTF-8. */
     public Bytes utf8() {
         return utf8(text());
     }
@@ -164,16 +163,16 @@ public final class JsonReader implements AutoCloseable {
             bytes.get(exact);
             return Bytes.wrap(exact);
         } catch (CharacterCodingException e) {
-            throw invalid("holds one half of a surrogate pair, which is no character");
+            throw invalid("contains an unpaired surrogate");
         }
     }
 
-    /** The refusal of what is being read, whose place begins the sentence. */
+    /** Builds an error whose message is the current location followed by the predicate. */
     public ProblemException invalid(String predicate) {
         return QueryParameters.invalid(subject() + " " + predicate + ".");
     }
 
-    /** The place as a sentence begins with it. */
+    /** The current location, worded as the start of an error message. */
     public String subject() {
         if (place.isEmpty()) {
             return what;
@@ -191,7 +190,7 @@ public final class JsonReader implements AutoCloseable {
         }
     }
 
-    /** Null at the end of the text; inside of a value that is malformed, and so thrown. */
+    /** Returns null at the end of the input. Throws if the input ends inside a value. */
     private JsonToken next() {
         return guarded(json::nextToken);
     }
@@ -200,8 +199,8 @@ public final class JsonReader implements AutoCloseable {
         try {
             return step.get();
         } catch (StreamConstraintsException e) {
-            throw Problem.of(ProblemType.VALUE_TOO_LARGE, subject() + " is longer than any key or value may be. Nothing was"
-                            + " done. Store less, or raise " + ValueBody.LIMIT_PROPERTY + " on every node.")
+            throw Problem.of(ProblemType.VALUE_TOO_LARGE, subject() + " exceeds the size limit for keys and values. Nothing"
+                    + " was done. Store less, or raise " + ValueBody.LIMIT_PROPERTY + " on every node.")
                     .withMembers(members -> members.writeStringProperty("property", ValueBody.LIMIT_PROPERTY))
                     .ofLimit(ValueBody.LIMIT_PROPERTY)
                     .asException();

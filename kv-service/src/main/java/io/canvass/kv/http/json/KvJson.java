@@ -21,10 +21,9 @@ import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
 
 /**
- * The JSON of KV-API.md, section 3. Text appears as strings. A key that is not UTF-8 is {@code key64}: base64url
- * without padding, just as it follows {@code /v1/kv64/}. A value that is not UTF-8 is {@code value64}: plain base64
- * with padding (RFC 4648, section 4), which {@code base64 -d} reads. The output is ASCII, so no charset can be
- * mistaken.
+ * Writes keys and values as JSON. A key that is not UTF-8 becomes {@code key64}, in unpadded base64url as used after
+ * {@code /v1/kv64/}. A value that is not UTF-8 becomes {@code value64}, in padded base64 (RFC 4648, section 4), which
+ * {@code base64 -d} reads. The output is ASCII, so clients cannot pick the wrong charset.
  */
 public final class KvJson {
     private static final JsonFactory FACTORY =
@@ -33,7 +32,7 @@ public final class KvJson {
 
     private KvJson() {}
 
-    /** One JSON object, and a newline, which terminals like. */
+    /** Returns one JSON object followed by a newline. */
     public static byte[] object(Consumer<JsonGenerator> members) {
         ByteArrayOutputStream out = new ByteArrayOutputStream(TYPICAL_BYTES);
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
@@ -45,7 +44,7 @@ public final class KvJson {
         return out.toByteArray();
     }
 
-    /** As {@link #object}, but without the whole text in memory. */
+    /** Like {@link #object}, but streams the output. */
     public static void write(OutputStream out, Consumer<JsonGenerator> members) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             json.writeStartObject();
@@ -64,7 +63,7 @@ public final class KvJson {
         versions(json, entry);
     }
 
-    /** One of several versions of the same key. */
+    /** Writes one version in a key's history. */
     public static void version(JsonGenerator json, StoredValue entry) {
         value(json, entry.value());
         versions(json, entry);
@@ -79,7 +78,7 @@ public final class KvJson {
         }
     }
 
-    /** The receipt of a PUT: the entry without its value, and always with its lease. */
+    /** Writes the result of a PUT: the entry without its value. {@code lease} is always present. */
     public static void receipt(JsonGenerator json, StoredValue entry) {
         key(json, entry.key());
         json.writeNumberProperty("revision", entry.modRevision());
@@ -92,7 +91,7 @@ public final class KvJson {
         }
     }
 
-    /** What the key held before a write that asked for it; null if it did not exist. */
+    /** Writes the entry that a write replaced, or null if the key did not exist. */
     public static void previous(JsonGenerator json, Optional<StoredValue> previous) {
         if (previous.isEmpty()) {
             json.writeNullProperty("prev");
@@ -103,7 +102,7 @@ public final class KvJson {
         json.writeEndObject();
     }
 
-    /** What a range shows of a key: without its value where only keys were asked for. */
+    /** Writes one item of a range. The value is omitted for keys-only requests. */
     public static void item(JsonGenerator json, StoredValue item, RangeQuery.Content content) {
         if (content == RangeQuery.Content.ENTRIES) {
             entry(json, item);
@@ -113,7 +112,7 @@ public final class KvJson {
         versions(json, item);
     }
 
-    /** Folders end in the separator; those that are not text are listed apart as base64url. */
+    /** Each folder ends with the separator. Folders that are not UTF-8 go into {@code folders64} as base64url. */
     public static void folders(JsonGenerator json, List<Bytes> folders) {
         List<Bytes> binary = new ArrayList<>();
         json.writeArrayPropertyStart("folders");
@@ -128,7 +127,7 @@ public final class KvJson {
         }
     }
 
-    /** A value: {@code value} as text, or else {@code value64}. */
+    /** Writes {@code value}, or {@code value64} if it is not UTF-8. */
     public static void value(JsonGenerator json, Bytes value) {
         Optional<String> text = PercentDecoding.utf8(value.array());
         if (text.isPresent()) {
@@ -138,17 +137,17 @@ public final class KvJson {
         }
     }
 
-    /** A lease's identifier as people meet it. */
+    /** Formats a lease ID for the API. */
     public static String lease(long lease) {
         return Long.toHexString(lease);
     }
 
-    /** A key: {@code key} as text, or else {@code key64}. */
+    /** Writes {@code key}, or {@code key64} if it is not UTF-8. */
     public static void key(JsonGenerator json, Bytes key) {
         textOrBytes(json, "key", key);
     }
 
-    /** Bytes of keys: as text, or under the name with {@code 64} behind it as base64url. */
+    /** Writes the bytes as text. If they are not UTF-8, writes base64url and appends {@code 64} to the name. */
     static void textOrBytes(JsonGenerator json, String name, Bytes bytes) {
         Optional<String> text = PercentDecoding.utf8(bytes.array());
         if (text.isPresent()) {

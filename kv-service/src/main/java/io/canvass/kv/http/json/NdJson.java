@@ -4,14 +4,13 @@ import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.raft.core.Bytes;
 
-/** Answers of one JSON object per line, the last of which says that it was all. */
+/** Response formats with one JSON object per line. The last line marks the response as complete. */
 public final class NdJson {
-    /** Of answers, as {@code Accept} asks for it. */
     public static final String MEDIA_TYPE = "application/x-ndjson";
 
     private NdJson() {}
 
-    /** The lines of one kind of answer; each ends in a newline, or there is none at all. */
+    /** One response format. Each method returns a line with its newline, or an empty array. */
     public interface Lines {
         byte[] first(long revision);
 
@@ -20,7 +19,7 @@ public final class NdJson {
         byte[] last(long revision, long count);
     }
 
-    /** Of {@code GET /v1/kv}. */
+    /** The format of {@code GET /v1/kv}. */
     public record Range(RangeQuery.Content content) implements Lines {
         @Override
         public byte[] first(long revision) {
@@ -41,7 +40,7 @@ public final class NdJson {
         }
     }
 
-    /** Of {@code GET /v1/export}, as imports read it. */
+    /** The format of {@code GET /v1/export}, which imports accept. */
     public record Export(Bytes prefix) implements Lines {
         static final int FORMAT = 1;
 

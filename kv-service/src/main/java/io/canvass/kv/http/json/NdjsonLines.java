@@ -16,20 +16,19 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
 
-/** The lines of a body of {@code application/x-ndjson}, of any number; one of them is in memory. For one thread. */
+/** Reads an {@code application/x-ndjson} body of any length, one line at a time. Not thread-safe. */
 public final class NdjsonLines {
-    /** Of bodies, as {@code Content-Type} names it. */
     public static final String MEDIA_TYPE = MediaType.APPLICATION_NDJSON_VALUE;
 
     private static final int BUFFER_BYTES = 16 * 1024;
-    /** An escape has six bytes for one; the rest is for names and brackets. */
+    /** A JSON escape takes six bytes for one byte of data. The extra space is for names and brackets. */
     private static final int RAW_PER_BYTE = 6;
 
     private static final int RAW_BESIDE = 4096;
 
     private final BodyStream in;
     private final long maxLineBytes;
-    /** Of the whole body; -1 if it is not known. */
+    /** The Content-Length, or -1 if it is unknown. */
     private final long length;
 
     private final byte[] buffer = new byte[BUFFER_BYTES];
@@ -39,12 +38,11 @@ public final class NdjsonLines {
     private int to;
     private long number;
 
-    /** What must be done before the rest of a body is read. */
     public interface BeforeReading {
         void run() throws IOException;
     }
 
-    /** @param limits a line may be as long as one with the longest key and value can be written */
+    /** The line limit allows for the longest key and value, fully escaped. */
     public NdjsonLines(HttpServletRequest request, ApiLimits limits) throws IOException {
         this.in = BodyStream.ofLines(request);
         this.length = request.getContentLengthLong();
@@ -73,17 +71,17 @@ public final class NdjsonLines {
                 .asException();
     }
 
-    /** Of the line read last, counted from 1; blank lines count. */
+    /** The number of the last line read, starting at 1 and including blank lines. */
     public long number() {
         return number;
     }
 
-    /** Has this done each time before more of the body is read, and while there may be more. */
+    /** Sets an action to run before each read from the network, unless the whole body has arrived. */
     public void beforeReading(BeforeReading action) {
         beforeReading = action;
     }
 
-    /** Whether more of the body has to be waited for. */
+    /** Whether the next read would block. */
     public boolean waits() throws IOException {
         return from == to && in.available() == 0;
     }
@@ -108,7 +106,7 @@ public final class NdjsonLines {
         }
     }
 
-    /** Whether the body ended with it. */
+    /** Returns true if the body ended with this line. */
     private boolean readLine(ByteArrayOutputStream line) throws IOException {
         while (true) {
             if (from == to) {
@@ -141,7 +139,7 @@ public final class NdjsonLines {
 
     private ProblemException tooLong() {
         return Problem.of(ProblemType.BODY_TOO_LARGE, "Line " + number + " is longer than " + maxLineBytes
-                        + " bytes, with all blanks and escapes. It and what follows was not done. Correct it. " + SentFiles.KEEP_LINES)
+                        + " bytes, including whitespace and escapes. This line and the following lines were not processed. " + SentFiles.KEEP_LINES)
                 .withMembers(json -> json.writeNumberProperty("limit", maxLineBytes))
                 .asException();
     }

@@ -4,7 +4,7 @@ import java.io.FilterReader;
 import java.io.IOException;
 import java.io.Reader;
 
-/** Text without the byte order mark that some editors write in front of it, and that JSON parsers refuse. For one thread. */
+/** Skips the byte order mark that some editors write and JSON parsers reject. Not thread-safe. */
 final class UnmarkedReader extends FilterReader {
     private static final char MARK = '\uFEFF';
 

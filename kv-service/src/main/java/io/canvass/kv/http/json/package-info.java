@@ -1,7 +1,4 @@
-/**
- * JSON and NDJSON, read as strictly as a query string and written as KV-API.md, section 3, has it. Knows nothing of
- * the cluster.
- */
+/** Reads and writes the API's JSON and NDJSON. Does not depend on the cluster. */
 @NullMarked
 package io.canvass.kv.http.json;
 

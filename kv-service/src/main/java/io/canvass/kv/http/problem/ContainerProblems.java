@@ -5,22 +5,22 @@ import java.util.stream.Stream;
 
 import org.springframework.http.HttpStatus;
 
-/** Sentences for errors that Tomcat or Spring raised, of which only the status is fit to be told. */
+/** Problems for errors raised by Tomcat or Spring, whose own messages are not safe to show. */
 public final class ContainerProblems {
     private ContainerProblems() {}
 
-    /** The problem of our own that the status stands for, or {@code about:blank} if there is none. */
+    /** Returns the problem for a status, or {@code about:blank} if no type matches. */
     public static Problem ofStatus(int status) {
         return ProblemType.byContainerStatus(status)
                 .map(type -> Problem.of(type, detail(type)))
                 .orElseGet(() -> Problem.ofStatus(status, reason(status),
-                        "The request was answered " + status + " before it reached the API. Correct it, or report the"
+                        "The request failed with status " + status + " before it reached the API. Correct it, or report the"
                                 + " requestId to the operator."));
     }
 
-    /** @param supported the methods that have a handler; HEAD and OPTIONS come along */
+    /** @param supported the methods that have a handler; HEAD and OPTIONS are added */
     public static Problem methodNotAllowed(String method, List<String> supported) {
-        // In one order, whatever order the handlers were found in.
+        // Use a fixed order, independent of the order of registration.
         List<String> allowed = Stream.of("GET", "HEAD", "PUT", "POST", "PATCH", "DELETE", "OPTIONS")
                 .filter(name -> supported.contains(name.equals("HEAD") ? "GET" : name) || name.equals("OPTIONS"))
                 .toList();
@@ -32,12 +32,11 @@ public final class ContainerProblems {
 
     private static String detail(ProblemType type) {
         return switch (type) {
-            case INVALID_REQUEST -> "The request is not valid HTTP: its request line or a header is malformed or too"
-                    + " long. Nothing was done. In a path, write '%', '\\', '{', '}', '|', '^' and control characters"
-                    + " percent-encoded, or name the key by /v1/kv64/{base64url}.";
-            case INTERNAL_ERROR -> "The service failed while it handled the request. If this was a write, it may or"
-                    + " may not have been applied: read before you repeat it. The operator finds the cause in the log"
-                    + " under the requestId.";
+            case INVALID_REQUEST -> "The request is not valid HTTP: its request line or a header is malformed or too long."
+                    + " Nothing was done. Percent-encode '%', '\\', '{', '}', '|', '^' and control characters in the path,"
+                    + " or use /v1/kv64/{base64url}.";
+            case INTERNAL_ERROR -> "The service failed while handling the request. A write may or may not have been applied,"
+                    + " so read the key before you retry. The operator can find the cause in the log under the requestId.";
             case NOT_FOUND -> "Nothing is served under this path. Nothing was done. Keys are under /v1/kv/{key}.";
             default -> type.meaning() + " " + type.remedy();
         };

@@ -1,19 +1,19 @@
 package io.canvass.kv.http.problem;
 
-/** Quotes what a client sent inside an error's sentence, bounded and free of control characters. */
+/** Quotes client input in error messages, truncated and without control characters. */
 public final class Excerpt {
     private static final int MAX_LENGTH = 80;
-    /** More than a parser says, unless it repeats a long text of the client. */
+    /** Longer than any parser message, unless the message quotes long input. */
     private static final int MAX_MESSAGE_LENGTH = 400;
 
     private Excerpt() {}
 
-    /** At most 80 characters of the text, then an ellipsis; a control character becomes a question mark. */
+    /** Truncates to 80 characters, and replaces control characters with question marks. */
     public static String of(String text) {
         return of(text, MAX_LENGTH);
     }
 
-    /** What a parser says of a text; at most 400 characters of it. */
+    /** Like {@link #of}, for a parser's message, with a limit of 400 characters. */
     public static String ofMessage(String message) {
         return of(message, MAX_MESSAGE_LENGTH);
     }

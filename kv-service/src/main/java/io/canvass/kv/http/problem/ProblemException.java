@@ -1,6 +1,6 @@
 package io.canvass.kv.http.problem;
 
-/** Ends a request with a {@link Problem}. Carries no stack trace: the client's mistake is not the service's fault. */
+/** Ends a request with a {@link Problem}. It has no stack trace, because it does not indicate a bug. */
 public final class ProblemException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,6 @@ public final class ProblemException extends RuntimeException {
         this.problem = problem;
     }
 
-    /** What to answer with. */
     public Problem problem() {
         return problem;
     }

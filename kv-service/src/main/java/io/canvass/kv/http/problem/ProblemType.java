@@ -3,253 +3,234 @@ package io.canvass.kv.http.problem;
 import java.util.Arrays;
 import java.util.Optional;
 
-/**
- * Every kind of error this API answers with (KV-API.md, section 8; RFC 9457). A type's name is the last segment of its
- * {@code type} reference, {@code /problems/{name}}, under which {@code ProblemPages} explains it.
- */
+/** All error types of the API (RFC 9457). Each node explains them at {@code /problems/{name}}. */
 public enum ProblemType {
     INVALID_KEY("invalid-key", 400, "The key is not valid", Outcome.NOT_APPLIED, false,
             "The path does not name a key. In /v1/kv/{key} a key is 1 to 1024 bytes of UTF-8, without control"
                     + " characters, without '\\', and without empty, '.' or '..' segments; ';' is written %3B, '%' is"
                     + " written %25.",
-            "Correct the key, or name any other bytes by /v1/kv64/{base64url of the key}."),
+            "Correct the key, or use /v1/kv64/{base64url of the key}, which accepts any bytes."),
     INVALID_REQUEST("invalid-request", 400, "The request is not valid", Outcome.NOT_APPLIED, false,
-            "The request line, a header, a query parameter or the body is malformed, or is not known here.",
-            "Correct what the detail names. The same request will be refused again."),
+            "The request line, a header, a query parameter or the body is malformed or not supported by this endpoint.",
+            "Correct the request as the detail describes. An unchanged retry will fail again."),
     REFUSING_TO_DELETE_EVERYTHING("refusing-to-delete-everything", 400, "That would delete everything",
             Outcome.NOT_APPLIED, false,
-            "A DELETE of a range without a prefix, a start or an end names all keys of the store.",
-            "Name a prefix. If all keys are to go, say so by all=true."),
-    REVISION_IN_FUTURE("revision-in-future", 400, "The store has not come to that revision", Outcome.NOT_APPLIED, false,
-            "The request names a revision above the newest one, which Kv-Store-Revision or revision gives.",
-            "Name a revision that an answer of this cluster gave. To wait for one, read with min-revision."),
-    INVALID_SNAPSHOT("invalid-snapshot", 400, "The snapshot is broken", Outcome.NOT_APPLIED, false,
-            "The body is not a snapshot as GET /v1/snapshot makes it, or it is damaged, cut short or another one than its"
-                    + " digest says. The detail tells what is broken, and where.",
-            "Do not rely on that file. Make another snapshot, and check it."),
-    UNAUTHENTICATED("unauthenticated", 401, "The request does not say who you are", Outcome.NOT_APPLIED, false,
-            "This cluster answers only those it knows, and the request carries no token or client certificate, or one that"
-                    + " is not known, is revoked or has expired.",
-            "Send a token with Authorization: Bearer …. Whoever administers the cluster makes one by POST"
-                    + " /v1/auth/tokens."),
-    FORBIDDEN("forbidden", 403, "You may not do that", Outcome.NOT_APPLIED, false,
-            "The detail names the right that is missing, and where. It does not say whether the key exists.",
-            "Have an admin add the right to one of your roles. GET /v1/auth/whoami tells what you may do."),
+            "A range DELETE without a prefix, start or end would delete every key.",
+            "Specify a prefix. To delete every key, add all=true."),
+    REVISION_IN_FUTURE("revision-in-future", 400, "The revision does not exist yet", Outcome.NOT_APPLIED, false,
+            "The requested revision is newer than the store's revision, which is returned in Kv-Store-Revision or 'revision'.",
+            "Use a revision that this cluster returned. To wait for a revision, read with min-revision."),
+    INVALID_SNAPSHOT("invalid-snapshot", 400, "The snapshot is not valid", Outcome.NOT_APPLIED, false,
+            "The body is not a snapshot from GET /v1/snapshot, is damaged or truncated, or does not match its digest. The"
+                    + " detail describes the fault.",
+            "Do not rely on that file. Take a new snapshot and verify it."),
+    UNAUTHENTICATED("unauthenticated", 401, "Authentication is required", Outcome.NOT_APPLIED, false,
+            "The request has no token or client certificate, or its credential is unknown, revoked or expired.",
+            "Send a token with Authorization: Bearer …. An admin can create one with POST /v1/auth/tokens."),
+    FORBIDDEN("forbidden", 403, "Permission denied", Outcome.NOT_APPLIED, false,
+            "The caller lacks the right that the detail names. The response does not reveal whether the key exists.",
+            "Ask an admin to add the right to one of your roles. GET /v1/auth/whoami lists your rights."),
     NOT_FOUND("not-found", 404, "Nothing is served under this path", Outcome.NOT_APPLIED, false,
             "The path is not part of this API.",
             "Keys are under /v1/kv/{key}; check the path's spelling."),
     KEY_NOT_FOUND("key-not-found", 404, "The key does not exist", Outcome.NONE, false,
-            "At the revision that was read, given by Kv-Store-Revision, there was no such key.",
-            "Write it with PUT, or list what exists with GET /v1/kv?prefix=."),
+            "The key did not exist at the revision in Kv-Store-Revision.",
+            "Create it with PUT, or list the keys with GET /v1/kv?prefix=."),
     LEASE_NOT_FOUND("lease-not-found", 404, "There is no such lease", Outcome.NOT_APPLIED, false,
-            "The lease ended, was revoked, or never was. What was attached to it is gone.",
-            "Make another lease, and attach again what should live with it."),
-    LOCK_NOT_FOUND("lock-not-found", 404, "Nobody holds it", Outcome.NONE, false,
-            "The lock or election has no holder at the moment, and nobody waits.",
-            "Take it with PUT."),
+            "The lease has expired, was revoked or never existed. Any keys and locks attached to it were removed.",
+            "Create a new lease, and write its keys again."),
+    LOCK_NOT_FOUND("lock-not-found", 404, "The lock or election has no holder", Outcome.NONE, false,
+            "The lock or election currently has no holder and no waiters.",
+            "Acquire it with PUT."),
     MEMBER_NOT_FOUND("member-not-found", 404, "There is no such member", Outcome.NOT_APPLIED, false,
-            "No voter and no observer of the cluster has this node id; if it was one, it is removed.",
+            "No voter or observer has this node ID. The member may have been removed.",
             "GET /v1/cluster/members lists the members."),
     ROLE_NOT_FOUND("role-not-found", 404, "There is no such role", Outcome.NOT_APPLIED, false,
-            "No role of the cluster has this name.",
-            "GET /v1/auth/roles lists the roles; PUT /v1/auth/roles/{name} makes one."),
+            "No role has this name.",
+            "GET /v1/auth/roles lists the roles. PUT /v1/auth/roles/{name} creates one."),
     PRINCIPAL_NOT_FOUND("principal-not-found", 404, "There is no such token or certificate", Outcome.NOT_APPLIED, false,
-            "No token, or no certificate, of the cluster has this name; it may be revoked already.",
+            "No token or certificate has this name. It may already have been revoked.",
             "GET /v1/auth/tokens and GET /v1/auth/certificates list them."),
     METHOD_NOT_ALLOWED("method-not-allowed", 405, "The method is not allowed here", Outcome.NOT_APPLIED, false,
             "The path exists, but not for this method.",
             "Use one of the methods that the Allow header names."),
-    NOT_ACCEPTABLE("not-acceptable", 406, "The media type asked for is not served here", Outcome.NOT_APPLIED, false,
-            "The Accept header excludes the only media type of this URL. A value is application/octet-stream; with"
-                    + " ?format=json it is application/json, as pages are.",
+    NOT_ACCEPTABLE("not-acceptable", 406, "The requested media type is not available", Outcome.NOT_APPLIED, false,
+            "The Accept header excludes the media type of this URL. Values are application/octet-stream. Pages and"
+                    + " ?format=json are application/json.",
             "Accept that type, or */*."),
     REQUEST_TIMEOUT("request-timeout", 408, "The request did not arrive in time", Outcome.NOT_APPLIED, true,
             "The client stopped sending, or sent too slowly, before the whole value had arrived.",
             "Send the request again."),
-    LOCK_HELD("lock-held", 409, "Somebody else holds it", Outcome.NOT_APPLIED, true,
-            "The lock or election is held: holder says by whom, with the token, and for how long at least if it is not"
-                    + " renewed.",
-            "Ask again after Retry-After, or wait in the queue with ?wait=30s."),
-    QUEUE_FULL("queue-full", 409, "As many wait as may", Outcome.NOT_APPLIED, true,
-            "The queue of a lock or election is bounded: limit says by how many.",
-            "Ask again later."),
-    IDEMPOTENCY_IN_FLIGHT("idempotency-in-flight", 409, "The first request with this key is under way",
+    LOCK_HELD("lock-held", 409, "The lock or election is already held", Outcome.NOT_APPLIED, true,
+            "Another client holds the lock or election. 'holder' contains its name, fencing token and remaining time.",
+            "Retry after the Retry-After delay, or wait in the queue with ?wait=30s."),
+    QUEUE_FULL("queue-full", 409, "The queue is full", Outcome.NOT_APPLIED, true,
+            "The lock or election has the maximum number of waiters, given in 'limit'.",
+            "Retry later."),
+    IDEMPOTENCY_IN_FLIGHT("idempotency-in-flight", 409, "A request with this Idempotency-Key is in progress",
             Outcome.NOT_APPLIED, true,
             "This node is still busy with a request that has the same Idempotency-Key.",
-            "Send the request again after Retry-After: it is then answered as the first one was."),
+            "Retry after the Retry-After delay to get the result of the first request."),
     NOT_A_NUMBER("not-a-number", 409, "The key's value is not a number", Outcome.NOT_APPLIED, false,
-            "A counter is a key whose value is a decimal 64-bit number; this key holds something else, which current"
-                    + " describes.",
+            "A counter's value must be a decimal 64-bit number. This key has a different value, described in 'current'.",
             "Use another name, or overwrite the key with a number."),
     OUT_OF_RANGE("out-of-range", 409, "The counter would leave its range", Outcome.NOT_APPLIED, false,
-            "The sum would be below min, above max, or beyond 64 bits. current says how the counter stands.",
-            "Add less, or change the bounds of the request."),
-    TOO_MANY_LEASES("too-many-leases", 409, "There are as many leases as may be", Outcome.NOT_APPLIED, true,
-            "The number of leases is bounded, those that keys and locks have of their own included: limit says to what.",
-            "Let leases end, or attach several keys to one lease."),
+            "The sum would be below min, above max or too large for 64 bits. 'current' contains the counter's value.",
+            "Add a smaller amount, or change min or max."),
+    TOO_MANY_LEASES("too-many-leases", 409, "Too many leases", Outcome.NOT_APPLIED, true,
+            "The cluster has the maximum number of leases, given in 'limit'. Each key or lock with its own TTL counts as one lease.",
+            "Revoke unused leases, or attach several keys to one lease."),
     ROLE_IN_USE("role-in-use", 409, "The role is in use", Outcome.NOT_APPLIED, false,
-            "A token or a certificate has the role: without it, that would silently mean less.",
-            "Revoke it first, or change what the role grants by PUT."),
+            "A token or certificate still has this role, and would lose rights if the role were deleted.",
+            "Revoke the token or certificate first, or change the role with PUT."),
     PRINCIPAL_EXISTS("principal-exists", 409, "The name is taken", Outcome.NOT_APPLIED, false,
-            "A token or a certificate has this name, perhaps by an earlier try of this very request, whose token nobody saw.",
-            "Choose another name, or revoke that one first."),
-    CERTIFICATE_TAKEN("certificate-taken", 409, "The certificate is somebody else's", Outcome.NOT_APPLIED, false,
-            "Another name stands for what the certificate says: one certificate tells one principal.",
-            "Delete the other one first."),
-    TOO_MANY_PRINCIPALS("too-many-principals", 409, "There are as many as there may be", Outcome.NOT_APPLIED, false,
-            "The number of roles, and that of tokens and certificates, is bounded: limit says to what.",
-            "Delete what is not used any more."),
-    CHANGE_PENDING("change-pending", 409, "Another change of the members is under way", Outcome.NOT_APPLIED, true,
-            "Members are changed one at a time. The configuration at the index that pending names is not committed yet.",
-            "Send the request again when it is. If it stays so, too few voters answer: GET /v1/cluster says which."),
+            "A token or certificate already has this name. An earlier attempt of this request may have created it.",
+            "Choose another name, or revoke the existing one first."),
+    CERTIFICATE_TAKEN("certificate-taken", 409, "The certificate belongs to another principal", Outcome.NOT_APPLIED, false,
+            "This certificate identity is registered under another name. A certificate can identify only one principal.",
+            "Delete the other registration first."),
+    TOO_MANY_PRINCIPALS("too-many-principals", 409, "Too many roles, tokens or certificates", Outcome.NOT_APPLIED, false,
+            "The cluster has the maximum number of roles, or of tokens and certificates. 'limit' contains the maximum.",
+            "Delete unused ones."),
+    CHANGE_PENDING("change-pending", 409, "Another membership change is in progress", Outcome.NOT_APPLIED, true,
+            "Membership changes run one at a time. The change at the log index in 'pending' is not committed yet.",
+            "Retry when that change is committed. If it stays pending, check GET /v1/cluster for unreachable voters."),
     WOULD_LOSE_QUORUM("would-lose-quorum", 409, "Too few voters would be left", Outcome.NOT_APPLIED, false,
-            "After the change a majority of the voters would not be there: the cluster could commit nothing, not even a"
-                    + " change back.",
-            "Bring the voters back that the detail names, or remove those first that are gone for good. If you know"
-                    + " better, add ?force=true; what is the last voter cannot be forced away."),
-    ALREADY_A_MEMBER("already-a-member", 409, "The node is a member already", Outcome.NOT_APPLIED, false,
-            "A voter or an observer has this node id, perhaps by an earlier try of this very request.",
+            "After this change, no majority of voters would be available. The cluster could not commit anything, or even undo"
+                    + " the change.",
+            "Restart the voters that the detail names, or first remove those that are permanently lost. ?force=true skips"
+                    + " this check, but cannot remove the last voter."),
+    ALREADY_A_MEMBER("already-a-member", 409, "The node is already a member", Outcome.NOT_APPLIED, false,
+            "A voter or observer already has this node ID. An earlier attempt of this request may have added it.",
             "Look at GET /v1/cluster/members/{id}. If the node came back with an empty disk, replace it."),
-    NOTHING_TO_DO("nothing-to-do", 409, "It is so already", Outcome.NOT_APPLIED, false,
-            "The member is already what the request would make of it, perhaps by an earlier try of this very request.",
-            "Nothing, if that is what you wanted."),
+    NOTHING_TO_DO("nothing-to-do", 409, "There is nothing to change", Outcome.NOT_APPLIED, false,
+            "The member is already in the requested state. An earlier attempt of this request may have changed it.",
+            "No action is needed."),
     MEMBER_BEHIND("member-behind", 409, "The member is too far behind", Outcome.NOT_APPLIED, true,
-            "As a voter it would count for majorities while it lacks many entries of the log.",
-            "Wait until its lag, which GET /v1/cluster shows, has shrunk, and send the request again."),
-    NOT_A_VOTER("not-a-voter", 409, "The member is no voter", Outcome.NOT_APPLIED, false,
+            "The member is missing many log entries. As a voter, it could delay commits.",
+            "Retry when it has caught up. GET /v1/cluster shows its lag."),
+    NOT_A_VOTER("not-a-voter", 409, "The member is not a voter", Outcome.NOT_APPLIED, false,
             "Only a voter can lead.",
             "Promote it first, or name a voter."),
     DIRECTORY_UNKNOWN("directory-unknown", 409, "The member's new directory is not known", Outcome.NOT_APPLIED, true,
-            "A replica is a node with a data directory. The node has not connected with another directory than the one"
-                    + " that is lost.",
-            "Start the node on its empty directory and send the request again, or name the directory by directoryId."),
+            "A replica is identified by its node ID and its data directory. The node has not yet connected with a new directory.",
+            "Start the node with an empty directory and retry, or specify directoryId."),
     DIRECTORY_IN_USE("directory-in-use", 409, "The member's directory is in use", Outcome.NOT_APPLIED, false,
-            "The replica that would be given up as lost is connected, and so not lost.",
-            "Stop the node first. If you know better, add ?force=true."),
-    TRANSFER_FAILED("transfer-failed", 409, "Leadership was not handed over", Outcome.NOT_APPLIED, true,
-            "The member does not answer, or did not have the whole log in time. Who led before leads on, or the voters"
-                    + " elected another one.",
-            "Send the request again, or name another voter."),
+            "The replica that you want to replace is still connected, so its data is not lost.",
+            "Stop the node first, or add ?force=true to skip this check."),
+    TRANSFER_FAILED("transfer-failed", 409, "The leadership transfer failed", Outcome.NOT_APPLIED, true,
+            "The target did not respond or did not catch up in time. The previous leader still leads, or another voter was elected.",
+            "Retry, or choose another voter."),
     NOT_SAFE_TO_STOP("not-safe-to-stop", 409, "The member should not be stopped now", Outcome.NONE, true,
-            "Without it, too few voters would be current: connected and not far behind.",
-            "Wait until the others are current, and ask again."),
-    TOO_MANY_MEMBERS("too-many-members", 409, "The cluster has as many members as it can have", Outcome.NOT_APPLIED, false,
-            "Each member costs every other one connections, and the leader a look at each answer.",
+            "Without this member, too few voters would be connected and up to date.",
+            "Wait until the other voters have caught up, and check again."),
+    TOO_MANY_MEMBERS("too-many-members", 409, "Too many members", Outcome.NOT_APPLIED, false,
+            "The cluster has the maximum number of members. Each member adds connections to every node and work for the leader.",
             "Remove a member first."),
-    NOT_SUPPORTED("not-supported", 409, "Not all members understand this", Outcome.NOT_APPLIED, false,
-            "The change can only be written in a form that some members, of an older version, do not read.",
-            "Bring all members to this version first."),
-    SNAPSHOT_RUNNING("snapshot-running", 409, "Another snapshot is under way", Outcome.NOT_APPLIED, true,
-            "A node makes one snapshot at a time, and checks one at a time: each takes up its disk.",
-            "Wait until the other one is over, or ask another node."),
-    REVISION_COMPACTED("revision-compacted", 410, "That revision is not kept any more", Outcome.NONE, false,
-            "History is kept for a while (kv.history). What is asked for lies below compactRevision.",
-            "Read as it stands now, or from compactRevision on. A watch begins anew with initial=true."),
-    PRECONDITION_FAILED("precondition-failed", 412, "The precondition does not hold", Outcome.NOT_APPLIED, false,
-            "If-Match or If-None-Match does not hold for the key as it stands; current and the ETag header say how it"
-                    + " stands.",
-            "Read the key, decide anew, and send the request with the current ETag."),
+    NOT_SUPPORTED("not-supported", 409, "Not all members support this change", Outcome.NOT_APPLIED, false,
+            "Some members run an older version that cannot read this change.",
+            "Upgrade all members first."),
+    SNAPSHOT_RUNNING("snapshot-running", 409, "Another snapshot is in progress", Outcome.NOT_APPLIED, true,
+            "To limit disk use, a node creates one snapshot at a time and verifies one at a time.",
+            "Wait until the other snapshot has finished, or use another node."),
+    REVISION_COMPACTED("revision-compacted", 410, "The revision has been compacted", Outcome.NONE, false,
+            "History is kept for a limited time (kv.history). The requested revision is older than compactRevision.",
+            "Read the current state, or a revision from compactRevision on. Restart a watch with initial=true."),
+    PRECONDITION_FAILED("precondition-failed", 412, "The precondition failed", Outcome.NOT_APPLIED, false,
+            "The key does not satisfy If-Match or If-None-Match. 'current' and the ETag header show its current state.",
+            "Read the key again, and retry with its current ETag."),
     VALUE_TOO_LARGE("value-too-large", 413, "The value is too large", Outcome.NOT_APPLIED, false,
-            "The value is longer than this service stores: limit is the bound in bytes, actual what was sent (absent"
-                    + " when the length was not announced), property the setting.",
+            "The value exceeds the size limit. 'limit' is the maximum in bytes, 'actual' is the size sent (if known), and"
+                    + " 'property' is the setting.",
             "Store less, split it over several keys, or have the operator raise the setting on every node."),
-    TOO_MANY_OPERATIONS("too-many-operations", 413, "Too much for one request", Outcome.NOT_APPLIED, false,
-            "The request asks for more operations, keys or bytes than one entry of the log may hold: limit is the bound,"
-                    + " actual what was asked for, property the setting, where there is one.",
-            "Send several requests; those that need not happen at once may."),
+    TOO_MANY_OPERATIONS("too-many-operations", 413, "The request is too large", Outcome.NOT_APPLIED, false,
+            "The request has more operations, keys or bytes than fit in one log entry. 'limit' is the maximum, 'actual' is"
+                    + " the requested amount, and 'property' is the setting, if there is one.",
+            "Split it into several requests. They will not be atomic as a group."),
     BODY_TOO_LARGE("body-too-large", 413, "The body is too large", Outcome.NOT_APPLIED, false,
-            "The body is longer than any request to this path can be: limit is the bound in bytes, actual what was sent.",
+            "The body exceeds this endpoint's size limit. 'limit' is the maximum in bytes, and 'actual' is the size sent.",
             "Correct the request."),
     SNAPSHOT_TOO_LARGE("snapshot-too-large", 413, "The snapshot is too large to be checked here", Outcome.NOT_APPLIED,
             false,
-            "The snapshot is larger than this node checks: limit is the bound in bytes, actual its size, property the"
-                    + " setting.",
+            "The snapshot exceeds this node's limit for verification. 'limit' is the maximum in bytes, 'actual' is its size,"
+                    + " and 'property' is the setting.",
             "Check it with 'kvctl snapshot verify FILE' on another machine, or have the operator raise the setting."),
-    UNSUPPORTED_MEDIA_TYPE("unsupported-media-type", 415, "The body is not of a supported kind", Outcome.NOT_APPLIED,
+    UNSUPPORTED_MEDIA_TYPE("unsupported-media-type", 415, "The body's media type or encoding is not supported", Outcome.NOT_APPLIED,
             false,
-            "A value is stored as the bytes of the body and served without a Content-Encoding, so an encoded body"
-                    + " would come back as something else than was meant; any Content-Type is welcome. Requests under"
-                    + " /v1/cluster, and those with JSON elsewhere, have bodies of application/json; batches and imports"
-                    + " of application/x-ndjson.",
+            "A value may have any Content-Type but no Content-Encoding, because it is stored and returned byte for byte. JSON"
+                    + " bodies require application/json. Batches and imports require application/x-ndjson.",
             "Send the body as the detail says."),
     EXPECTATION_FAILED("expectation-failed", 417, "The expectation cannot be met", Outcome.NOT_APPLIED, false,
             "The Expect header asks for something other than 100-continue.",
             "Send the request without that header."),
-    NOT_LEADER("not-leader", 421, "This node does not lead", Outcome.NOT_APPLIED, false,
-            "The request had Kv-Routing: local, so it was not passed on. leader says who leads, if that is known.",
-            "Send it there, or leave the header out: any node passes a write on."),
+    NOT_LEADER("not-leader", 421, "This node is not the leader", Outcome.NOT_APPLIED, false,
+            "The request had Kv-Routing: local, so it was not forwarded. 'leader' identifies the leader, if one is known.",
+            "Send the request to the leader, or omit the header so that the node forwards it."),
     IDEMPOTENCY_KEY_REUSED("idempotency-key-reused", 422, "The Idempotency-Key was used for another request",
             Outcome.NOT_APPLIED, false,
-            "The key stands for a request that asked for something else. A key names one request for ever, or for as"
-                    + " long as receipts are kept.",
-            "Make up another key for another request."),
+            "A different request has already used this key. The key stays bound to that request while its result is stored.",
+            "Use a new key for each new request."),
     PRECONDITION_REQUIRED("precondition-required", 428, "The write needs a precondition", Outcome.NOT_APPLIED, false,
-            "The operator has set kv.require-precondition-prefixes: keys that begin so are not overwritten blindly. Locks"
-                    + " and elections are released by their token only.",
+            "Keys under kv.require-precondition-prefixes accept only conditional writes. Releasing a lock or election always"
+                    + " requires its token.",
             "Send If-Match with the ETag that you read, or If-None-Match: * to create the key. Release a lock with"
                     + " If-Match and its token."),
     RATE_LIMITED("rate-limited", 429, "Too many requests from this client", Outcome.NOT_APPLIED, true,
-            "The operator has bounded the requests of one client per second (kv.request.max-rate).",
-            "Wait as Retry-After says and send the request again."),
-    TOO_MANY_WATCHES("too-many-watches", 429, "As many watches as may be are open on this node", Outcome.NOT_APPLIED, true,
-            "Each open watch keeps memory: limit says how many may be open, property names the setting.",
-            "Watch a longer prefix in place of several keys, close watches, or use another node."),
+            "The client exceeded its limit of requests per second (kv.request.max-rate).",
+            "Retry after the Retry-After delay."),
+    TOO_MANY_WATCHES("too-many-watches", 429, "Too many open watches on this node", Outcome.NOT_APPLIED, true,
+            "Each watch uses memory, so their number is limited. 'limit' is the maximum, and 'property' is the setting.",
+            "Watch one prefix instead of several keys, close some watches, or use another node."),
     INTERNAL_ERROR("internal-error", 500, "The service failed", Outcome.UNKNOWN, false,
-            "A fault of the service, not of the request. A write may or may not have been applied.",
-            "Read before you repeat a write; report requestId to the operator, whose log has the cause."),
+            "An unexpected error occurred in the service. A write may or may not have been applied.",
+            "Read the key before you retry a write. Give the requestId to the operator, who can find the cause in the log."),
     NOT_IMPLEMENTED("not-implemented", 501, "The request asks for something that is not implemented",
             Outcome.NOT_APPLIED, false,
-            "The request uses a part of HTTP that this service does not have, such as a transfer coding other than"
-                    + " chunked.",
+            "The request uses an unsupported HTTP feature, such as a transfer coding other than chunked.",
             "Send the request without it."),
     NO_QUORUM("no-quorum", 503, "No leader can be reached", Outcome.NOT_APPLIED, true,
-            "Too few voters of the cluster reach each other, or this node reaches none of them. Reads with"
-                    + " consistency=local still work.",
-            "Wait as Retry-After says and send the request again, here or to another node."),
+            "Too few voters can reach each other, or this node is cut off from them. Reads with consistency=local still work.",
+            "Retry after the Retry-After delay, on this node or another one."),
     LEADER_NOT_READY("leader-not-ready", 503, "The leader cannot begin a change yet", Outcome.NOT_APPLIED, true,
-            "The leader has committed nothing of its own epoch yet, or is handing leadership over.",
-            "Wait as Retry-After says and send the request again."),
-    OVERLOADED("overloaded", 503, "Too many requests wait", Outcome.NOT_APPLIED, true,
-            "A bound of the service is reached; the request was refused before anything was done.",
-            "Wait as Retry-After says, with some jitter, and send the request again."),
+            "The leader has not yet committed an entry in its epoch, or is transferring leadership.",
+            "Retry after the Retry-After delay."),
+    OVERLOADED("overloaded", 503, "The node is overloaded", Outcome.NOT_APPLIED, true,
+            "A capacity limit was reached. The request was rejected before anything was done.",
+            "Retry after the Retry-After delay, with some jitter."),
     STARTING("starting", 503, "The node is starting", Outcome.NOT_APPLIED, true,
             "The node has not caught up with its own log yet.",
-            "Wait as Retry-After says, or use another node."),
+            "Retry after the Retry-After delay, or use another node."),
     DRAINING("draining", 503, "The node is stopping", Outcome.NOT_APPLIED, true,
             "The node is shutting down and takes no new requests.",
             "Send the request to another node, or here again after the restart."),
     REPLICA_DAMAGED("replica-damaged", 503, "This node's data is damaged", Outcome.NOT_APPLIED, true,
-            "What this node stores is not what it once stored, or differs from what the other replicas have. It answers"
-                    + " no reads and takes no writes until an operator has healed it; the other nodes are not"
-                    + " concerned.",
+            "This node's data is corrupt or differs from the other replicas. It rejects reads and writes until an operator"
+                    + " repairs it. Other nodes are not affected.",
             "Send the request to another node."),
     TOO_STALE("too-stale", 503, "This node is further behind than allowed", Outcome.NONE, true,
-            "A read with consistency=local may say how long ago the leader was heard (max-staleness) and how many entries"
-                    + " may be missing (max-lag); with min-revision any read waits until the store has come so far. This"
-                    + " node could not keep that.",
-            "Send the request again, to another node, or with a wider bound."),
-    REMOVED("removed", 503, "The node is no member of its cluster any more", Outcome.NOT_APPLIED, true,
-            "The node was removed from its cluster: it takes no writes, and what it could read grows old for ever.",
+            "This node could not satisfy the read's max-staleness (time since it heard from the leader), max-lag (missing log"
+                    + " entries) or min-revision.",
+            "Retry, use another node, or relax the limit."),
+    REMOVED("removed", 503, "The node was removed from its cluster", Outcome.NOT_APPLIED, true,
+            "A removed node accepts no writes, and its data is no longer updated.",
             "Send the request to a member of the cluster."),
-    READ_ONLY_ALARM("read-only-alarm", 503, "The cluster takes no writes that need room", Outcome.NOT_APPLIED, true,
-            "The disks of so many voters are nearly full that the others are no majority; GET /v1/alarms names them. Reads"
-                    + " and deletes work as before. Writes are taken again by themselves when there is room.",
-            "Have the operator make room; meanwhile send the request again after some seconds."),
+    READ_ONLY_ALARM("read-only-alarm", 503, "The cluster is low on disk space", Outcome.NOT_APPLIED, true,
+            "Too few voters have enough free disk space to form a majority. GET /v1/alarms lists the affected nodes. Reads"
+                    + " and deletes still work. Writes resume automatically when space is available.",
+            "Ask the operator to free disk space, and retry after a few seconds."),
     OUTCOME_UNKNOWN("outcome-unknown", 504, "It is not known whether the write happened", Outcome.UNKNOWN, false,
-            "The write was handed to the cluster, and no answer came in time. It may have been applied, may still be,"
-                    + " or may never be.",
-            "Read the key to learn it. A write with an Idempotency-Key may be sent again as it is: it is applied once, and"
-                    + " answered as the first time. So may one with a precondition (If-Match with an ETag, or"
-                    + " If-None-Match: *): if the first did happen, the second is 412."),
+            "The write was submitted, but no result arrived in time. It may have been applied, may be applied later, or may never be.",
+            "Read the key to find out. A write with an Idempotency-Key is safe to retry: it is applied once and returns the"
+                    + " first result. A write with If-Match and an ETag, or with If-None-Match: *, is also safe to retry:"
+                    + " it returns 412 if the first attempt was applied."),
     HTTP_VERSION_NOT_SUPPORTED("http-version-not-supported", 505, "The HTTP version is not supported",
             Outcome.NOT_APPLIED, false,
-            "The request line names a version of HTTP that is not spoken here.",
+            "The request line has an unsupported HTTP version.",
             "Use HTTP/1.1."),
-    QUOTA_EXCEEDED("quota-exceeded", 507, "A disk of the cluster is nearly full", Outcome.NOT_APPLIED, true,
-            "The disk of this node or of the leader has less room than is kept free, and the write needs room."
-                    + " Reads and deletes work as before. Writes are taken again by themselves when there is room.",
-            "Have the operator make room; meanwhile send the request again after some seconds, perhaps to another"
-                    + " node.");
+    QUOTA_EXCEEDED("quota-exceeded", 507, "A node's disk is nearly full", Outcome.NOT_APPLIED, true,
+            "Free disk space on this node or the leader is below the minimum. Reads and deletes still work. Writes resume"
+                    + " automatically when space is available.",
+            "Ask the operator to free disk space. Retry after a few seconds, or use another node.");
 
     private final String slug;
     private final int status;
@@ -270,42 +251,40 @@ public enum ProblemType {
         this.remedy = remedy;
     }
 
-    /** The name, which programs compare: the last segment of {@link #reference()}. */
+    /** The stable name that programs compare. It is the last segment of {@link #reference()}. */
     public String slug() {
         return slug;
     }
 
-    /** The status of HTTP. */
     public int status() {
         return status;
     }
 
-    /** The {@code title} member: the same in every occurrence. */
     public String title() {
         return title;
     }
 
-    /** What became of a write that ended so. */
+    /** Whether a write that failed with this problem was applied. */
     public Outcome outcome() {
         return outcome;
     }
 
-    /** Whether the same request, sent again as it is, does no harm and may succeed. */
+    /** Whether an unchanged retry is safe and may succeed. */
     boolean retryable() {
         return retryable;
     }
 
-    /** What has happened, for the type's page. */
+    /** The explanation on the type's page. */
     public String meaning() {
         return meaning;
     }
 
-    /** What to do about it, for the type's page. */
+    /** The advice on the type's page. */
     public String remedy() {
         return remedy;
     }
 
-    /** Whether it says that a limit was met ({@code docs/api.md}, Limits). */
+    /** Whether this type reports an exceeded limit. */
     boolean isLimit() {
         return switch (this) {
             case QUEUE_FULL, TOO_MANY_LEASES, TOO_MANY_MEMBERS, SNAPSHOT_RUNNING, VALUE_TOO_LARGE, TOO_MANY_OPERATIONS,
@@ -325,7 +304,7 @@ public enum ProblemType {
         return Arrays.stream(values()).filter(type -> type.slug.equals(slug)).findFirst();
     }
 
-    /** The type of an error that Tomcat or Spring raised by itself, of which only the status is known. */
+    /** The type for an error status raised by Tomcat or Spring. */
     static Optional<ProblemType> byContainerStatus(int status) {
         return switch (status) {
             case 400 -> Optional.of(INVALID_REQUEST);
@@ -345,13 +324,12 @@ public enum ProblemType {
         };
     }
 
-    /** What became of a write (KV-API.md, section 1, principle 8). */
+    /** Whether a failed write was applied. */
     public enum Outcome {
-        /** The question does not arise. */
+        /** The problem occurs only for reads. */
         NONE(""),
-        /** Surely not applied. */
         NOT_APPLIED("not-applied"),
-        /** May or may not be applied. */
+        /** The write may or may not have been applied. */
         UNKNOWN("unknown");
 
         private final String word;

@@ -1,7 +1,4 @@
-/**
- * The vocabulary of errors (KV-API.md, section 8; RFC 9457): which there are, and one occurrence of one. Knows no
- * request and no answer, and none of the other packages of the API.
- */
+/** The API's error types and error values (RFC 9457). Does not depend on servlets or on the other HTTP packages. */
 @NullMarked
 package io.canvass.kv.http.problem;
 

@@ -8,29 +8,28 @@ import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * Who may call an endpoint, asked before its handler: what the request's path tells already. What a handler then reads and
- * writes is judged as well, by what it reads and writes ({@link io.canvass.kv.security.GuardedQueries},
- * {@link io.canvass.kv.store.CommandNeeds}).
+ * The rights needed to call an endpoint, checked before its handler runs. The keys that the handler then reads and writes are
+ * checked separately ({@link io.canvass.kv.security.GuardedQueries}, {@link io.canvass.kv.store.CommandNeeds}).
  *
- * @param needs of a request; empty: that somebody known calls
- * @param isOpen whether even that is not asked for
- * @param isOfCluster whether a change by it is one of rights or of the cluster, and not of keys, leases or locks
+ * @param needs the rights that a request needs; if empty, any authenticated caller is allowed
+ * @param isOpen whether unauthenticated callers are allowed
+ * @param isOfCluster whether the endpoint manages rights or the cluster, as opposed to keys, leases or locks
  */
 public record Access(Function<HttpServletRequest, List<Need>> needs, boolean isOpen, boolean isOfCluster) {
-    /** Everybody. */
+    /** Requires no authentication. */
     public static final Access OPEN = new Access(_ -> List.of(), true, false);
 
-    /** Everybody who is known. */
+    /** Allows any authenticated caller. */
     public static final Access KNOWN = new Access(_ -> List.of(), false, false);
 
-    /** Whoever has one of these rights anywhere; on which keys it is needed, the handler's reads and commands tell. */
+    /** Requires one of these rights, on any prefix. */
     public static Access to(Right... anyOf) {
         List<Need> needs = List.of(Need.of(anyOf));
         boolean ofCluster = List.of(anyOf).stream().noneMatch(Right::isOnNames);
         return new Access(_ -> needs, false, ofCluster);
     }
 
-    /** Whoever has a right on the key that the path names. */
+    /** Requires a right on the key in the path. */
     public static Access toKey(Right right, int maxKeyBytes) {
         return new Access(
                 request -> List.of(Need.on(right, KeyPath.parse(RawPath.of(request), maxKeyBytes))), false, false);

@@ -39,7 +39,7 @@ public record ApiLimits(
         }
     }
 
-    /** Values of 1 MiB, keys of 1024 bytes, pages of 100 to 1000 items and 1 MiB, 10 s (KV-API.md, section 3). */
+    /** Values of 1 MiB, keys of 1024 bytes, pages of 100 to 1000 items and 1 MiB, 10 s. */
     public static ApiLimits defaults() {
         return new ApiLimits(1 << 20, 1024, 100, 1000, 1 << 20, Duration.ofSeconds(10));
     }

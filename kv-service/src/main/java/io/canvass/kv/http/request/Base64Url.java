@@ -5,18 +5,17 @@ import java.util.Optional;
 
 import io.canvass.raft.core.Bytes;
 
-/** Bytes in URLs (RFC 4648, section 5): without padding when written, with or without it when read. */
+/** Base64url (RFC 4648, section 5). Output has no padding. Padding is optional in input. */
 public final class Base64Url {
     private static final Base64.Encoder ENCODER = Base64.getUrlEncoder().withoutPadding();
 
     private Base64Url() {}
 
-    /** The canonical spelling, without padding. */
     public static String encode(Bytes bytes) {
         return ENCODER.encodeToString(bytes.array());
     }
 
-    /** Empty if the text is of another form. Of several spellings of the same bytes only the canonical one is read. */
+    /** Returns empty unless the text is canonical base64url. */
     public static Optional<Bytes> decode(String text) {
         byte[] bytes;
         try {

@@ -98,7 +98,7 @@ public final class BodyStream extends InputStream {
 
     private static ProblemException tooLarge(long limit, long actual) {
         String length = actual < 0 ? "longer than " + limit + " bytes" : actual + " bytes long";
-        return Problem.of(ProblemType.BODY_TOO_LARGE, "The body is " + length + ", at most " + limit
+        return Problem.of(ProblemType.BODY_TOO_LARGE, "The body is " + length + ", but at most " + limit
                         + " are allowed here, with all blanks and escapes. Nothing was done. Send less at once.")
                 .withMembers(json -> {
                     json.writeNumberProperty("limit", limit);

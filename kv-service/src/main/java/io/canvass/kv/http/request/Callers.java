@@ -10,7 +10,7 @@ import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
 import jakarta.servlet.http.HttpServletRequest;
 
-/** Who sent a request: asked once, and kept with it. */
+/** Identifies the sender of a request. */
 public final class Callers {
     private static final String CALL = Callers.class.getName();
     /** Where the container puts the client's certificates (Servlet specification, section 3.10). */
@@ -18,7 +18,7 @@ public final class Callers {
 
     private Callers() {}
 
-    /** The same for every call with one request. */
+    /** Authenticates once per request, and caches the result. */
     public static Call of(HttpServletRequest request, Security security) {
         if (request.getAttribute(CALL) instanceof Call known) {
             return known;
@@ -42,8 +42,8 @@ public final class Callers {
     private static Caller identify(HttpServletRequest request, Security security) {
         List<String> headers = Collections.list(request.getHeaders("Authorization"));
         if (headers.size() > 1) {
-            // Two parties on the way could each look at another one of them.
-            return new Caller.Nobody("The request has several headers Authorization.");
+            // A proxy and this node might each use a different one.
+            return new Caller.Nobody("The request has several Authorization headers.");
         }
         List<X509Certificate> certificates =
                 request.getAttribute(CERTIFICATES) instanceof X509Certificate[] shown ? List.of(shown) : List.of();

@@ -10,22 +10,19 @@ import org.apache.catalina.valves.ValveBase;
 import org.apache.coyote.ActionCode;
 
 /**
- * Whether the client of a request that waits is still there. A servlet that waits is not told; Tomcat, asked to look for
- * further bytes without waiting, notices the end of the connection.
+ * Detects that the client of a waiting request has disconnected. The servlet API does not report this, but a non-blocking
+ * read in Tomcat does.
  *
- * <p>A connection that was looked at ends with its answer: looking takes the place of what the client may have sent behind the
- * request already, and Tomcat would not find its way back to that.
+ * <p>A checked connection is closed after the response, because the read may overwrite a pipelined request.
  */
 public final class ClientConnection {
     private static final String ATTRIBUTE = ClientConnection.class.getName();
-    /** What Tomcat says where looking failed; also of a single byte, which no request is. */
+    /** Tomcat reports one available byte if the read failed. No valid request is that short. */
     private static final int FAILED = 1;
 
     private ClientConnection() {}
 
-    /**
-     * On the request's own thread, after its body was read. A client that has closed its sending half counts as gone.
-     */
+    /** Call this on the request's thread, after reading the body. A half-closed connection counts as disconnected. */
     public static boolean isGone(HttpServletRequest request) {
         return request.getAttribute(ATTRIBUTE) instanceof Request connection && hasEnded(connection);
     }
@@ -38,7 +35,7 @@ public final class ClientConnection {
         return request.getAvailable() == FAILED;
     }
 
-    /** Makes its connection known to each request. */
+    /** Attaches Tomcat's connection to each request. */
     public static final class Known extends ValveBase {
         public Known() {
             super(true);

@@ -12,11 +12,10 @@ import io.canvass.proto.kv.v1.Revisions;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * What a request's {@code If-Match} or {@code If-None-Match} asks of the key. For a write it travels inside the command
- * and is judged in apply, never here: between a look and the write, another write may come.
+ * A request's {@code If-Match} or {@code If-None-Match} condition. For writes, the state machine evaluates it as part of the
+ * command. Checking it here would race with other writes.
  */
 public sealed interface Condition {
-    /** No condition. */
     record None() implements Condition {}
 
     /** {@code If-Match: *} */
@@ -25,7 +24,7 @@ public sealed interface Condition {
     /** {@code If-None-Match: *} */
     record MustNotExist() implements Condition {}
 
-    /** {@code If-Match} with a list, compared strongly: weak and foreign tags never match, and are left out. */
+    /** {@code If-Match} with a list of tags. The comparison is strong, so weak and unrecognized tags are dropped. */
     record AnyOf(List<Long> revisions) implements Condition {
         public AnyOf {
             revisions = List.copyOf(revisions);
@@ -33,8 +32,8 @@ public sealed interface Condition {
     }
 
     /**
-     * {@code If-None-Match} with a list, compared weakly, so that a proxy may have changed the tags: foreign ones never match, and
-     * are left out.
+     * {@code If-None-Match} with a list of tags. The comparison is weak, so tags changed by a proxy still match. Unrecognized
+     * tags are dropped.
      */
     record NoneOf(List<Long> revisions) implements Condition {
         public NoneOf {
@@ -69,7 +68,7 @@ public sealed interface Condition {
         return new None();
     }
 
-    /** The condition as the log carries it. */
+    /** Converts the condition to its form in the log. */
     default Precondition toPrecondition() {
         return switch (this) {
             case None none -> Precondition.getDefaultInstance();
@@ -80,7 +79,7 @@ public sealed interface Condition {
         };
     }
 
-    /** Whether it holds for a read that found the key at this revision, or, empty, no key. */
+    /** Evaluates the condition for a read. An empty revision means that the key does not exist. */
     default boolean holds(OptionalLong modRevision) {
         return switch (this) {
             case None none -> true;
@@ -91,9 +90,7 @@ public sealed interface Condition {
         };
     }
 
-    /**
-     * Whether the same write may be sent again when it is not known if it happened: it cannot happen twice in a row.
-     */
+    /** A retry is safe if the condition cannot succeed twice in a row. */
     default Problem.Repeat repeat() {
         return switch (this) {
             case AnyOf any -> Problem.Repeat.SAFE;

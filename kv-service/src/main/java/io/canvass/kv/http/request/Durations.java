@@ -9,8 +9,8 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
 
 /**
- * Durations as requests and answers write them: a whole number and one of {@code ms}, {@code s}, {@code m}, {@code h} and
- * {@code d}. A bare number is refused, for it has been taken for each of these.
+ * Parses and formats the API's durations: an integer followed by {@code ms}, {@code s}, {@code m}, {@code h} or {@code d}. A
+ * number without a unit is ambiguous and is rejected.
  */
 public final class Durations {
     static final String FORM = "a whole number with its unit: ms, s, m, h or d, such as 500ms or 30s";
@@ -20,7 +20,7 @@ public final class Durations {
 
     private Durations() {}
 
-    /** Empty if the text is of another form. */
+    /** Returns empty if the text is malformed. */
     static Optional<Duration> parse(String text) {
         Matcher matcher = FORMAT.matcher(text);
         if (!matcher.matches()) {
@@ -37,10 +37,8 @@ public final class Durations {
     }
 
     /**
-     * A parameter's value.
-     *
-     * @param what names it in the refusal, such as "The query parameter 'ttl'"
-     * @throws ProblemException 400 {@code invalid-request} if it is of another form or out of its bounds
+     * @param what names the value in the error message, such as "The query parameter 'ttl'"
+     * @throws ProblemException 400 {@code invalid-request} if the value is malformed or out of range
      */
     public static Duration parse(String what, String text, Duration least, Duration most) {
         return parse(text)
@@ -49,7 +47,7 @@ public final class Durations {
                         + ", from " + format(least) + " to " + format(most) + "."));
     }
 
-    /** In the largest unit that leaves no rest. */
+    /** Uses the largest unit that divides the duration evenly. */
     public static String format(Duration duration) {
         long millis = duration.toMillis();
         if (millis == 0) {

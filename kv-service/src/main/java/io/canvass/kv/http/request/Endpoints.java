@@ -2,8 +2,8 @@ package io.canvass.kv.http.request;
 
 import java.util.List;
 
-/** A component that serves paths of this API; {@code KvRoutes} finds it. */
+/** A Spring component that serves API paths. {@code KvRoutes} finds all of them at startup. */
 public interface Endpoints {
-    /** Asked once. Several components may serve different methods of one path. */
+    /** Called once. Several components may serve different methods of one path. */
     List<Endpoint> endpoints();
 }

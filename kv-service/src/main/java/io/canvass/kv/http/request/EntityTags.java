@@ -14,7 +14,7 @@ import io.canvass.kv.http.problem.ProblemException;
  * list of entity tags. Empty list elements are ignored, as section 5.6.1.2 asks.
  */
 public sealed interface EntityTags {
-    /** Bounds what one request may put into the log. */
+    /** Limits how much one request can add to the log. */
     int MAX_TAGS = 100;
 
     /** {@code *} */
@@ -26,14 +26,14 @@ public sealed interface EntityTags {
         }
     }
 
-    /** @param opaque what stands between the quotes */
+    /** @param opaque the text between the quotes */
     record Tag(boolean weak, String opaque) {
         private static final Pattern REVISION = Pattern.compile("[1-9][0-9]{0,17}");
 
-        /** As a proxy leaves it: nginx makes the tag weak, Apache adds the name of the coding. */
+        /** Compressing proxies change tags: nginx makes them weak, and Apache appends the encoding's name. */
         private static final Pattern CHANGED = Pattern.compile("([1-9][0-9]{0,17})([-;:][A-Za-z0-9]{1,16})?");
 
-        /** The revision whose tag this was before a proxy that compresses changed it; empty if none did. */
+        /** The original revision if a proxy changed this tag, otherwise empty. */
         public OptionalLong changedFrom() {
             Matcher changed = CHANGED.matcher(opaque);
             return changed.matches() && (weak || changed.group(2) != null)
@@ -41,21 +41,20 @@ public sealed interface EntityTags {
                     : OptionalLong.empty();
         }
 
-        /** The revision whose tag this is, whether or not a proxy changed it: for comparisons that are weak. */
+        /** The tag's revision, whether or not a proxy changed it. */
         public OptionalLong comparedWeakly() {
             OptionalLong own = revision();
             return own.isPresent() ? own : changedFrom();
         }
 
-        /** As the header has it. */
         @Override
         public String toString() {
             return (weak ? "W/" : "") + '"' + opaque + '"';
         }
 
-        /** The revision whose tag this is, if it is a tag that this service gives out. Revisions begin at 1. */
+        /** The tag's revision, if the tag has this service's format. Revisions begin at 1. */
         public OptionalLong revision() {
-            // Another spelling of the number, such as "042", is another opaque tag.
+            // Tags are opaque, so "042" is not the same as "42".
             return REVISION.matcher(opaque).matches()
                     ? OptionalLong.of(Long.parseLong(opaque))
                     : OptionalLong.empty();
@@ -68,8 +67,8 @@ public sealed interface EntityTags {
     }
 
     /**
-     * @param header the header's name, for the error's sentence
-     * @param text its value; several lines are joined by commas
+     * @param header the header's name, for error messages
+     * @param text the header's values, joined by commas
      * @throws ProblemException 400 {@code invalid-request} if it is malformed
      */
     static EntityTags parse(String header, String text) {
@@ -98,7 +97,7 @@ public sealed interface EntityTags {
             throw malformed(header, text);
         }
         if (tags.size() > MAX_TAGS) {
-            throw QueryParameters.invalid("The header " + header + " lists " + tags.size() + " tags, at most "
+            throw QueryParameters.invalid("The header " + header + " lists " + tags.size() + " tags, but at most "
                     + MAX_TAGS + " are allowed.");
         }
         return new Listed(tags);
@@ -124,7 +123,6 @@ public sealed interface EntityTags {
 
     private static ProblemException malformed(String header, String text) {
         return QueryParameters.invalid("The header " + header + " is '" + Excerpt.of(text)
-                + "', which is neither * nor a list of entity tags. Send a tag with its double quotes, as the header ETag has"
-                + " it.");
+                + "', which is neither * nor a list of entity tags. Include the double quotes, as in the ETag header.");
     }
 }

@@ -12,33 +12,27 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.raft.core.Bytes;
 
 /**
- * Which key a request's path names (KV-API.md, section 2). Works on the raw request URI, because what Tomcat and Spring
- * make of it loses information: they drop everything from a {@code ;} on, and fold {@code //} and {@code ..}.
+ * Parses the key in a request path. It uses the raw URI, because Tomcat's normalization drops everything after {@code ;} and
+ * collapses {@code //} and {@code ..}.
  *
- * <ul>
- * <li>{@code /v1/kv/{key}}: percent-decoded once, so {@code %2F} names the same key as {@code /}. Proxies rewrite empty
- *     and dotted segments before they reach us, so accepting them would be a lie; they are refused, as is a trailing
- *     slash.
- * <li>{@code /v1/kv64/{base64url}}: any bytes (RFC 4648, section 5), with or without padding. Of several spellings of
- *     the same bytes only the canonical one is accepted.
- * </ul>
+ * <p>{@code /v1/kv/{key}} is percent-decoded once, so {@code %2F} equals {@code /}. Empty segments, dot segments and trailing
+ * slashes are rejected, because proxies rewrite them.
+ *
+ * <p>{@code /v1/kv64/{base64url}} accepts any bytes in canonical base64url, with or without padding.
  */
 public final class KeyPath {
-    /** In front of a key that is named as text, percent-encoded. */
     public static final String TEXT_ROOT = "/v1/kv/";
     static final String BASE64_ROOT = "/v1/kv64/";
     /** The paths of one key: as text and as base64url. */
     public static final List<String> TEMPLATES = List.of(TEXT_ROOT + "{key}", BASE64_ROOT + "{key}");
 
-    private static final String ELSE = " Nothing was done. Correct the key, or name any bytes by /v1/kv64/{base64url}.";
+    private static final String ELSE = " Nothing was done. Correct the key, or use /v1/kv64/{base64url} for arbitrary bytes.";
 
     private KeyPath() {}
 
     /**
-     * The key.
-     *
-     * @param rawPath the request URI without the context path and the query, not decoded
-     * @throws ProblemException 400 {@code invalid-key}, saying what is wrong with it
+     * @param rawPath the undecoded request URI, without the context path and the query
+     * @throws ProblemException 400 {@code invalid-key}
      */
     public static Bytes parse(String rawPath, int maxKeyBytes) {
         requireNoParameters(rawPath);
@@ -51,23 +45,23 @@ public final class KeyPath {
         if (rawPath.equals("/v1/kv64")) {
             throw invalid("The key is empty; a key has at least one byte.");
         }
-        // Such as /v1/%6Bv/a: Spring decodes the segment before it matches.
+        // For example /v1/%6Bv/a, which Tomcat decodes before it picks a servlet.
         throw Problem.of(ProblemType.NOT_FOUND, "The path must begin with " + TEXT_ROOT + " or " + BASE64_ROOT
                 + ", spelt without percent-encoding. Nothing was done.").asException();
     }
 
     /**
-     * Refuses what servers take for parameters of a path.
+     * Rejects a raw {@code ;}, which servers treat as the start of path parameters.
      *
      * @throws ProblemException 400 {@code invalid-key}
      */
     public static void requireNoParameters(String rawPath) {
         if (rawPath.indexOf(';') >= 0) {
-            throw invalid("The path holds a raw ';', which servers and proxies cut off. Write it as %3B.");
+            throw invalid("The path contains a raw ';', which servers and proxies cut off. Write it as %3B.");
         }
     }
 
-    /** What is wrong with a key that never came to be parsed; empty for a path of no key, or of a sound one. */
+    /** Diagnoses a path that never reached a handler. Returns empty if it has no key or a valid key. */
     public static Optional<Problem> problemOf(String rawPath, int maxKeyBytes) {
         if (!rawPath.startsWith(TEXT_ROOT) && !rawPath.startsWith(BASE64_ROOT)) {
             return Optional.empty();
@@ -81,9 +75,9 @@ public final class KeyPath {
     }
 
     /**
-     * The part of a path that names a key, or something else that is spelt as keys are.
+     * Parses a key, or a name that follows the same rules.
      *
-     * @param raw not decoded
+     * @param raw the undecoded part of the path
      * @throws ProblemException 400 {@code invalid-key}
      */
     public static Bytes text(String raw, int maxKeyBytes) {
@@ -129,7 +123,7 @@ public final class KeyPath {
             throw invalid("The key is empty; a key has at least one byte.");
         }
         if (key.length > maxKeyBytes) {
-            throw Problem.of(ProblemType.INVALID_KEY, "The key is " + key.length + " bytes long, at most " + maxKeyBytes
+            throw Problem.of(ProblemType.INVALID_KEY, "The key is " + key.length + " bytes long, but at most " + maxKeyBytes
                     + " are allowed. Nothing was done. Use a shorter key.").asException();
         }
     }
@@ -138,10 +132,10 @@ public final class KeyPath {
         for (int i = 0; i < key.length(); i++) {
             char c = key.charAt(i);
             if (Character.isISOControl(c)) {
-                throw invalid(String.format("The key in the path holds the control character U+%04X.", (int) c));
+                throw invalid(String.format("The key in the path contains the control character U+%04X.", (int) c));
             }
             if (c == '\\') {
-                throw invalid("The key in the path holds a '\\', which servers and proxies take for a '/'.");
+                throw invalid("The key in the path contains a '\\', which servers and proxies treat as '/'.");
             }
         }
     }
@@ -153,13 +147,13 @@ public final class KeyPath {
             int end = slash < 0 ? key.length() : slash;
             String segment = key.substring(start, end);
             if (segment.isEmpty()) {
-                throw Problem.of(ProblemType.INVALID_KEY, "The key in the path begins or ends with '/', or holds '//': proxies"
-                                + " rewrite empty segments. Nothing was done. Write this key as base64url, which is "
-                                + Excerpt.of(BASE64_ROOT + Base64Url.encode(Bytes.ofUtf8(key))) + ", or without these slashes.")
+                throw Problem.of(ProblemType.INVALID_KEY, "The key in the path begins or ends with '/', or contains '//'."
+                        + " Proxies rewrite such empty segments. Nothing was done. Use the base64url form "
+                                + Excerpt.of(BASE64_ROOT + Base64Url.encode(Bytes.ofUtf8(key))) + ", or remove these slashes.")
                         .asException();
             }
             if (segment.equals(".") || segment.equals("..")) {
-                throw invalid("The key in the path holds the segment '" + segment + "', which proxies and clients"
+                throw invalid("The key in the path contains the segment '" + segment + "', which proxies and clients"
                         + " resolve.");
             }
             start = end + 1;

@@ -9,37 +9,33 @@ import io.canvass.kv.store.KeySpan;
 import io.canvass.raft.core.Bytes;
 
 /**
- * Which keys a query names: those with a prefix, or from a start, inclusive, to an end, exclusive. Each may be given as
- * text or, with {@code 64} behind its name, as base64url of its bytes.
+ * Parses the key range in a query: a prefix, or an inclusive start and an exclusive end. Each parameter has a base64url
+ * variant whose name ends in {@code 64}.
  */
 public final class KeySpans {
-    /** The keys that begin so, as text. */
     public static final String PREFIX = "prefix";
-    /** The keys that begin so, as base64url. */
     public static final String PREFIX_64 = "prefix64";
-    /** The first key, as text. */
     public static final String START = "start";
     static final String START_64 = "start64";
-    /** The key behind the last one, as text. */
     public static final String END = "end";
     static final String END_64 = "end64";
-    /** All query parameters that are read here, for endpoints to name among those they know. */
+    /** The query parameters that this class parses. */
     public static final List<String> PARAMETERS = List.of(PREFIX, PREFIX_64, START, START_64, END, END_64);
 
     private KeySpans() {}
 
     /**
-     * All keys if nothing is said.
+     * The default range is all keys.
      *
      * @throws ProblemException 400 {@code invalid-request}
      */
     public static KeySpan of(QueryParameters query, int maxKeyBytes) {
         Optional<Bytes> prefix = bytes(query, PREFIX, maxKeyBytes);
-        // One byte more: behind the longest key there is still a place.
+        // Allow one extra byte, so that a bound can lie just after the longest key.
         Optional<Bytes> start = bytes(query, START, maxKeyBytes + 1);
         Optional<Bytes> end = bytes(query, END, maxKeyBytes + 1);
         if (prefix.isPresent()) {
-            query.requireAbsent("a prefix says already where the range starts and ends", START, START_64, END, END_64);
+            query.requireAbsent("the prefix already defines the range", START, START_64, END, END_64);
             return KeySpan.prefix(prefix.get());
         }
         Bytes from = start.orElse(Bytes.EMPTY);
@@ -47,17 +43,16 @@ public final class KeySpans {
             return KeySpan.from(from);
         }
         if (end.get().size() == 0) {
-            throw QueryParameters.invalid("The end of the range is empty, and no key is below it. Leave it out for a"
-                    + " range to the end of all keys.");
+            throw QueryParameters.invalid("The end of the range is empty, so no key can match. Omit it to read up to the last key.");
         }
         if (Arrays.compareUnsigned(from.array(), end.get().array()) > 0) {
-            throw QueryParameters.invalid("The range's start is behind its end, in the order of unsigned bytes.");
+            throw QueryParameters.invalid("The range's start is after its end, in unsigned byte order.");
         }
         return KeySpan.between(from, end.get());
     }
 
     /**
-     * Bytes of a key that a query names, as text or, with {@code 64} behind the name, as base64url.
+     * Reads the parameter {@code name} as text, or {@code name64} as base64url.
      *
      * @throws ProblemException 400 {@code invalid-request}
      */
@@ -75,7 +70,7 @@ public final class KeySpans {
                         "The query parameter '" + name64 + "' is not base64url (RFC 4648, section 5).")));
         if (bytes.isPresent() && bytes.get().size() > maxBytes) {
             throw QueryParameters.invalid("The query parameter '" + given + "' is " + bytes.get().size()
-                    + " bytes long, at most " + maxBytes + " are allowed.");
+                    + " bytes long, but at most " + maxBytes + " are allowed.");
         }
         return bytes;
     }

@@ -7,21 +7,24 @@ import jakarta.servlet.ServletConnection;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.stereotype.Component;
 
-/** The connections of answers that go on for as long as their client reads, so that a stop need not wait for them. Thread-safe. */
+/** Tracks the connections of streaming responses, so that shutdown does not wait for them. Thread-safe. */
 @Component
 public final class OpenStreams {
-    /** As {@code ServletConnection} names what is not HTTP/2, whose connections bear several requests. */
+    /** The protocol name that {@code ServletConnection} reports for HTTP/1.x. */
     public static final String HTTP_1_1 = "http/1.1";
 
     private final Set<String> connections = ConcurrentHashMap.newKeySet();
 
-    /** Ends an answer's stay here. */
+    /** Unregisters the stream when closed. */
     public interface Stay extends AutoCloseable {
         @Override
         void close();
     }
 
-    /** Of a connection of its own: one of HTTP/2 bears other requests, too, and is left to its write timeout. */
+    /**
+     * Registers a stream. HTTP/2 connections are skipped, because they carry other requests too. Their write timeout still
+     * applies.
+     */
     public Stay enter(HttpServletRequest request) {
         ServletConnection connection = request.getServletConnection();
         if (!connection.getProtocol().equals(HTTP_1_1)) {
@@ -32,7 +35,7 @@ public final class OpenStreams {
         return () -> connections.remove(id);
     }
 
-    /** Ids of the servlet API. */
+    /** The servlet connection IDs of all open streams. */
     public Set<String> connections() {
         return Set.copyOf(connections);
     }

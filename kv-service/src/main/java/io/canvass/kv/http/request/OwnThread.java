@@ -7,22 +7,21 @@ import java.util.concurrent.FutureTask;
 import io.canvass.kv.logging.RequestScope;
 
 /**
- * Runs what keeps a processor or a disk busy for long on a platform thread: requests have virtual ones, which share few
- * carriers and are not made to yield.
+ * Runs long CPU or disk work on a platform thread. Virtual threads share a few carriers and are not preempted, so such work
+ * would delay other requests.
  */
 public final class OwnThread {
     private OwnThread() {}
 
-    /** Between two slices of long work on a request's virtual thread: the others get their turn. */
-    @SuppressWarnings("ThreadPriorityCheck") // No order is made by it, and nothing waits for it.
+    /** Lets other virtual threads run. Call it between slices of long work. */
+    @SuppressWarnings("ThreadPriorityCheck") // Only for fairness; correctness does not depend on it.
     public static void giveWay() {
         Thread.yield();
     }
 
     /**
-     * Waits for the end of the task, whose number others bound; what it logs is of the same request. If the waiting thread is interrupted, so is the task.
-     *
-     * @throws Exception whatever the task throws
+     * Runs the task with the current request ID and waits for it. An interrupt is passed on to the task. The caller must
+     * limit the number of tasks.
      */
     public static <T> T call(String name, Callable<T> task) throws Exception {
         FutureTask<T> future = new FutureTask<>(RequestScope.carried(task));

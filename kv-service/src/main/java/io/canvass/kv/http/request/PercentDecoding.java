@@ -9,9 +9,9 @@ import java.util.Optional;
 
 import io.canvass.kv.http.problem.Excerpt;
 
-/** Percent-decoding as RFC 3986, section 2.1, has it, once and strictly. */
+/** Strict, single-pass percent-decoding (RFC 3986, section 2.1). */
 public final class PercentDecoding {
-    /** Unreserved characters (RFC 3986, section 2.3), and the slash, which a query may hold as it is. */
+    /** The unreserved characters (RFC 3986, section 2.3) and the slash, which needs no encoding in a query. */
     private static final String PLAIN =
             "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~/";
 
@@ -19,18 +19,13 @@ public final class PercentDecoding {
 
     private PercentDecoding() {}
 
-    /**
-     * The bytes that a raw piece of a query stands for, where clients write a space as {@code +}.
-     *
-     * @throws IllegalArgumentException as {@link #decode}
-     */
+    /** Like {@link #decode}, for a query, in which {@code +} means a space. */
     static byte[] decodeQuery(String raw) {
         return decode(raw.replace('+', ' '));
     }
 
     /**
-     * The bytes that a raw piece of a path stands for; a {@code +} is a plus. Tomcat hands the URI over as ISO 8859-1, one
-     * char per byte.
+     * Decodes part of a path, in which {@code +} is literal. Tomcat provides the URI as ISO 8859-1, one char per byte.
      *
      * @throws IllegalArgumentException if a {@code %} is not followed by two hexadecimal digits
      */
@@ -58,7 +53,7 @@ public final class PercentDecoding {
         return Arrays.copyOf(bytes, used);
     }
 
-    /** What {@link #decodeQuery} takes for the text's UTF-8: all but unreserved characters and slashes. */
+    /** The inverse of {@link #decodeQuery}. Encodes everything except unreserved characters and slashes. */
     static String encode(String text) {
         StringBuilder encoded = new StringBuilder(text.length());
         for (byte b : text.getBytes(StandardCharsets.UTF_8)) {
@@ -72,7 +67,7 @@ public final class PercentDecoding {
         return encoded.toString();
     }
 
-    /** The text, or empty if the bytes are not UTF-8 (overlong forms and surrogates are not). */
+    /** Decodes UTF-8. Returns empty for invalid input, including overlong forms and surrogates. */
     public static Optional<String> utf8(byte[] bytes) {
         try {
             return Optional.of(StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString());

@@ -14,13 +14,12 @@ import io.canvass.kv.http.problem.ProblemType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A query string, read strictly from the raw request: every name must be known to the path, and none may occur twice,
- * so that a misspelt {@code cosistency=local} is told and not ignored. A {@code +} is a space, as curl, browsers and most
- * libraries write it in a query, and {@code %2B} is a plus. {@code getParameter} is never used: it would read a form body,
- * which here is a value.
+ * A strictly parsed query string. Unknown and duplicate names are rejected, so a typo such as {@code cosistency=local} is
+ * reported. A {@code +} is a space, and {@code %2B} is a plus. Do not use {@code getParameter}: it would consume a value that
+ * was sent with a form's content type.
  */
 public final class QueryParameters {
-    /** What always fits into a long; signs, blanks and other scripts' digits are no numbers here. */
+    /** Up to 18 ASCII digits, which always fit in a long. */
     private static final Pattern NUMBER = Pattern.compile("[0-9]{1,18}");
     private static final long MAX_NUMBER = 999_999_999_999_999_999L;
     private static final QueryParameters NONE = new QueryParameters(Map.of());
@@ -32,8 +31,8 @@ public final class QueryParameters {
     }
 
     /**
-     * @param raw the query string as it was sent; null if there is none, as the servlet API has it
-     * @param known the parameters of this path and method
+     * @param raw the undecoded query string, or null if there is none
+     * @param known the allowed parameter names
      * @throws ProblemException 400 {@code invalid-request}
      */
     public static QueryParameters parse(@Nullable String raw, List<String> known) {
@@ -52,34 +51,32 @@ public final class QueryParameters {
                 throw invalid("The query parameter '" + name + "' has no value. Write " + name + "=….");
             }
             if (values.put(name, decode(piece.substring(equals + 1))) != null) {
-                throw invalid("The query parameter '" + name + "' is given more than once, so it is not clear which"
-                        + " one counts.");
+                throw invalid("The query parameter '" + name + "' is given more than once.");
             }
         }
         return new QueryParameters(values);
     }
 
-    /** Whether no parameter is given. */
     public boolean isEmpty() {
         return values.isEmpty();
     }
 
-    /** The parameter, decoded; empty where it is not given. */
+    /** Returns the decoded value, if present. */
     public Optional<String> text(String name) {
         return Optional.ofNullable(values.get(name));
     }
 
-    /** {@code true} or {@code false}; false where it is not given. */
+    /** Parses a boolean. The default is false. */
     public boolean flag(String name) {
         return switch (values.getOrDefault(name, "false")) {
             case "true" -> true;
             case "false" -> false;
             case String other -> throw invalid("The query parameter '" + name + "' is '" + Excerpt.of(other)
-                    + "'. It can be true or false.");
+                    + "'. It must be true or false.");
         };
     }
 
-    /** A whole number from 1 to {@code max}; {@code otherwise} where it is not given. */
+    /** Parses an integer from 1 to {@code max}. The default is {@code otherwise}. */
     public long count(String name, long otherwise, long max) {
         String text = values.get(name);
         if (text == null) {
@@ -87,14 +84,13 @@ public final class QueryParameters {
         }
         long number = NUMBER.matcher(text).matches() ? Long.parseLong(text) : -1;
         if (number < 1 || number > max) {
-            throw invalid("The query parameter '" + name + "' is '" + Excerpt.of(text) + "'. It can be a whole number"
-                    + " from 1 to "
+            throw invalid("The query parameter '" + name + "' is '" + Excerpt.of(text) + "'. It must be a whole number from 1 to "
                     + max + ".");
         }
         return number;
     }
 
-    /** A whole number from {@code least} on, of at most 18 digits; empty where it is not given. */
+    /** Parses an optional integer that is at least {@code least} and has at most 18 digits. */
     public OptionalLong number(String name, long least) {
         String text = values.get(name);
         if (text == null) {
@@ -102,13 +98,12 @@ public final class QueryParameters {
         }
         long number = NUMBER.matcher(text).matches() ? Long.parseLong(text) : -1;
         if (number < least) {
-            throw invalid("The query parameter '" + name + "' is '" + Excerpt.of(text) + "'. It can be a whole number"
-                    + " from " + least + " to " + MAX_NUMBER + ".");
+            throw invalid("The query parameter '" + name + "' is '" + Excerpt.of(text) + "'. It must be a whole number from " + least + " to " + MAX_NUMBER + ".");
         }
         return OptionalLong.of(number);
     }
 
-    /** @throws ProblemException 400 {@code invalid-request} if one of these is given, and why it may not be */
+    /** @throws ProblemException 400 {@code invalid-request}, with the given reason, if any of these parameters is present */
     public void requireAbsent(String why, String... names) {
         for (String name : names) {
             if (values.containsKey(name)) {
@@ -117,7 +112,7 @@ public final class QueryParameters {
         }
     }
 
-    /** A query string with the same parameters but for this one, which has this value. */
+    /** Returns the query string with one parameter added or replaced. */
     public String with(String name, String value) {
         Map<String, String> changed = new LinkedHashMap<>(values);
         changed.remove(name);
@@ -141,9 +136,9 @@ public final class QueryParameters {
     }
 
     /**
-     * 400 {@code invalid-request}.
+     * Builds a 400 {@code invalid-request}.
      *
-     * @param what is wrong, as a sentence; that nothing was done is added
+     * @param what a sentence that describes the error; "Nothing was done." is appended
      */
     public static ProblemException invalid(String what) {
         return Problem.of(ProblemType.INVALID_REQUEST, what + " Nothing was done.").asException();

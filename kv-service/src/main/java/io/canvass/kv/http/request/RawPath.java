@@ -2,11 +2,11 @@ package io.canvass.kv.http.request;
 
 import jakarta.servlet.http.HttpServletRequest;
 
-/** The path of a request as it came over the wire: nothing decoded, nothing normalised, nothing cut off. */
+/** The request path exactly as it was sent, without decoding or normalization. */
 public final class RawPath {
     private RawPath() {}
 
-    /** Without the context path and without the query. */
+    /** Excludes the context path and the query. */
     public static String of(HttpServletRequest request) {
         return request.getRequestURI().substring(request.getContextPath().length());
     }

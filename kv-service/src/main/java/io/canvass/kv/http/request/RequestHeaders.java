@@ -12,13 +12,13 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
 
-/** What the request's headers, those of conditions aside, ask for; and the refusal of what cannot be kept. */
+/** Parses and validates request headers. {@link Condition} handles the conditional ones. */
 public final class RequestHeaders {
     private RequestHeaders() {}
 
     /**
-     * Refuses a read whose {@code Accept} excludes the one media type that its URL serves (RFC 9110, section 12.5.1).
-     * Writes are not asked: nobody wants a write refused over the form of its receipt.
+     * Rejects a read whose {@code Accept} header excludes the served media type (RFC 9110, section 12.5.1). Writes skip this
+     * check, because they should not fail over the format of their response.
      *
      * @throws ProblemException 406 {@code not-acceptable}, 400 {@code invalid-request} if the header is malformed
      */
@@ -36,7 +36,7 @@ public final class RequestHeaders {
         }
     }
 
-    /** Whether the request would rather have one media type than another, which it gets if it does not care. */
+    /** Whether {@code Accept} ranks {@code wanted} above {@code otherwise}. */
     public static boolean prefers(HttpServletRequest request, String wanted, String otherwise) {
         String first = request.getHeader("Accept");
         if (first == null || first.equals("*/*")) {
@@ -69,8 +69,8 @@ public final class RequestHeaders {
     }
 
     /**
-     * Whether {@code Prefer: return=minimal} was sent (RFC 7240). Preferences that are not known are ignored, as that
-     * RFC asks; of several {@code return} preferences the first counts.
+     * Whether {@code Prefer: return=minimal} was sent. As RFC 7240 requires, unknown preferences are ignored and the first
+     * {@code return} wins.
      */
     public static boolean prefersMinimal(HttpServletRequest request) {
         if (request.getHeader("Prefer") == null) {
@@ -86,7 +86,7 @@ public final class RequestHeaders {
     }
 
     /**
-     * Refuses a write that asks for a promise which is not kept here: to ignore the header would be a lie.
+     * Rejects {@code Content-Range} and {@code Content-Encoding}. Ignoring them would store the wrong value.
      *
      * @throws ProblemException 400 {@code invalid-request}, 415 {@code unsupported-media-type}
      */
@@ -102,8 +102,8 @@ public final class RequestHeaders {
         String coding = String.join(",", Collections.list(request.getHeaders("Content-Encoding")));
         if (!coding.strip().equalsIgnoreCase("identity")) {
             throw Problem.of(ProblemType.UNSUPPORTED_MEDIA_TYPE, "The value is sent with 'Content-Encoding: "
-                            + Excerpt.of(coding) + "', but it would be served without. Nothing was written. Send it"
-                            + " without a content coding.")
+                            + Excerpt.of(coding) + "', which is not supported. Nothing was written. Send it without a"
+                            + " Content-Encoding.")
                     .withHeader("Accept-Encoding", "identity")
                     .asException();
         }

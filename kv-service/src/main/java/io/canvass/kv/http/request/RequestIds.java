@@ -9,12 +9,11 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 /**
- * Names a request in its answer and in the log: as the client does in {@value #HEADER}, or with a ULID, 48 bits of milliseconds
- * and 80 random bits in 26 characters of Crockford's base 32, so that identifiers sort by time and can be read out on the
- * telephone. Not a secret.
+ * Assigns the ID that identifies a request in its response and in the log. The client can supply it in {@value #HEADER}.
+ * Otherwise it is a ULID, which sorts by time and is easy to read aloud. IDs are not secret.
  */
 public final class RequestIds {
-    /** In which a client, or a proxy before it, may name its request; answered to those who do. */
+    /** Lets a client or proxy choose the ID. */
     public static final String HEADER = "X-Request-Id";
 
     private static final String ATTRIBUTE = RequestIds.class.getName();
@@ -25,8 +24,8 @@ public final class RequestIds {
     private RequestIds() {}
 
     /**
-     * The request's identifier: the client's where that is a single header that is sound ({@link RequestScope#isSound}), else a
-     * fresh one; the same for every call with one request, also after an error dispatch.
+     * Returns the client's ID if it sent exactly one valid header, or else a new ID. The result is cached in the request and
+     * survives an error dispatch.
      */
     public static String of(ServletRequest request) {
         if (request.getAttribute(ATTRIBUTE) instanceof String id) {
@@ -38,14 +37,14 @@ public final class RequestIds {
         return id;
     }
 
-    /** Answers {@value #HEADER}, with the identifier that holds, to a client that sent one, sound or not. */
+    /** Returns the effective ID in {@value #HEADER} if the request had that header, valid or not. */
     public static void echo(HttpServletRequest request, HttpServletResponse response) {
         if (request.getHeader(HEADER) != null) {
             response.setHeader(HEADER, of(request));
         }
     }
 
-    /** Empty if there is none, or several, of which two parties on the way could each read another one. */
+    /** Returns an empty string if the header is absent or repeated. A repeated header is ambiguous. */
     private static String nameOf(HttpServletRequest request) {
         Enumeration<String> headers = request.getHeaders(HEADER);
         String first = headers.hasMoreElements() ? headers.nextElement() : "";

@@ -38,7 +38,7 @@ public final class ValueBody {
     /** @param subject of the sentence: what is too large */
     public static ProblemException tooLarge(String subject, int limit, long actual) {
         String length = actual < 0 ? "longer than " + limit + " bytes" : actual + " bytes long";
-        return Problem.of(ProblemType.VALUE_TOO_LARGE, subject + " is " + length + ", at most " + limit
+        return Problem.of(ProblemType.VALUE_TOO_LARGE, subject + " is " + length + ", but at most " + limit
                         + " are allowed. Nothing was written. Store less, or raise " + LIMIT_PROPERTY
                         + " on every node.")
                 .withMembers(json -> {

@@ -25,7 +25,7 @@ public record WriteLimits(
         }
     }
 
-    /** 10,000 keyed requests, 512 operations, 2 MiB, no bound of the rate, no prefix (KV-API.md, section 6). */
+    /** 10,000 keyed requests, 512 operations, 2 MiB, no bound of the rate, no prefix. */
     public static WriteLimits defaults() {
         return new WriteLimits(10_000, 512, 2 << 20, 0, List.of());
     }

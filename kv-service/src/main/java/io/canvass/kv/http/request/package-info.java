@@ -1,7 +1,4 @@
-/**
- * One request, read strictly from what came over the wire, and the bounds of what it may ask for: path, query,
- * headers, conditions and body; and what an endpoint is. Knows neither JSON nor the cluster.
- */
+/** Declares endpoints, and strictly parses a request's path, query, headers and body. Does not depend on JSON or the cluster. */
 @NullMarked
 package io.canvass.kv.http.request;
 
