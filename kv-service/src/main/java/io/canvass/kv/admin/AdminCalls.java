@@ -2,12 +2,13 @@ package io.canvass.kv.admin;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.calls.ClusterProblems;
+import io.canvass.kv.http.calls.ClusterProblems.Attempt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.Replication.ClusterView;
 import io.canvass.kv.replica.ReplicationException;
@@ -28,14 +29,14 @@ final class AdminCalls {
 
     private final ClusterAdmin admin;
     private final Replication replication;
-    private final ApiLimits limits;
+    private final KvProperties settings;
     private final ClusterAlarms alarms;
 
-    AdminCalls(ClusterAdmin admin, ClusterAlarms alarms, Replication replication, ApiLimits limits) {
+    AdminCalls(ClusterAdmin admin, ClusterAlarms alarms, Replication replication, KvProperties settings) {
         this.admin = admin;
         this.alarms = alarms;
         this.replication = replication;
-        this.limits = limits;
+        this.settings = settings;
     }
 
     ClusterView view() {
@@ -46,12 +47,13 @@ final class AdminCalls {
     AdminReply ask(AdminRequest request) {
         AdminReply reply;
         try {
-            reply = admin.ask(request, limits.requestTimeout());
+            reply = admin.ask(request, settings.request().timeout());
         } catch (ReplicationException e) {
-            throw failed(e.reason(), Objects.requireNonNullElse(e.getMessage(), "")).asException();
+            throw ClusterProblems.of(Attempt.ADMIN, e).asException();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw failed(Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the result").asException();
+            throw ClusterProblems.of(Attempt.ADMIN, Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the result")
+                    .asException();
         }
         if (reply.getRefusal() != AdminReply.Refusal.NONE) {
             throw refused(reply).asException();
@@ -62,7 +64,7 @@ final class AdminCalls {
     /** Returns the leader's view of the cluster, or this node's view as a fallback. */
     ClusterDescription describe() {
         try {
-            return admin.describe(limits.requestTimeout().compareTo(LOOK) < 0 ? limits.requestTimeout() : LOOK);
+            return admin.describe(settings.request().timeout().compareTo(LOOK) < 0 ? settings.request().timeout() : LOOK);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw Problem.of(ProblemType.DRAINING, "This node stopped while it waited for the leader. Ask another"
@@ -80,7 +82,7 @@ final class AdminCalls {
         try {
             return alarms.ask(disarm);
         } catch (ReplicationException e) {
-            throw failed(e.reason(), Objects.requireNonNullElse(e.getMessage(), "")).asException();
+            throw ClusterProblems.of(Attempt.ADMIN, e).asException();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             String why = "This node stopped while it waited for the other members";
@@ -90,34 +92,6 @@ final class AdminCalls {
                             : Problem.of(ProblemType.DRAINING, why + ". Ask another node."))
                     .asException();
         }
-    }
-
-    private static Problem failed(Reason reason, String why) {
-        return switch (reason) {
-            case NO_QUORUM -> Problem.of(ProblemType.NO_QUORUM, why + ". Nothing was changed. GET /v1/cluster shows what"
-                    + " this node sees; send the request again when there is a leader.");
-            case OVERLOADED -> Problem.of(ProblemType.OVERLOADED, why + ". Nothing was changed. Send the request again"
-                    + " after a second.");
-            case QUOTA_EXCEEDED, READ_ONLY -> throw new IllegalStateException("No change of the members is refused for want of room");
-            case DAMAGED -> Problem.of(ProblemType.REPLICA_DAMAGED, why + ". Nothing was changed. Send the request to"
-                    + " another node.");
-            case STARTING -> Problem.of(ProblemType.STARTING, why + ". Nothing was changed. Send the request to another"
-                    + " node, or again after a second.");
-            case DRAINING -> Problem.of(ProblemType.DRAINING, why + ". Nothing was changed. Send the request to another"
-                    + " node.");
-            case REMOVED -> Problem.of(ProblemType.REMOVED, why + ". Nothing was changed. Send the request to a member of"
-                    + " the cluster.");
-            case UNSUPPORTED -> Problem.of(ProblemType.NOT_SUPPORTED, why + ". Nothing was changed. Bring all members to this"
-                    + " version first.");
-            case OUTCOME_UNKNOWN -> unknown(why);
-        };
-    }
-
-    /** Every request can be sent again: done twice, the second is refused as done already. */
-    private static Problem unknown(String why) {
-        return Problem.of(ProblemType.OUTCOME_UNKNOWN, why + ". It may have happened, or may still. Look at GET /v1/cluster"
-                        + " to learn it, or send the same request again: what is done already is refused with 409 or 404.")
-                .whenRepeated(Problem.Repeat.SAFE);
     }
 
     private static Problem refused(AdminReply reply) {
@@ -148,7 +122,7 @@ final class AdminCalls {
             case NOT_SAFE -> Problem.of(ProblemType.NOT_SAFE_TO_STOP, reply.getDetail() + ".");
             case TOO_MANY_MEMBERS -> of(ProblemType.TOO_MANY_MEMBERS, reply, "Remove a member first.");
             case NOT_SUPPORTED -> of(ProblemType.NOT_SUPPORTED, reply, "Upgrade all members first.");
-            case OUTCOME_UNKNOWN, UNRECOGNIZED -> unknown(reply.getDetail());
+            case OUTCOME_UNKNOWN, UNRECOGNIZED -> ClusterProblems.of(Attempt.ADMIN, Reason.OUTCOME_UNKNOWN, reply.getDetail());
             case NONE -> throw new IllegalStateException("No refusal");
         };
     }

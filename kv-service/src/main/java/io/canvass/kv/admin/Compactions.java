@@ -6,8 +6,8 @@ import java.util.List;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
+import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.http.json.SmallJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
@@ -43,7 +43,7 @@ final class Compactions implements Endpoints {
         QueryParameters.parse(request.getQueryString(), List.of());
         RequestHeaders.requireKeepable(request);
         long[] revision = {0};
-        SmallJson.read(request, List.of(REVISION), (_, json) -> {
+        JsonBody.read(request, List.of(REVISION), (_, json) -> {
             long number = json.number(Long.MIN_VALUE, Long.MAX_VALUE);
             if (number < 1) {
                 throw QueryParameters.invalid("The body's member 'revision' is " + number + "; revisions begin at 1.");

@@ -8,9 +8,9 @@ import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.store.Right;
@@ -27,12 +27,10 @@ final class AuditRequests implements Endpoints {
 
     private final AuditLog audit;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
 
-    AuditRequests(AuditLog audit, ClusterCalls cluster, ApiLimits limits) {
+    AuditRequests(AuditLog audit, ClusterCalls cluster) {
         this.audit = audit;
         this.cluster = cluster;
-        this.limits = limits;
     }
 
     @Override
@@ -43,7 +41,7 @@ final class AuditRequests implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of("after", "limit"));
         long after = query.count("after", 0, MOST);
-        int limit = (int) query.count("limit", limits.defaultPageItems(), limits.maxPageItems());
+        int limit = Pages.limit(query);
         AuditLog.Page page = audit.page(after, limit);
         Replies.stamp(request, response, cluster.view());
         response.setHeader("Cache-Control", "no-store");

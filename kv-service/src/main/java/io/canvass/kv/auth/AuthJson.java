@@ -11,14 +11,16 @@ import java.util.Optional;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.request.Base64Url;
-import io.canvass.kv.http.request.BodyStream;
 import io.canvass.kv.http.request.PercentDecoding;
+import io.canvass.kv.http.request.RequestBody;
+import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.kv.store.Principal;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.Role;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
+import org.springframework.http.MediaType;
 import tools.jackson.core.JsonGenerator;
 
 /** Roles, tokens and certificates as JSON. */
@@ -108,8 +110,8 @@ final class AuthJson {
     }
 
     private static void read(HttpServletRequest request, Reading reading) throws IOException {
-        JsonBody.requireJson(request);
-        try (InputStream body = BodyStream.bounded(request, MAX_BODY_BYTES);
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
+        try (InputStream body = RequestBody.bounded(request, MAX_BODY_BYTES);
                 JsonReader json = new JsonReader(
                         "The body", new ByteArrayInputStream(body.readAllBytes()), MAX_TEXT_CHARACTERS)) {
             json.begin();

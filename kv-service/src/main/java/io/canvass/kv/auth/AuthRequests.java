@@ -21,10 +21,10 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Caller;
@@ -75,14 +75,12 @@ final class AuthRequests implements Endpoints {
 
     private final ClusterCalls cluster;
     private final Security security;
-    private final ApiLimits limits;
     private final LastAdmin lastAdmin;
     private final SecureRandom random = new SecureRandom();
 
-    AuthRequests(ClusterCalls cluster, Security security, ApiLimits limits) {
+    AuthRequests(ClusterCalls cluster, Security security) {
         this.cluster = cluster;
         this.security = security;
-        this.limits = limits;
         this.lastAdmin = new LastAdmin(cluster, security);
     }
 
@@ -153,7 +151,7 @@ final class AuthRequests implements Endpoints {
             BiConsumer<JsonGenerator, T> write)
             throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(LIMIT, AFTER));
-        int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
+        int limit = Pages.limit(query);
         String after = query.text(AFTER).orElse("");
         AuthState state = fresh();
         List<T> found = all.apply(state)

@@ -303,7 +303,11 @@ public record KvProperties(
     public record Promotion(@Min(value = 0, message = "must be at least 0") @DefaultValue("1000") long maxLag) {}
 
     /** @param maxSize Largest value that is stored */
-    public record Value(@DataSizeBetween(min = "1B", max = "8MB") @DefaultValue("1MB") DataSize maxSize) {}
+    public record Value(@DataSizeBetween(min = "1B", max = "8MB") @DefaultValue("1MB") DataSize maxSize) {
+        public int maxBytes() {
+            return Math.toIntExact(maxSize.toBytes());
+        }
+    }
 
     /**
      * @param timeout Time after which a client's request is answered in any case

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-import io.canvass.kv.http.json.SmallJson;
+import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Durations;
@@ -46,7 +46,7 @@ final class Addition {
                 }
             });
         }
-        SmallJson.read(request, MEMBERS, (name, json) -> {
+        JsonBody.read(request, MEMBERS, (name, json) -> {
             if (query.text(name).isPresent()) {
                 throw QueryParameters.invalid("Both the query and the body contain '" + name + "'; give one of them.");
             }

@@ -3,11 +3,10 @@ package io.canvass.kv.keys;
 import java.io.ByteArrayInputStream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.Operation;
@@ -16,20 +15,20 @@ import io.canvass.raft.core.Bytes;
 
 /** Reads the lines of a batch. Thread-safe. */
 final class BatchOperations {
-    private final ApiLimits limits;
+    private final KvProperties settings;
     private final Protection protection;
 
-    BatchOperations(ApiLimits limits, Protection protection) {
-        this.limits = limits;
+    BatchOperations(KvProperties settings, Protection protection) {
+        this.settings = settings;
         this.protection = protection;
     }
 
     /** @throws ProblemException 400, 413, 428 */
     Operation read(byte[] line) {
         try (JsonReader json = new JsonReader(
-                "The line", new ByteArrayInputStream(line), OperationJson.maxTextChars(limits))) {
+                "The line", new ByteArrayInputStream(line), OperationJson.maxTextChars(settings))) {
             json.begin();
-            Operation operation = OperationJson.conditional(json, limits, new Budget(WriteLimits.ofOne(limits))).read();
+            Operation operation = OperationJson.conditional(json, settings, Budget.ofLine(settings)).read();
             json.endOfLine();
             requireUnprotected(operation);
             return operation;

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.KeysInFlight;
@@ -12,17 +13,16 @@ import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /** {@code POST /v1/batch}: runs one operation per line. Each succeeds or fails independently. */
@@ -30,8 +30,7 @@ import org.springframework.stereotype.Component;
 final class Batches implements Endpoints {
     private final KvQueries queries;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WriteLimits bounds;
+    private final KvProperties settings;
     private final Protection protection;
     private final KeysInFlight inFlight;
     private final ProblemReplies replies;
@@ -39,15 +38,13 @@ final class Batches implements Endpoints {
     Batches(
             KvQueries queries,
             ClusterCalls cluster,
-            ApiLimits limits,
-            WriteLimits bounds,
+            KvProperties settings,
             Protection protection,
             KeysInFlight inFlight,
             ProblemReplies replies) {
         this.queries = queries;
         this.cluster = cluster;
-        this.limits = limits;
-        this.bounds = bounds;
+        this.settings = settings;
         this.protection = protection;
         this.inFlight = inFlight;
         this.replies = replies;
@@ -65,15 +62,15 @@ final class Batches implements Endpoints {
             throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. In a batch, use ifRevision or"
                     + " ifExists on each line.");
         }
-        NdjsonLines.requireType(request);
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_NDJSON);
         Optional<ByteString> key = IdempotencyKeys.of(request);
         try (KeysInFlight.Hold _ = inFlight.hold(key)) {
-            NdjsonLines lines = new NdjsonLines(request, limits);
+            NdjsonLines lines = new NdjsonLines(request, settings);
             Replies.stamp(request, response, cluster.view());
             response.setContentType(NdjsonLines.MEDIA_TYPE);
             response.setHeader("X-Content-Type-Options", "nosniff");
-            BatchOperations operations = new BatchOperations(limits, protection);
-            new BatchRun(cluster, queries, operations, bounds.maxRequestBytes(), key, lines, replies::count, response.getOutputStream()).run();
+            BatchOperations operations = new BatchOperations(settings, protection);
+            new BatchRun(cluster, queries, operations, settings.request().maxSize().toBytes(), key, lines, replies::count, response.getOutputStream()).run();
         }
     }
 }

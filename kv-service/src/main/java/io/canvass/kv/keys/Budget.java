@@ -1,9 +1,10 @@
 package io.canvass.kv.keys;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.WriteLimits;
+import io.canvass.kv.http.request.KeyPath;
 
 /** Counts a request's operations and bytes against their limits. Not thread-safe. */
 final class Budget {
@@ -15,9 +16,18 @@ final class Budget {
     private int operations;
     private long bytes;
 
-    Budget(WriteLimits limits) {
-        this.maxOperations = limits.maxTxnOperations();
-        this.maxBytes = limits.maxRequestBytes();
+    private Budget(int maxOperations, long maxBytes) {
+        this.maxOperations = maxOperations;
+        this.maxBytes = maxBytes;
+    }
+
+    static Budget ofTransaction(KvProperties settings) {
+        return new Budget(settings.txn().maxOps(), settings.request().maxSize().toBytes());
+    }
+
+    /** A line of a batch or import has one operation, with at most one value and two keys. */
+    static Budget ofLine(KvProperties settings) {
+        return new Budget(1, settings.value().maxBytes() + 2L * KeyPath.MAX_KEY_BYTES);
     }
 
     /** @throws ProblemException 413 {@code too-many-operations} */

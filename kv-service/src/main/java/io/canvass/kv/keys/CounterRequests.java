@@ -14,7 +14,6 @@ import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
@@ -47,12 +46,10 @@ final class CounterRequests implements Endpoints {
 
     private final KvQueries queries;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
 
-    CounterRequests(KvQueries queries, ClusterCalls cluster, ApiLimits limits) {
+    CounterRequests(KvQueries queries, ClusterCalls cluster) {
         this.queries = queries;
         this.cluster = cluster;
-        this.limits = limits;
     }
 
     @Override
@@ -119,7 +116,7 @@ final class CounterRequests implements Endpoints {
     }
 
     private Bytes key(HttpServletRequest request) {
-        return KeyPath.text(RawPath.of(request).substring(ROOT.length()), limits.maxKeyBytes());
+        return KeyPath.text(RawPath.of(request).substring(ROOT.length()), KeyPath.MAX_KEY_BYTES);
     }
 
     private static void requireNoCondition(HttpServletRequest request) {

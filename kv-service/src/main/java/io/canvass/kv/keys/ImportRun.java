@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.WriteRefusals;
@@ -15,9 +16,7 @@ import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
@@ -35,8 +34,7 @@ final class ImportRun {
     private static final int VERSION = 1;
 
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WriteLimits bounds;
+    private final KvProperties settings;
     private final Protection protection;
     private final Optional<ByteString> idempotencyKey;
     private final NdjsonLines lines;
@@ -58,14 +56,12 @@ final class ImportRun {
 
     ImportRun(
             ClusterCalls cluster,
-            ApiLimits limits,
-            WriteLimits bounds,
+            KvProperties settings,
             Protection protection,
             Optional<ByteString> idempotencyKey,
             NdjsonLines lines) {
         this.cluster = cluster;
-        this.limits = limits;
-        this.bounds = bounds;
+        this.settings = settings;
         this.protection = protection;
         this.idempotencyKey = idempotencyKey;
         this.lines = lines;
@@ -114,12 +110,12 @@ final class ImportRun {
 
     private void take(byte[] text) {
         try (JsonReader json =
-                new JsonReader("The line", new ByteArrayInputStream(text), OperationJson.maxTextChars(limits))) {
+                new JsonReader("The line", new ByteArrayInputStream(text), OperationJson.maxTextChars(settings))) {
             if (ended) {
                 throw json.invalid("follows the last line of the export");
             }
             OperationJson.Slots slots =
-                    new OperationJson(json, limits, new Budget(WriteLimits.ofOne(limits))).new Slots();
+                    new OperationJson(json, settings, Budget.ofLine(settings)).new Slots();
             Line line = new Line();
             json.begin();
             json.object(MEMBERS, name -> member(json, name, line, slots));
@@ -170,8 +166,8 @@ final class ImportRun {
         // Check now, so that the error can name the line. Later, the whole transaction would be rejected.
         cluster.requireAllowed(Command.newBuilder().setPut(put).build());
         int bytes = put.getKey().size() + put.getValue().size();
-        if (chunk.getThenCount() == bounds.maxTxnOperations()
-                || chunkBytes + bytes > bounds.maxRequestBytes()
+        if (chunk.getThenCount() == settings.txn().maxOps()
+                || chunkBytes + bytes > settings.request().maxSize().toBytes()
                 || keys.contains(put.getKey())) {
             write();
         }

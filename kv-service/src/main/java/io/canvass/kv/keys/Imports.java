@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.KeysInFlight;
@@ -15,13 +16,11 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -32,16 +31,14 @@ import org.springframework.stereotype.Component;
 @Component
 final class Imports implements Endpoints {
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WriteLimits bounds;
+    private final KvProperties settings;
     private final Protection protection;
     private final KeysInFlight inFlight;
 
     Imports(
-            ClusterCalls cluster, ApiLimits limits, WriteLimits bounds, Protection protection, KeysInFlight inFlight) {
+            ClusterCalls cluster, KvProperties settings, Protection protection, KeysInFlight inFlight) {
         this.cluster = cluster;
-        this.limits = limits;
-        this.bounds = bounds;
+        this.settings = settings;
         this.protection = protection;
         this.inFlight = inFlight;
     }
@@ -58,11 +55,11 @@ final class Imports implements Endpoints {
             throw QueryParameters.invalid("An import always overwrites, and does not support If-Match or If-None-Match. For"
                     + " conditional writes, use POST /v1/batch.");
         }
-        NdjsonLines.requireType(request);
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_NDJSON);
         Optional<ByteString> key = IdempotencyKeys.of(request);
         try (KeysInFlight.Hold _ = inFlight.hold(key)) {
             ImportRun run = new ImportRun(
-                    cluster, limits, bounds, protection, key, new NdjsonLines(request, limits));
+                    cluster, settings, protection, key, new NdjsonLines(request, settings));
             try {
                 run.run();
             } catch (ProblemException e) {

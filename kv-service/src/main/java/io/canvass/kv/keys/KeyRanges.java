@@ -11,6 +11,7 @@ import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.store.KeySpan;
@@ -26,11 +27,11 @@ final class KeyRanges {
     private KeyRanges() {}
 
     /** @throws ProblemException 400 {@code invalid-request}, {@code refusing-to-delete-everything} */
-    static KeyRange of(QueryParameters query, int maxKeyBytes) {
+    static KeyRange of(QueryParameters query) {
         return of(
-                KeySpans.bytes(query, KeySpans.PREFIX, maxKeyBytes),
-                KeySpans.bytes(query, KeySpans.START, maxKeyBytes),
-                KeySpans.bytes(query, KeySpans.END, maxKeyBytes),
+                KeySpans.bytes(query, KeySpans.PREFIX, KeyPath.MAX_KEY_BYTES),
+                KeySpans.bytes(query, KeySpans.START, KeyPath.MAX_KEY_BYTES),
+                KeySpans.bytes(query, KeySpans.END, KeyPath.MAX_KEY_BYTES),
                 query.flag(ALL), predicate -> QueryParameters.invalid("The query " + predicate + "."));
     }
 

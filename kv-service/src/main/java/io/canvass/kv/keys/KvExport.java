@@ -4,16 +4,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.OptionalLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Freshness;
 import io.canvass.kv.http.calls.ReadTerms;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.NdJson;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeySpans;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.KeySpan;
@@ -31,15 +32,13 @@ final class KvExport implements Endpoints {
     private static final List<String> PARAMETERS = ReadTerms.parametersAnd(KeySpans.PREFIX, KeySpans.PREFIX_64);
 
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
     private final RangeStreams streams;
     private final ReadTerms plain;
 
-    KvExport(ClusterCalls cluster, ApiLimits limits, RangeStreams streams) {
+    KvExport(ClusterCalls cluster, KvProperties settings, RangeStreams streams) {
         this.cluster = cluster;
-        this.limits = limits;
         this.streams = streams;
-        plain = ReadTerms.plain(limits);
+        plain = ReadTerms.plain(settings);
     }
 
     @Override
@@ -49,11 +48,11 @@ final class KvExport implements Endpoints {
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
-        KeySpan span = KeySpans.of(query, limits.maxKeyBytes());
+        KeySpan span = KeySpans.of(query);
         ReadTerms terms = ReadTerms.of(query, plain);
         RequestHeaders.requireAccepts(request, NdJson.MEDIA_TYPE, "Accept it or */*.");
         Freshness freshness = cluster.awaitFreshness(request, terms);
-        RangeQuery first = RangeQuery.of(span, limits.maxPageItems(), limits.maxPageBytes());
+        RangeQuery first = RangeQuery.of(span, Pages.MAX_ITEMS, Pages.MAX_BYTES);
         OptionalLong revision = terms.revision();
         streams.send(
                 revision.isPresent() ? first.at(revision.getAsLong()) : first,

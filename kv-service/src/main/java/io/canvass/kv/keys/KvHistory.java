@@ -9,7 +9,7 @@ import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.ApiLimits;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.KvQueries;
@@ -27,12 +27,10 @@ final class KvHistory {
 
     private final KvQueries reader;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
 
-    KvHistory(KvQueries reader, ClusterCalls cluster, ApiLimits limits) {
+    KvHistory(KvQueries reader, ClusterCalls cluster) {
         this.reader = reader;
         this.cluster = cluster;
-        this.limits = limits;
     }
 
     void get(
@@ -40,11 +38,11 @@ final class KvHistory {
             throws IOException {
         query.requireAbsent("a history is always JSON", "format");
         query.requireAbsent("use 'before' to choose where the history starts", ReadTerms.REVISION);
-        int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
+        int limit = Pages.limit(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
 
         Freshness freshness = cluster.awaitFreshness(request, terms);
-        KvQueries.History history = reader.history(key, query.number(BEFORE, 1), limit, limits.maxPageBytes());
+        KvQueries.History history = reader.history(key, query.number(BEFORE, 1), limit, Pages.MAX_BYTES);
 
         Replies.stamp(request, response, cluster.view());
         Replies.label(response, freshness, history.revision());

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Freshness;
 import io.canvass.kv.http.calls.ReadTerms;
@@ -13,9 +14,9 @@ import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.json.NdJson;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.KvQueries;
@@ -38,18 +39,16 @@ final class KvPages implements Endpoints {
 
     private final KvQueries reader;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
     private final RangeStreams streams;
     private final RangeCounts counts;
     private final ReadTerms plain;
 
-    KvPages(KvQueries reader, ClusterCalls cluster, ApiLimits limits, RangeStreams streams) {
+    KvPages(KvQueries reader, ClusterCalls cluster, KvProperties settings, RangeStreams streams) {
         this.reader = reader;
         this.cluster = cluster;
-        this.limits = limits;
         this.streams = streams;
         counts = new RangeCounts(reader, System::nanoTime);
-        plain = ReadTerms.plain(limits);
+        plain = ReadTerms.plain(settings);
     }
 
     private static List<String> parameters() {
@@ -66,7 +65,7 @@ final class KvPages implements Endpoints {
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
-        RangeRequest range = RangeRequest.of(query, limits.maxKeyBytes());
+        RangeRequest range = RangeRequest.of(query);
         ReadTerms terms = ReadTerms.of(query, plain);
         response.setHeader("Vary", "Accept");
         if (RequestHeaders.prefers(request, NdJson.MEDIA_TYPE, MediaType.APPLICATION_JSON_VALUE)) {
@@ -89,8 +88,8 @@ final class KvPages implements Endpoints {
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
-        int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
-        long maxBytes = query.count(MAX_BYTES, limits.maxPageBytes(), limits.maxPageBytes());
+        int limit = Pages.limit(query);
+        long maxBytes = query.count(MAX_BYTES, Pages.MAX_BYTES, Pages.MAX_BYTES);
         Optional<PageCursor> cursor =
                 query.text(PageCursor.PARAMETER).map(text -> PageCursor.parse(text, range));
         cursor.ifPresent(given -> requireSame(terms.revision(), given));
@@ -166,7 +165,7 @@ final class KvPages implements Endpoints {
         query.requireAbsent("it applies only to pages", RangeRequest.COUNT_ONLY, RangeRequest.SEPARATOR);
         Freshness freshness = cluster.awaitFreshness(request, terms);
         streams.send(
-                range.query(limits.maxPageItems(), limits.maxPageBytes(), terms.revision()),
+                range.query(Pages.MAX_ITEMS, Pages.MAX_BYTES, terms.revision()),
                 new NdJson.Range(range.content()),
                 revision -> label(freshness, revision, request, response),
                 request,

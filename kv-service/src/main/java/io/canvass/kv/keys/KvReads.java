@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
 import io.canvass.kv.http.calls.Freshness;
@@ -17,7 +18,6 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.Endpoint;
@@ -50,30 +50,28 @@ final class KvReads implements Endpoints {
 
     private final KvQueries reader;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
     private final KvHistory history;
     private final ReadTerms plain;
     private final LongPoll longPoll;
 
-    KvReads(KvQueries reader, ClusterCalls cluster, ApiLimits limits, LongPoll longPoll) {
+    KvReads(KvQueries reader, ClusterCalls cluster, KvProperties settings, LongPoll longPoll) {
         this.reader = reader;
         this.cluster = cluster;
-        this.limits = limits;
-        history = new KvHistory(reader, cluster, limits);
-        plain = ReadTerms.plain(limits);
+        history = new KvHistory(reader, cluster);
+        plain = ReadTerms.plain(settings);
         this.longPoll = longPoll;
     }
 
     @Override
     public List<Endpoint> endpoints() {
-        Access access = Access.toKey(Right.READ, limits.maxKeyBytes());
+        Access access = Access.toKey(Right.READ);
         return KeyPath.TEMPLATES.stream()
                 .map(template -> Endpoint.of(template, "GET", access, this::get))
                 .toList();
     }
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        Bytes key = KeyPath.parse(RawPath.of(request), limits.maxKeyBytes());
+        Bytes key = KeyPath.parse(RawPath.of(request));
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
         ReadTerms terms = ReadTerms.of(query, plain);
         if (query.flag(KvHistory.PARAMETER)) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
 import io.canvass.kv.http.calls.Replies;
@@ -16,7 +17,6 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.Endpoint;
@@ -24,8 +24,8 @@ import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
+import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.ValueBody;
 import io.canvass.kv.lease.LeaseIds;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.kv.store.Right;
@@ -59,18 +59,18 @@ final class KvWrites implements Endpoints {
     private static final List<String> DELETE_PARAMETERS = List.of(PREV);
 
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
+    private final KvProperties settings;
     private final Protection protection;
 
-    KvWrites(ClusterCalls cluster, ApiLimits limits, Protection protection) {
+    KvWrites(ClusterCalls cluster, KvProperties settings, Protection protection) {
         this.cluster = cluster;
-        this.limits = limits;
+        this.settings = settings;
         this.protection = protection;
     }
 
     @Override
     public List<Endpoint> endpoints() {
-        Access access = Access.toKey(Right.WRITE, limits.maxKeyBytes());
+        Access access = Access.toKey(Right.WRITE);
         return KeyPath.TEMPLATES.stream()
                 .map(template -> Endpoint.of(template, "PUT", access, this::put).and("DELETE", access, this::delete))
                 .toList();
@@ -84,7 +84,7 @@ final class KvWrites implements Endpoints {
             put.setPrecondition(ask.condition.toPrecondition());
         }
         live(put, query);
-        put.setValue(unsafe(ValueBody.read(request, limits.maxValueBytes())));
+        put.setValue(unsafe(RequestBody.value(request, settings.value().maxBytes())));
 
         Result result = cluster.write(request, Command.newBuilder().setPut(put).build(), ask.condition.repeat());
         switch (result.getOutcomeCase()) {
@@ -129,7 +129,7 @@ final class KvWrites implements Endpoints {
     }
 
     private Ask ask(HttpServletRequest request, QueryParameters query) {
-        Bytes key = KeyPath.parse(RawPath.of(request), limits.maxKeyBytes());
+        Bytes key = KeyPath.parse(RawPath.of(request));
         RequestHeaders.requireKeepable(request);
         boolean wantsPrevious = query.flag(PREV);
         // prev=true needs a body. It wins, because a server may ignore a preference (RFC 7240).

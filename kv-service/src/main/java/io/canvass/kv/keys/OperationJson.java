@@ -8,11 +8,12 @@ import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.problem.Excerpt;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Durations;
-import io.canvass.kv.http.request.ValueBody;
+import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.lease.LeaseIds;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.proto.kv.v1.Delete;
@@ -40,25 +41,25 @@ final class OperationJson {
     private static final List<String> GET = List.of("key", "key64");
 
     private final JsonReader json;
-    private final ApiLimits limits;
+    private final KvProperties settings;
     private final Budget budget;
     private final boolean conditional;
 
     /** For transactions, whose operations have no conditions of their own. */
-    OperationJson(JsonReader json, ApiLimits limits, Budget budget) {
-        this(json, limits, budget, false);
+    OperationJson(JsonReader json, KvProperties settings, Budget budget) {
+        this(json, settings, budget, false);
     }
 
-    private OperationJson(JsonReader json, ApiLimits limits, Budget budget, boolean conditional) {
+    private OperationJson(JsonReader json, KvProperties settings, Budget budget, boolean conditional) {
         this.json = json;
-        this.limits = limits;
+        this.settings = settings;
         this.budget = budget;
         this.conditional = conditional;
     }
 
     /** For batches, whose puts and deletes may have {@code ifRevision} or {@code ifExists}. */
-    static OperationJson conditional(JsonReader json, ApiLimits limits, Budget budget) {
-        return new OperationJson(json, limits, budget, true);
+    static OperationJson conditional(JsonReader json, KvProperties settings, Budget budget) {
+        return new OperationJson(json, settings, budget, true);
     }
 
     private static List<String> both(List<String> members) {
@@ -66,8 +67,8 @@ final class OperationJson {
     }
 
     /** The maximum length of a valid key or value in base64. */
-    static int maxTextChars(ApiLimits limits) {
-        return Math.max(limits.maxValueBytes(), limits.maxKeyBytes()) / 3 * 4 + 8;
+    static int maxTextChars(KvProperties settings) {
+        return Math.max(settings.value().maxBytes(), KeyPath.MAX_KEY_BYTES) / 3 * 4 + 8;
     }
 
     /** Reads the next operation, an object with one member. */
@@ -242,15 +243,15 @@ final class OperationJson {
         }
 
         private Bytes bound(@Nullable Bytes before, Bytes read) {
-            if (read.size() > limits.maxKeyBytes()) {
-                throw json.invalid("is " + read.size() + " bytes long; keys have at most " + limits.maxKeyBytes());
+            if (read.size() > KeyPath.MAX_KEY_BYTES) {
+                throw json.invalid("is " + read.size() + " bytes long; keys have at most " + KeyPath.MAX_KEY_BYTES);
             }
             return single(before, read);
         }
 
         private Bytes value(@Nullable Bytes before, Bytes read) {
-            if (read.size() > limits.maxValueBytes()) {
-                throw ValueBody.tooLarge(json.subject(), limits.maxValueBytes(), read.size());
+            if (read.size() > settings.value().maxBytes()) {
+                throw RequestBody.valueTooLarge(json.subject(), settings.value().maxBytes(), read.size());
             }
             return single(before, read);
         }

@@ -2,10 +2,10 @@ package io.canvass.kv.keys;
 
 import java.util.List;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.raft.core.Bytes;
 import org.springframework.stereotype.Component;
@@ -17,8 +17,8 @@ final class Protection {
 
     private final List<KeySpan> prefixes;
 
-    Protection(WriteLimits limits) {
-        this.prefixes = limits.preconditionPrefixes().stream()
+    Protection(KvProperties settings) {
+        this.prefixes = settings.requirePreconditionPrefixes().stream()
                 .map(prefix -> KeySpan.prefix(Bytes.ofUtf8(prefix)))
                 .toList();
     }

@@ -11,7 +11,6 @@ import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
@@ -44,13 +43,11 @@ final class RangeDeletes implements Endpoints {
 
     private final KvQueries queries;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
     private final Protection protection;
 
-    RangeDeletes(KvQueries queries, ClusterCalls cluster, ApiLimits limits, Protection protection) {
+    RangeDeletes(KvQueries queries, ClusterCalls cluster, Protection protection) {
         this.queries = queries;
         this.cluster = cluster;
-        this.limits = limits;
         this.protection = protection;
     }
 
@@ -61,7 +58,7 @@ final class RangeDeletes implements Endpoints {
 
     private void delete(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
-        KeyRange range = KeyRanges.of(query, limits.maxKeyBytes());
+        KeyRange range = KeyRanges.of(query);
         RequestHeaders.requireKeepable(request);
         boolean dryRun = query.flag(DRY_RUN);
         boolean partial = query.flag(PARTIAL);

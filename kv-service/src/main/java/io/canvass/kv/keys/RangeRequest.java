@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.store.KeySpan;
@@ -25,12 +26,12 @@ record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> 
             .toList();
 
     /** @throws ProblemException 400 {@code invalid-request} */
-    static RangeRequest of(QueryParameters query, int maxKeyBytes) {
+    static RangeRequest of(QueryParameters query) {
         return new RangeRequest(
-                KeySpans.of(query, maxKeyBytes),
+                KeySpans.of(query),
                 query.flag(REVERSE) ? Order.DESCENDING : Order.ASCENDING,
                 content(query),
-                query.text(SEPARATOR).map(text -> separator(text, maxKeyBytes)));
+                query.text(SEPARATOR).map(text -> separator(text, KeyPath.MAX_KEY_BYTES)));
     }
 
     private static Content content(QueryParameters query) {

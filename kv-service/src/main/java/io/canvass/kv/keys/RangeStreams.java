@@ -5,6 +5,7 @@ import java.io.OutputStream;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.json.NdJson;
@@ -35,12 +36,13 @@ import org.springframework.stereotype.Component;
  */
 @Component
 final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
+    private static final String MAX_OPEN_PROPERTY = "kv.stream.max-open";
     private static final Logger log = LoggerFactory.getLogger(RangeStreams.class);
 
     private final KvQueries reader;
     private final ProblemResolver problems;
     private final ProblemReplies replies;
-    private final StreamLimits limits;
+    private final int maxOpen;
     private final OpenStreams streams;
     private final Semaphore free;
     private volatile boolean closing;
@@ -49,15 +51,15 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
             KvQueries reader,
             ProblemResolver problems,
             ProblemReplies replies,
-            StreamLimits limits,
+            KvProperties settings,
             OpenStreams streams,
             ObjectProvider<MeterRegistry> registry) {
         this.streams = streams;
         this.reader = reader;
         this.problems = problems;
         this.replies = replies;
-        this.limits = limits;
-        free = new Semaphore(limits.maxOpen());
+        this.maxOpen = settings.stream().maxOpen();
+        free = new Semaphore(maxOpen);
         registry.ifAvailable(meters -> Gauge.builder("kv.stream.open", this, RangeStreams::open)
                 .description("Ranges and exports that are being streamed")
                 .register(meters));
@@ -75,7 +77,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     }
 
     int open() {
-        return limits.maxOpen() - free.availablePermits();
+        return maxOpen - free.availablePermits();
     }
 
     /**
@@ -158,13 +160,13 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     }
 
     private ProblemException tooMany() {
-        return Problem.of(ProblemType.OVERLOADED, limits.maxOpen() + " ranges are being streamed from this node, which is the limit (" + StreamLimits.MAX_OPEN_PROPERTY + "). Nothing was read. Retry later, use another node,"
+        return Problem.of(ProblemType.OVERLOADED, maxOpen + " ranges are being streamed from this node, which is the limit (" + MAX_OPEN_PROPERTY + "). Nothing was read. Retry later, use another node,"
                         + " or read in pages.")
                 .withMembers(json -> {
-                    json.writeNumberProperty("limit", limits.maxOpen());
-                    json.writeStringProperty("property", StreamLimits.MAX_OPEN_PROPERTY);
+                    json.writeNumberProperty("limit", maxOpen);
+                    json.writeStringProperty("property", MAX_OPEN_PROPERTY);
                 })
-                .ofLimit(StreamLimits.MAX_OPEN_PROPERTY)
+                .ofLimit(MAX_OPEN_PROPERTY)
                 .asException();
     }
 }

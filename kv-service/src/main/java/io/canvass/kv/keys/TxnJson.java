@@ -7,10 +7,9 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Compare.Relation;
 import io.canvass.proto.kv.v1.Operation;
@@ -27,16 +26,16 @@ final class TxnJson {
     private final OperationJson operations;
     private final Budget budget;
 
-    private TxnJson(JsonReader json, ApiLimits limits, WriteLimits bounds) {
+    private TxnJson(JsonReader json, KvProperties settings) {
         this.json = json;
-        this.budget = new Budget(bounds);
-        this.operations = new OperationJson(json, limits, budget);
+        this.budget = Budget.ofTransaction(settings);
+        this.operations = new OperationJson(json, settings, budget);
     }
 
     /** @throws ProblemException 400 {@code invalid-request}, 413 */
-    static Txn read(InputStream body, ApiLimits limits, WriteLimits bounds) {
-        try (JsonReader json = new JsonReader("The body", body, OperationJson.maxTextChars(limits))) {
-            return new TxnJson(json, limits, bounds).txn();
+    static Txn read(InputStream body, KvProperties settings) {
+        try (JsonReader json = new JsonReader("The body", body, OperationJson.maxTextChars(settings))) {
+            return new TxnJson(json, settings).txn();
         }
     }
 

@@ -8,23 +8,21 @@ import java.util.Optional;
 import java.util.Set;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
-import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.BodyStream;
 import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.kv.store.Validity;
@@ -59,14 +57,12 @@ final class Txns implements Endpoints {
     private static final int MAX_BUFFERED_BYTES = 64 << 10;
 
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WriteLimits bounds;
+    private final KvProperties settings;
     private final Protection protection;
 
-    Txns(ClusterCalls cluster, ApiLimits limits, WriteLimits bounds, Protection protection) {
+    Txns(ClusterCalls cluster, KvProperties settings, Protection protection) {
         this.cluster = cluster;
-        this.limits = limits;
-        this.bounds = bounds;
+        this.settings = settings;
         this.protection = protection;
     }
 
@@ -82,9 +78,9 @@ final class Txns implements Endpoints {
         if (!(Condition.of(request) instanceof Condition.None)) {
             throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. Put a transaction's conditions in 'if'.");
         }
-        JsonBody.requireJson(request);
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
         Txn txn = TxnJson.read(
-                BodyStream.bounded(request, RAW_PER_BYTE * bounds.maxRequestBytes() + RAW_BESIDE), limits, bounds);
+                RequestBody.bounded(request, RAW_PER_BYTE * settings.request().maxSize().toBytes() + RAW_BESIDE), settings);
         if (failIs412 && txn.getOtherwiseList().stream().anyMatch(operation -> !operation.hasGet())) {
             throw QueryParameters.invalid("With on-fail=412, 'else' can only read, because a 412 response means that nothing"
                     + " was changed.");

@@ -17,10 +17,10 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestHeaders;
@@ -65,16 +65,14 @@ final class LeaseRequests implements Endpoints {
     private final KvQueries reader;
     private final ClusterCalls cluster;
     private final LeaseDeadlines deadlines;
-    private final ApiLimits limits;
     private final Security security;
 
     LeaseRequests(
-            KvQueries reader, ClusterCalls cluster, LeaseDeadlines deadlines, ApiLimits limits, Security security) {
+            KvQueries reader, ClusterCalls cluster, LeaseDeadlines deadlines, Security security) {
         this.security = security;
         this.reader = reader;
         this.cluster = cluster;
         this.deadlines = deadlines;
-        this.limits = limits;
     }
 
     @Override
@@ -182,7 +180,7 @@ final class LeaseRequests implements Endpoints {
             throw QueryParameters.invalid("The query parameters 'limit' and 'cursor' are for the keys of the lease, and these"
                     + " are not asked for. Add keys=true.");
         }
-        int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
+        int limit = Pages.limit(query);
         Optional<Bytes> after = query.text(CURSOR).map(PageCursors::key);
         Consistency consistency = Consistency.of(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
@@ -212,7 +210,7 @@ final class LeaseRequests implements Endpoints {
     private void list(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query =
                 QueryParameters.parse(request.getQueryString(), List.of(LIMIT, CURSOR, Consistency.PARAMETER));
-        int limit = (int) query.count(LIMIT, limits.defaultPageItems(), Math.min(limits.maxPageItems(), LeaseDeadlines.MAX_LEASES));
+        int limit = (int) query.count(LIMIT, Pages.DEFAULT_ITEMS, Math.min(Pages.MAX_ITEMS, LeaseDeadlines.MAX_LEASES));
         long after = query.text(CURSOR).map(PageCursors::number).orElse(0L);
         Consistency consistency = Consistency.of(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");

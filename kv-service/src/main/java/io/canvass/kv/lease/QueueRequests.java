@@ -17,11 +17,11 @@ import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.EntityTags;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.replica.LeaseDeadlines;
@@ -48,21 +48,18 @@ final class QueueRequests implements Endpoints {
     private final ClusterCalls cluster;
     private final KvQueries reader;
     private final LeaseDeadlines deadlines;
-    private final ApiLimits limits;
 
     QueueRequests(
             KvQueries reader,
             ClusterCalls cluster,
             QueueWatch watch,
             LeaseDeadlines deadlines,
-            ApiLimits limits,
             Waits waits) {
         waits.onStop(watch::wakeAll);
         this.parts = new QueueWait.Parts(cluster, reader, watch, deadlines, waits);
         this.cluster = cluster;
         this.reader = reader;
         this.deadlines = deadlines;
-        this.limits = limits;
     }
 
     @Override
@@ -97,7 +94,7 @@ final class QueueRequests implements Endpoints {
         Bytes name = QueueClaim.name(kind, request);
         QueryParameters query =
                 QueryParameters.parse(request.getQueryString(), List.of(LIMIT, Consistency.PARAMETER));
-        int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
+        int limit = Pages.limit(query);
         Consistency consistency = Consistency.of(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
 

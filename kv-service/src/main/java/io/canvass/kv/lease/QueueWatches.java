@@ -1,16 +1,17 @@
 package io.canvass.kv.lease;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
@@ -31,7 +32,6 @@ import io.canvass.kv.watch.WatchEnd;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.kv.watch.WatchProblems;
 import io.canvass.kv.watch.WatchRefusedException;
-import io.canvass.kv.watch.WatchTimes;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -51,8 +51,7 @@ final class QueueWatches implements Endpoints {
     private final KvQueries queries;
     private final WatchHub hub;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WatchTimes times;
+    private final KvProperties settings;
     private final OpenStreams open;
     private final Security security;
     private final Waits waits;
@@ -61,8 +60,7 @@ final class QueueWatches implements Endpoints {
             KvQueries queries,
             WatchHub hub,
             ClusterCalls cluster,
-            ApiLimits limits,
-            WatchTimes times,
+            KvProperties settings,
             OpenStreams open,
             Security security,
             Waits waits) {
@@ -71,8 +69,7 @@ final class QueueWatches implements Endpoints {
         this.queries = queries;
         this.hub = hub;
         this.cluster = cluster;
-        this.limits = limits;
-        this.times = times;
+        this.settings = settings;
         this.security = security;
     }
 
@@ -85,7 +82,7 @@ final class QueueWatches implements Endpoints {
         return Endpoint.of(kind.root() + "{name}" + SUFFIX, "GET", Access.to(Right.LOCK), (request, response) -> {
             String path = RawPath.of(request);
             String name = path.substring(kind.root().length(), path.length() - SUFFIX.length());
-            watch(kind, KeyPath.text(name, limits.maxKeyBytes()), request, response);
+            watch(kind, KeyPath.text(name, KeyPath.MAX_KEY_BYTES), request, response);
         });
     }
 
@@ -93,9 +90,9 @@ final class QueueWatches implements Endpoints {
             throws IOException {
         Interest.Queue queue = new Interest.Queue(kind.space(), name);
         EventFormat format = EventFormat.of(request);
-        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(REQUIRE_LEADER, WatchTimes.PROGRESS));
+        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(REQUIRE_LEADER, StreamLife.PROGRESS));
         boolean requireLeader = query.flag(REQUIRE_LEADER);
-        WatchTimes asked = times.askedFor(query);
+        Duration asked = StreamLife.progressInterval(query, settings);
         security.requireCurrent(Need.on(Right.LOCK, name));
         cluster.awaitFreshness(Consistency.LOCAL);
         Replies.stamp(request, response, cluster.view());
@@ -118,9 +115,9 @@ final class QueueWatches implements Endpoints {
     }
 
     private StreamLife life(
-            EventWriter out, Interest.Queue queue, WatchTimes asked, boolean requireLeader, HttpServletRequest request) {
+            EventWriter out, Interest.Queue queue, Duration asked, boolean requireLeader, HttpServletRequest request) {
         Waits.Wait wait = waits.begin(request, Need.on(Right.LOCK, queue.name()));
-        return new StreamLife(out, cluster, asked, requireLeader, wait);
+        return new StreamLife(out, cluster, settings, asked, requireLeader, wait);
     }
 
     private LockQueue look(Interest.Queue queue) {

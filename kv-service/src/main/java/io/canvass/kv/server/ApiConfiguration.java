@@ -1,10 +1,7 @@
 package io.canvass.kv.server;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.BodyTime;
-import io.canvass.kv.http.request.WriteLimits;
-import io.canvass.kv.keys.StreamLimits;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.springframework.boot.web.servlet.ServletContextInitializer;
 import org.springframework.context.annotation.Bean;
@@ -31,32 +28,5 @@ class ApiConfiguration {
     @Bean
     ServletContextInitializer bodyTimeout(KvProperties properties) {
         return context -> BodyTime.bound(context, properties.request().bodyTimeout());
-    }
-
-    @Bean
-    StreamLimits streamLimits(KvProperties properties) {
-        return new StreamLimits(properties.stream().maxOpen());
-    }
-
-    @Bean
-    WriteLimits writeLimits(KvProperties properties) {
-        return new WriteLimits(
-                properties.request().maxInFlight(),
-                properties.txn().maxOps(),
-                Math.toIntExact(properties.request().maxSize().toBytes()),
-                properties.request().maxRate(),
-                properties.requirePreconditionPrefixes());
-    }
-
-    @Bean
-    ApiLimits apiLimits(KvProperties properties) {
-        ApiLimits defaults = ApiLimits.defaults();
-        return new ApiLimits(
-                Math.toIntExact(properties.value().maxSize().toBytes()),
-                defaults.maxKeyBytes(),
-                defaults.defaultPageItems(),
-                defaults.maxPageItems(),
-                defaults.maxPageBytes(),
-                properties.request().timeout());
     }
 }

@@ -6,10 +6,10 @@ import java.util.concurrent.TimeUnit;
 
 import com.github.benmanes.caffeine.cache.Caffeine;
 import com.github.benmanes.caffeine.cache.LoadingCache;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.WriteLimits;
 import io.github.bucket4j.Bucket;
 import io.github.bucket4j.ConsumptionProbe;
 import io.github.bucket4j.TimeMeter;
@@ -34,12 +34,12 @@ final class RateLimits {
     private final Optional<LoadingCache<String, Bucket>> buckets;
 
     @Autowired
-    RateLimits(WriteLimits limits) {
-        this(limits, TimeMeter.SYSTEM_NANOTIME);
+    RateLimits(KvProperties settings) {
+        this(settings, TimeMeter.SYSTEM_NANOTIME);
     }
 
-    RateLimits(WriteLimits limits, TimeMeter clock) {
-        this.perSecond = limits.maxRate();
+    RateLimits(KvProperties settings, TimeMeter clock) {
+        this.perSecond = settings.request().maxRate();
         this.clock = clock;
         this.buckets = perSecond == 0
                 ? Optional.empty()

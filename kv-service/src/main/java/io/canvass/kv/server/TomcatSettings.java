@@ -2,7 +2,6 @@ package io.canvass.kv.server;
 
 import io.canvass.kv.http.error.ProblemErrorReportValve;
 import io.canvass.kv.http.error.ProblemReplies;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.http.request.OpenStreams;
 import org.apache.catalina.Host;
@@ -25,7 +24,6 @@ import org.springframework.stereotype.Component;
 @Order(Ordered.LOWEST_PRECEDENCE)
 final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTomcatWebServerFactory> {
     private final ObjectProvider<ProblemReplies> replies;
-    private final ApiLimits limits;
     private final ObjectProvider<LameDuck> lameDuck;
     private final ObjectProvider<SlowHeads> slowHeads;
     private final OpenStreams streams;
@@ -33,14 +31,12 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
     /** @param replies asked for at the first error only: the server is configured before the cluster's beans exist */
     TomcatSettings(
             ObjectProvider<ProblemReplies> replies,
-            ApiLimits limits,
             ObjectProvider<LameDuck> lameDuck,
             ObjectProvider<SlowHeads> slowHeads,
             OpenStreams streams) {
         this.slowHeads = slowHeads;
         this.streams = streams;
         this.replies = replies;
-        this.limits = limits;
         this.lameDuck = lameDuck;
     }
 
@@ -80,7 +76,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
         }
         pipeline.addValve(new UnreadBodies());
         pipeline.addValve(new RequestScopes());
-        pipeline.addValve(new ProblemErrorReportValve(replies::getObject, limits));
+        pipeline.addValve(new ProblemErrorReportValve(replies::getObject));
         pipeline.addValve(new ClientConnection.Known());
         if (host instanceof StandardHost standard) {
             // Otherwise the host adds the default one when it starts.

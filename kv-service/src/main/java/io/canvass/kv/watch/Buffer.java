@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
@@ -16,7 +17,7 @@ import io.canvass.kv.store.KvQueries.RevisionChanges;
 final class Buffer extends Subscription {
     private final Set<Watch.Kind> kinds;
     private final Previous previous;
-    private final WatchLimits limits;
+    private final KvProperties.Watch limits;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -27,7 +28,7 @@ final class Buffer extends Subscription {
 
     private record Waiting(SharedRevision shared, List<Change> changes, long bytes) {}
 
-    Buffer(Interest interest, Set<Watch.Kind> kinds, Previous previous, WatchLimits limits) {
+    Buffer(Interest interest, Set<Watch.Kind> kinds, Previous previous, KvProperties.Watch limits) {
         super(interest);
         this.kinds = Set.copyOf(kinds);
         this.previous = previous;
@@ -57,7 +58,7 @@ final class Buffer extends Subscription {
                 return false;
             }
             // Check before adding, so that a single large revision does not end a watch that is keeping up.
-            if (bytes >= limits.bufferBytes() || waiting.size() == limits.bufferRevisions()) {
+            if (bytes >= limits.bufferSize().toBytes() || waiting.size() == limits.bufferRevisions()) {
                 finish(new WatchEnd.Lagging());
                 return false;
             }
@@ -76,7 +77,7 @@ final class Buffer extends Subscription {
     boolean isLagging() {
         lock.lock();
         try {
-            return bytes > limits.bufferBytes() / 2 || waiting.size() > limits.bufferRevisions() / 2;
+            return bytes > limits.bufferSize().toBytes() / 2 || waiting.size() > limits.bufferRevisions() / 2;
         } finally {
             lock.unlock();
         }

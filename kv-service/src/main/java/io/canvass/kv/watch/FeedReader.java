@@ -16,6 +16,11 @@ import io.canvass.kv.store.KvQueries.RevisionChanges;
  * @param pageBytes approximate size of a page
  */
 record FeedReader(KvQueries queries, int pageChanges, long pageBytes) {
+    /** Maximum size of one event. A larger revision is split. */
+    static final long EVENT_BYTES = 4L << 20;
+    /** Maximum number of changes in one event. */
+    static final int EVENT_CHANGES = 10_000;
+
     /** Like {@link KvQueries#changes}, but an incomplete revision is always alone on its page. */
     FeedPage read(FeedPosition from, Previous previous) {
         FeedPage page = queries.changes(from, pageChanges, pageBytes, previous);
@@ -27,7 +32,7 @@ record FeedReader(KvQueries queries, int pageChanges, long pageBytes) {
             long cut = revisions.getLast().revision();
             return new FeedPage(revisions.subList(0, revisions.size() - 1), FeedPosition.at(cut), cut - 1);
         }
-        return first(queries.changes(from, WatchLimits.EVENT_CHANGES, WatchLimits.EVENT_BYTES, previous));
+        return first(queries.changes(from, EVENT_CHANGES, EVENT_BYTES, previous));
     }
 
     private static FeedPage first(FeedPage page) {

@@ -4,18 +4,19 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.Need;
 import io.canvass.kv.store.Right;
@@ -42,14 +43,14 @@ public final class LongPoll {
 
     private final KvQueries queries;
     private final WatchHub hub;
-    private final WatchTimes times;
+    private final Duration maxWait;
     private final Waits waits;
 
-    LongPoll(KvQueries queries, WatchHub hub, WatchTimes times, Waits waits) {
+    LongPoll(KvQueries queries, WatchHub hub, KvProperties settings, Waits waits) {
         this.waits = waits;
         this.queries = queries;
         this.hub = hub;
-        this.times = times;
+        this.maxWait = settings.watch().maxWait();
     }
 
     /**
@@ -83,7 +84,7 @@ public final class LongPoll {
         boolean conditional = request.getHeader(NONE_MATCH) != null;
         if (text.isPresent()) {
             Duration wait = Durations.parse(
-                    "The query parameter 'wait'", text.get(), Duration.ZERO, times.maxWait());
+                    "The query parameter 'wait'", text.get(), Duration.ZERO, maxWait);
             if (!conditional) {
                 throw QueryParameters.invalid("The query parameter 'wait' requires the header If-None-Match. Send the key's"
                         + " last ETag, or \"0\" to wait for the key to be created.");
@@ -95,14 +96,11 @@ public final class LongPoll {
 
     /** A server may honour a preference in part, so a wait above the limit is shortened. */
     private Optional<Duration> preferred(HttpServletRequest request) {
-        for (String preference : String.join(",", Collections.list(request.getHeaders("Prefer"))).split(",", -1)) {
-            String word = preference.split(";", 2)[0].replaceAll("[ \t\"]", "").toLowerCase(Locale.ROOT);
-            if (word.startsWith("wait=") && SECONDS.matcher(word.substring("wait=".length())).matches()) {
-                Duration asked = Duration.ofSeconds(Long.parseLong(word.substring("wait=".length())));
-                return Optional.of(asked.compareTo(times.maxWait()) > 0 ? times.maxWait() : asked);
-            }
-        }
-        return Optional.empty();
+        return RequestHeaders.preferences(request, "wait")
+                .filter(SECONDS.asMatchPredicate())
+                .findFirst()
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
+                .map(asked -> asked.compareTo(maxWait) > 0 ? maxWait : asked);
     }
 
     private static Known known(HttpServletRequest request) {

@@ -5,17 +5,29 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Waits;
+import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.http.request.QueryParameters;
 
 /** Sends a stream's progress events, and periodically checks whether the stream must end. */
 public final class StreamLife {
+    /** The query parameter that overrides {@code kv.watch.progress-interval}. */
+    public static final String PROGRESS = "progress";
+
+    private static final Duration MIN_PROGRESS = Duration.ofSeconds(1);
+    /** Progress events also detect dead clients, whose streams count towards the limit. */
+    private static final Duration MAX_PROGRESS = Duration.ofSeconds(60);
+    /** The number of election timeouts after which the leader counts as lost, as in the readiness probe. */
+    private static final int LEADERLESS_TIMEOUTS = 3;
     /** The interval between checks for a leader and for this node's membership. */
     private static final Duration LOOK = Duration.ofSeconds(1);
 
     private final EventWriter out;
     private final ClusterCalls cluster;
-    private final WatchTimes times;
+    private final Duration progressInterval;
+    private final Duration leaderless;
     private final boolean requireLeader;
     private final Waits.Wait wait;
     private final long lookNanos;
@@ -26,14 +38,28 @@ public final class StreamLife {
      * @param progressInterval the time between progress events
      * @param requireLeader whether the stream ends after three election timeouts without a leader
      */
-    public StreamLife(EventWriter out, ClusterCalls cluster, WatchTimes times, boolean requireLeader, Waits.Wait wait) {
+    public StreamLife(
+            EventWriter out,
+            ClusterCalls cluster,
+            KvProperties settings,
+            Duration progressInterval,
+            boolean requireLeader,
+            Waits.Wait wait) {
         this.out = out;
         this.cluster = cluster;
-        this.times = times;
+        this.progressInterval = progressInterval;
+        this.leaderless = settings.raft().electionTimeout().multipliedBy(LEADERLESS_TIMEOUTS);
         this.requireLeader = requireLeader;
         this.wait = wait;
-        long shortest = Math.min(times.progressInterval().toNanos(), times.leaderless().toNanos());
+        long shortest = Math.min(progressInterval.toNanos(), leaderless.toNanos());
         this.lookNanos = Math.min(LOOK.toNanos(), shortest);
+    }
+
+    /** Returns the requested interval between progress events, or the configured default. */
+    public static Duration progressInterval(QueryParameters query, KvProperties settings) {
+        return query.text(PROGRESS)
+                .map(text -> Durations.parse("The query parameter '" + PROGRESS + "'", text, MIN_PROGRESS, MAX_PROGRESS))
+                .orElse(settings.watch().progressInterval());
     }
 
     /** How long to wait for an event before calling {@link #mustEnd}. */
@@ -54,7 +80,7 @@ public final class StreamLife {
             return true;
         }
         long now = System.nanoTime();
-        if (now - progressNanos >= times.progressInterval().toNanos()) {
+        if (now - progressNanos >= progressInterval.toNanos()) {
             progressNanos = now;
             out.event("progress", OptionalLong.of(revision), json -> json.writeNumberProperty("revision", revision));
             out.flush();
@@ -62,7 +88,7 @@ public final class StreamLife {
         if (!requireLeader || !cluster.view().leaderId().isEmpty()) {
             leaderSeenNanos = now;
         }
-        if (now - leaderSeenNanos < times.leaderless().toNanos()) {
+        if (now - leaderSeenNanos < leaderless.toNanos()) {
             return false;
         }
         goodbye("leader-lost");

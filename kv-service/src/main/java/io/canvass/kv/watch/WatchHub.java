@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
@@ -41,7 +42,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     private static final long PAGE_BYTES = 1L << 20;
 
     private final KvQueries queries;
-    private final WatchLimits limits;
+    private final KvProperties.Watch limits;
     private final FeedReader feed;
     private final Thread reader = Thread.ofPlatform().name("kv-watch").daemon(true).unstarted(this::run);
 
@@ -67,7 +68,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     /** How often the feed was read, for tests. */
     private final LongAdder pages = new LongAdder();
 
-    public WatchHub(KvQueries queries, WatchLimits limits) {
+    public WatchHub(KvQueries queries, KvProperties.Watch limits) {
         this.queries = queries;
         this.limits = limits;
         this.feed = new FeedReader(queries, PAGE_CHANGES, PAGE_BYTES);
@@ -294,7 +295,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     /** Enforces the total buffer limit by ending the slowest watches first. */
     private void bound() {
-        while (bufferedBytes.get() > limits.totalBytes()) {
+        while (bufferedBytes.get() > limits.maxBufferedSize().toBytes()) {
             Optional<Buffer> slowest = Optional.empty();
             long least = Long.MAX_VALUE;
             for (Subscription subscription : index.all()) {
@@ -359,7 +360,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         return through;
     }
 
-    public WatchLimits limits() {
+    public KvProperties.Watch limits() {
         return limits;
     }
 

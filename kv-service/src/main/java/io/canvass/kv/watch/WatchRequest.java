@@ -1,5 +1,6 @@
 package io.canvass.kv.watch;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -8,8 +9,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ReadTerms;
 import io.canvass.kv.http.problem.Excerpt;
+import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.store.KeySpan;
@@ -33,7 +36,7 @@ record WatchRequest(
         Previous previous,
         Set<Watch.Kind> kinds,
         boolean requireLeader,
-        WatchTimes times,
+        Duration progressInterval,
         ReadTerms terms) {
     static final String LAST_EVENT_ID = "Last-Event-ID";
 
@@ -41,12 +44,12 @@ record WatchRequest(
     private static final Pattern REVISION = Pattern.compile("0|[1-9][0-9]{0,17}");
     private static final List<String> PARAMETERS = List.of(
             "prefix", "prefix64", "key", "key64", "start", "start64", "end", "end64", "from-revision", "initial", "prev",
-            "events", "require-leader", WatchTimes.PROGRESS);
+            "events", "require-leader", StreamLife.PROGRESS);
     private static final List<String> KNOWN = ReadTerms.butRevisionAnd(PARAMETERS);
 
-    static WatchRequest of(HttpServletRequest request, int maxKeyBytes, WatchTimes times, ReadTerms plain) {
+    static WatchRequest of(HttpServletRequest request, KvProperties settings, ReadTerms plain) {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), KNOWN);
-        Interest interest = new Range(query, maxKeyBytes).interest();
+        Interest interest = new Range(query).interest();
         OptionalLong resumed = lastEventId(request);
         long from = query.count("from-revision", 0, MAX_REVISION);
         boolean initial = query.flag("initial");
@@ -66,7 +69,7 @@ record WatchRequest(
                 query.flag("prev") ? Previous.WITH : Previous.WITHOUT,
                 kinds(query),
                 query.flag("require-leader"),
-                times.askedFor(query),
+                StreamLife.progressInterval(query, settings),
                 ReadTerms.of(query, plain));
     }
 
@@ -114,13 +117,13 @@ record WatchRequest(
     }
 
     /** Parses the watched keys: a key, a prefix, or a start and an end. */
-    private record Range(QueryParameters query, int maxKeyBytes) {
+    private record Range(QueryParameters query) {
         Interest interest() {
-            Optional<Bytes> key = KeySpans.bytes(query, "key", maxKeyBytes);
-            Optional<Bytes> prefix = KeySpans.bytes(query, KeySpans.PREFIX, maxKeyBytes);
+            Optional<Bytes> key = KeySpans.bytes(query, "key", KeyPath.MAX_KEY_BYTES);
+            Optional<Bytes> prefix = KeySpans.bytes(query, KeySpans.PREFIX, KeyPath.MAX_KEY_BYTES);
             // Allow one extra byte, so that a bound can lie just after the longest key.
-            Optional<Bytes> start = KeySpans.bytes(query, KeySpans.START, maxKeyBytes + 1);
-            Optional<Bytes> end = KeySpans.bytes(query, KeySpans.END, maxKeyBytes + 1);
+            Optional<Bytes> start = KeySpans.bytes(query, KeySpans.START, KeyPath.MAX_KEY_BYTES + 1);
+            Optional<Bytes> end = KeySpans.bytes(query, KeySpans.END, KeyPath.MAX_KEY_BYTES + 1);
             List<String> ways = new ArrayList<>();
             key.ifPresent(_ -> ways.add("key"));
             prefix.ifPresent(_ -> ways.add("prefix"));

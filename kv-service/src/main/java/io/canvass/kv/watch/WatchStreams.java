@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.calls.Freshness;
@@ -14,7 +15,6 @@ import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.OpenStreams;
@@ -42,8 +42,7 @@ final class WatchStreams implements Endpoints {
     private final KvQueries queries;
     private final WatchHub hub;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WatchTimes times;
+    private final KvProperties settings;
     private final OpenStreams open;
     private final Security security;
     private final Waits waits;
@@ -53,8 +52,7 @@ final class WatchStreams implements Endpoints {
             KvQueries queries,
             WatchHub hub,
             ClusterCalls cluster,
-            ApiLimits limits,
-            WatchTimes times,
+            KvProperties settings,
             OpenStreams open,
             Security security,
             Waits waits) {
@@ -64,10 +62,9 @@ final class WatchStreams implements Endpoints {
         this.queries = queries;
         this.hub = hub;
         this.cluster = cluster;
-        this.limits = limits;
-        this.times = times;
+        this.settings = settings;
         this.security = security;
-        this.plain = ReadTerms.local(limits);
+        this.plain = ReadTerms.local(settings);
     }
 
     @Override
@@ -77,7 +74,7 @@ final class WatchStreams implements Endpoints {
 
     private void watch(HttpServletRequest request, HttpServletResponse response) throws IOException {
         EventFormat format = EventFormat.of(request);
-        WatchRequest wanted = WatchRequest.of(request, limits.maxKeyBytes(), times, plain);
+        WatchRequest wanted = WatchRequest.of(request, settings, plain);
         // Require the right on the whole range, even an unbounded one. Forbidden keys are never silently filtered out.
         security.requireCurrent(Need.on(Right.READ, wanted.span()));
         Freshness freshness = cluster.awaitFreshness(request, wanted.terms());
@@ -144,7 +141,7 @@ final class WatchStreams implements Endpoints {
 
     private StreamLife life(EventWriter out, WatchRequest wanted, HttpServletRequest request) {
         Waits.Wait wait = waits.begin(request, Need.on(Right.READ, wanted.span()));
-        return new StreamLife(out, cluster, wanted.times(), wanted.requireLeader(), wait);
+        return new StreamLife(out, cluster, settings, wanted.progressInterval(), wanted.requireLeader(), wait);
     }
 
     /** An open stream. */

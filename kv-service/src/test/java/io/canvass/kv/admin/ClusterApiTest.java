@@ -235,13 +235,13 @@ class ClusterApiTest extends ApiTest {
         "{\"id\":\"kv-4\",\"address\":\"kv-4\"}|'address'", "{\"id\":\"kv-4\",\"address\":\"kv-4:99999\"}|'address'",
         "{\"id\":\"kv-4\",\"address\":\"kv-4:90=http://x\"}|'address'", "{\"id\":4,\"address\":\"kv-4:9080\"}|'id' must be a string",
         "{\"id\":null,\"address\":\"kv-4:9080\"}|'id' must be a string",
-        "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\",\"adress\":\"\"}|'adress' is not known here. Known: id, address",
-        "{\"id\":\"kv-4\",\"id\":\"kv-5\",\"address\":\"kv-4:9080\"}|uplicate",
+        "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\",\"adress\":\"\"}|'adress', which is not known here. Known: id, address",
+        "{\"id\":\"kv-4\",\"id\":\"kv-5\",\"address\":\"kv-4:9080\"}|'id' more than once",
         "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\",\"url\":\"kv-4\"}|'url'",
         "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\",\"directoryId\":\"1-2-3-4-5\"}|'directoryId'",
         "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\",\"directoryId\":\"00000000-0000-0000-0000-000000000000\"}|'directoryId'",
         "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\",\"promote\":\"yes\"}|'promote'",
-        "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\"} {}|nothing behind it", "[]|JSON object", "{\"id\":|not JSON", "kv-4|not JSON"
+        "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\"} {}|nothing after it", "[]|an object", "{\"id\":|not JSON", "kv-4|not JSON"
     })
     void aBodyThatIsNotRightIsRefusedByTheNameOfWhatIsWrong(String body, String named) {
         Wire.Reply reply = post("/v1/cluster/members", body);

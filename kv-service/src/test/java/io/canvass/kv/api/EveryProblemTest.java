@@ -16,7 +16,6 @@ import io.canvass.kv.backup.Copies;
 import io.canvass.kv.http.calls.KeysInFlight;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.store.Right;
@@ -81,7 +80,7 @@ class EveryProblemTest extends ApiTest {
     @Test
     void whatMeetsALimitIsCountedByItsName() throws Exception {
         double before = refusals("kv.value.max-size");
-        http.put(KEY, "x".repeat(TestServer.SMALL.maxValueBytes()));
+        http.put(KEY, "x".repeat(TestServer.SMALL.value().maxBytes()));
         assertThat(refusals("kv.value.max-size")).as("the longest that is allowed").isEqualTo(before);
         produced(ProblemType.VALUE_TOO_LARGE);
         assertThat(refusals("kv.value.max-size")).isEqualTo(before + 1);
@@ -120,7 +119,7 @@ class EveryProblemTest extends ApiTest {
             case SNAPSHOT_RUNNING -> whileAnotherRuns();
             case REVISION_COMPACTED -> compacted();
             case PRECONDITION_FAILED -> http.put(KEY, "1", "If-Match: \"99\"");
-            case VALUE_TOO_LARGE -> http.put(KEY, "x".repeat(TestServer.SMALL.maxValueBytes() + 1));
+            case VALUE_TOO_LARGE -> http.put(KEY, "x".repeat(TestServer.SMALL.value().maxBytes() + 1));
             case TOO_MANY_OPERATIONS -> http.json(
                     "/v1/txn", "{\"then\":[" + "{\"get\":{\"key\":\"a\"}},".repeat(512) + "{\"get\":{\"key\":\"a\"}}]}");
             case BODY_TOO_LARGE -> http.json("/v1/cluster/members", "{\"id\":\"" + "x".repeat(JsonBody.MAX_BYTES) + "\"}");
@@ -285,7 +284,7 @@ class EveryProblemTest extends ApiTest {
     }
 
     private static Wire.Reply tooOften() {
-        TestServer bounded = TestServer.start(TestServer.SMALL, List.of(new WriteLimits(10, 512, 1 << 20, 1, List.of())));
+        TestServer bounded = TestServer.start(TestServer.settings("request.max-rate=1"));
         try {
             Wire wire = new Wire(bounded.port());
             return IntStream.range(0, 200)

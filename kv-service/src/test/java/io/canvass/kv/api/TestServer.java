@@ -7,20 +7,18 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import io.canvass.kv.backup.Backups;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.WriteLimits;
-import io.canvass.kv.keys.StreamLimits;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.QueueWatch;
 import io.canvass.kv.replica.ResultMemory;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.tls.HttpTlsConfiguration;
 import io.canvass.kv.watch.WatchHub;
-import io.canvass.kv.watch.WatchLimits;
-import io.canvass.kv.watch.WatchTimes;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
@@ -29,23 +27,36 @@ import org.springframework.context.annotation.Import;
 
 /** The API on a real Tomcat, with the settings that ship, above a {@link LocalStore}. */
 public final class TestServer {
-    public static final ApiLimits SMALL = new ApiLimits(64 * 1024, 1024, 100, 1000, 1 << 20, Duration.ofSeconds(10));
+    public static final KvProperties SMALL = settings();
 
-    public static final int MAX_STREAMS = 2;
+    public static final int MAX_STREAMS = SMALL.stream().maxOpen();
 
     /** Requests that may wait for locks. */
     public static final int MAX_WAITING = 4;
 
-    /** Few, and of little room. */
-    public static final WatchLimits WATCHES = new WatchLimits(70, 64 << 10, 256, 1 << 20);
-
-    static final WatchTimes TIMES =
-            new WatchTimes(Duration.ofMillis(200), Duration.ofMinutes(10), Duration.ofMillis(300));
+    public static final KvProperties.Watch WATCHES = SMALL.watch();
 
     private final ConfigurableApplicationContext context;
 
     private TestServer(ConfigurableApplicationContext context) {
         this.context = context;
+    }
+
+    /**
+     * Returns settings with limits that are small enough for tests to reach.
+     *
+     * @param overrides settings without the {@code kv.} prefix, such as {@code request.max-rate=1}
+     */
+    public static KvProperties settings(String... overrides) {
+        MapConfigurationPropertySource source = new MapConfigurationPropertySource();
+        Stream<String> small = Stream.of(
+                "value.max-size=64KB", "stream.max-open=2", "raft.election-timeout=100ms", "raft.heartbeat-interval=10ms",
+                "watch.max-streams=70", "watch.buffer-size=64KB", "watch.buffer-revisions=256", "watch.max-buffered-size=1MB",
+                "watch.progress-interval=200ms");
+        Stream.concat(small, Stream.of(overrides))
+                .map(setting -> setting.split("=", 2))
+                .forEach(pair -> source.put("kv." + pair[0], pair[1]));
+        return new Binder(source).bindOrCreate(KvProperties.PREFIX, KvProperties.class);
     }
 
     /** Shared by all tests that do not need limits of their own; lives until the JVM ends. */
@@ -54,16 +65,16 @@ public final class TestServer {
     }
 
     /** @param settings of Boot, such as {@code --a.b=c}, beside those that ship */
-    public static TestServer start(ApiLimits limits, String... settings) {
+    public static TestServer start(KvProperties limits, String... settings) {
         return start(limits, SnapshotServer.backups(), List.of(), settings);
     }
 
     /** @param beans further ones */
-    public static TestServer start(ApiLimits limits, List<Object> beans, String... settings) {
+    public static TestServer start(KvProperties limits, List<Object> beans, String... settings) {
         return start(limits, SnapshotServer.backups(), beans, settings);
     }
 
-    public static TestServer start(ApiLimits limits, Backups backups, String... settings) {
+    public static TestServer start(KvProperties limits, Backups backups, String... settings) {
         return start(limits, backups, List.of(), settings);
     }
 
@@ -77,12 +88,12 @@ public final class TestServer {
         return start(SMALL, SnapshotServer.backups(), beans, Rights::guarding, settings);
     }
 
-    private static TestServer start(ApiLimits limits, Backups backups, List<Object> beans, String... settings) {
+    private static TestServer start(KvProperties limits, Backups backups, List<Object> beans, String... settings) {
         return start(limits, backups, beans, (store, audit) -> Security.off(() -> store.store().auth(), audit), settings);
     }
 
     private static TestServer start(
-            ApiLimits limits,
+            KvProperties limits,
             Backups backups,
             List<Object> beans,
             BiFunction<LocalStore, AuditLog, Security> security,
@@ -90,7 +101,7 @@ public final class TestServer {
         AuditLog audit = new AuditLog(1000, false, System::currentTimeMillis);
         QueueWatch queues = new QueueWatch(Duration.ofMinutes(10), MAX_WAITING);
         LocalStore store = new LocalStore().observedBy(queues);
-        WatchHub hub = new WatchHub(store, WATCHES);
+        WatchHub hub = new WatchHub(store, limits.watch());
         store.observedBy(hub);
         hub.start();
         FakeAdmin admin = new FakeAdmin();
@@ -101,16 +112,9 @@ public final class TestServer {
                     context.getBeanFactory().registerSingleton("auditLog", audit);
                     context.getBeanFactory().registerSingleton("security", security.apply(store, audit));
                     context.getBeanFactory().registerSingleton("watchHub", hub);
-                    if (beans.stream().noneMatch(WatchTimes.class::isInstance)) {
-                        context.getBeanFactory().registerSingleton("watchTimes", TIMES);
-                    }
                     context.getBeanFactory().registerSingleton("clusterAdmin", admin);
                     context.getBeanFactory().registerSingleton("clusterAlarms", new FakeAlarms());
-                    context.getBeanFactory().registerSingleton("apiLimits", limits);
-                    context.getBeanFactory().registerSingleton("streamLimits", new StreamLimits(MAX_STREAMS));
-                    if (beans.stream().noneMatch(WriteLimits.class::isInstance)) {
-                        context.getBeanFactory().registerSingleton("writeLimits", WriteLimits.defaults());
-                    }
+                    context.getBeanFactory().registerSingleton("kvProperties", limits);
                     if (beans.stream().noneMatch(ResultMemory.class::isInstance)) {
                         context.getBeanFactory().registerSingleton("resultMemory", new ResultMemory());
                     }

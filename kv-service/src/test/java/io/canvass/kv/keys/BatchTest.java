@@ -14,6 +14,7 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.json.NdjsonLines;
+import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.proto.kv.v1.Result;
@@ -129,7 +130,7 @@ class BatchTest extends ApiTest {
 
     @Test
     void aLineIsBoundedAndTheTypeIsAskedFor() {
-        long most = 6L * (TestServer.SMALL.maxValueBytes() + TestServer.SMALL.maxKeyBytes()) + 4096;
+        long most = 6L * (TestServer.SMALL.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + 4096;
         String line = "{\"put\":{\"key\":\"a\",\"value\":\"\"}}";
         String blanks = " ".repeat((int) most - line.length());
         assertThat(batch(line + blanks + "\n" + line).stream().map(answer -> answer.path("status").asInt()))
@@ -176,7 +177,7 @@ class BatchTest extends ApiTest {
         assertThat(imported(entries(0, 513, "")).json().path("imported").asInt()).isEqualTo(513);
         assertThat(operations()).containsExactly(512, 1);
         emptyStore();
-        imported(entries(0, 65, "v".repeat(TestServer.SMALL.maxValueBytes())));
+        imported(entries(0, 65, "v".repeat(TestServer.SMALL.value().maxBytes())));
         assertThat(operations()).containsExactly(31, 31, 3);
         emptyStore();
         imported(entries(0, 2, "1") + entries(1, 3, "2"));

@@ -9,7 +9,6 @@ import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.raft.core.Bytes;
@@ -112,8 +111,7 @@ class PutOptionsTest extends ApiTest {
 
     @Test
     void aProtectedKeyIsNotOverwrittenBlindly() {
-        TestServer guarded = TestServer.start(
-                TestServer.SMALL, List.of(new WriteLimits(10, 512, 1 << 20, 0, List.of("config/", "ünï"))));
+        TestServer guarded = TestServer.start(TestServer.settings("require-precondition-prefixes=config/,ünï"));
         try {
             Wire wire = new Wire(guarded.port());
             for (Wire.Reply reply : List.of(
@@ -143,8 +141,7 @@ class PutOptionsTest extends ApiTest {
     @Test
     void aClientAddressHasAsManyRequestsAsTheOperatorAllows() {
         int rate = 1;
-        TestServer bounded = TestServer.start(
-                TestServer.SMALL, List.of(new WriteLimits(10, 512, 1 << 20, rate, List.of())));
+        TestServer bounded = TestServer.start(TestServer.settings("request.max-rate=" + rate));
         try {
             Wire wire = new Wire(bounded.port());
             List<Wire.Reply> replies = IntStream.range(0, 200)

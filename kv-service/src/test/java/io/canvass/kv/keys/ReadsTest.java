@@ -206,7 +206,7 @@ class ReadsTest extends ApiTest {
     @Test
     void replicationIsGivenTheRequestsWholeTime() {
         http.get("/v1/kv/a");
-        assertThat(store.lastTimeout()).isEqualTo(TestServer.SMALL.requestTimeout());
+        assertThat(store.lastTimeout()).isEqualTo(TestServer.SMALL.request().timeout());
     }
 
     @Test

@@ -170,7 +170,7 @@ class TxnTest extends ApiTest {
 
     @Test
     void aValueAndAKeyHaveTheirOwnBounds() {
-        int most = TestServer.SMALL.maxValueBytes();
+        int most = TestServer.SMALL.value().maxBytes();
         assertThat(http.json("/v1/txn", puts(0, "", "v".repeat(most))).status()).isEqualTo(200);
         for (int more : new int[] {1, 100_000}) {
             Wire.Reply reply = http.json("/v1/txn", puts(0, "", "v".repeat(most + more)));

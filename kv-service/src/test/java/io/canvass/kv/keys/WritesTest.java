@@ -230,7 +230,7 @@ class WritesTest extends ApiTest {
     @Test
     void replicationIsGivenTheRequestsWholeTime() {
         http.put("/v1/kv/a", "1");
-        assertThat(store.lastTimeout()).isEqualTo(TestServer.SMALL.requestTimeout());
+        assertThat(store.lastTimeout()).isEqualTo(TestServer.SMALL.request().timeout());
     }
 
     @Test

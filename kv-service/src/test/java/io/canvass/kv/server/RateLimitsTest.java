@@ -1,11 +1,10 @@
 package io.canvass.kv.server;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.api.TestServer;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.WriteLimits;
 import io.github.bucket4j.TimeMeter;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -35,7 +34,7 @@ class RateLimitsTest {
     }
 
     private RateLimits rates(int perSecond) {
-        return new RateLimits(new WriteLimits(1, 1, 1, perSecond, List.of()), clock);
+        return new RateLimits(TestServer.settings("request.max-rate=" + perSecond), clock);
     }
 
     private static int admitted(RateLimits rates, String address, int requests) {

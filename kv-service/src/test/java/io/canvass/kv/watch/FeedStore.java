@@ -1,10 +1,12 @@
 package io.canvass.kv.watch;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
@@ -18,6 +20,7 @@ import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
+import org.springframework.util.unit.DataSize;
 
 /** A real store, and short words for what is written to it. */
 final class FeedStore implements AutoCloseable {
@@ -86,5 +89,11 @@ final class FeedStore implements AutoCloseable {
     @Override
     public void close() {
         store.close();
+    }
+
+    static KvProperties.Watch limits(int maxStreams, long bufferBytes, int bufferRevisions, long totalBytes) {
+        return new KvProperties.Watch(
+                maxStreams, DataSize.ofBytes(bufferBytes), bufferRevisions, DataSize.ofBytes(totalBytes),
+                Duration.ofSeconds(15), Duration.ofMinutes(10));
     }
 }

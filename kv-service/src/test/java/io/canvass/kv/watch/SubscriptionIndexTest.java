@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class SubscriptionIndexTest {
-    private static final WatchLimits LIMITS = new WatchLimits(10, 10, 10, 10);
+    private static final KvProperties.Watch LIMITS = FeedStore.limits(10, 10, 10, 10);
 
     private final SubscriptionIndex index = new SubscriptionIndex();
 

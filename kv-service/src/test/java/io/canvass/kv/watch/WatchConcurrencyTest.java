@@ -39,7 +39,7 @@ class WatchConcurrencyTest {
     @ValueSource(longs = {1, 2, 3})
     void everyStreamSeesEachRevisionOfItsRangeOnceInOrder(long seed) {
         try (FeedStore feed = new FeedStore(directory.resolve("store"));
-                WatchHub hub = new WatchHub(feed.store().queries(), new WatchLimits(STREAMS, 64 << 10, 40, 256 << 10))) {
+                WatchHub hub = new WatchHub(feed.store().queries(), FeedStore.limits(STREAMS, 64 << 10, 40, 256 << 10))) {
             feed.store().observe(hub);
             hub.start();
             Executor threads = task -> Thread.ofVirtual().start(task);

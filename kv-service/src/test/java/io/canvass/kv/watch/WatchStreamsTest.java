@@ -366,7 +366,7 @@ class WatchStreamsTest {
             put("slow/a", value);
             assertThat(SERVER.hub().bufferedBytes())
                     .as("what waits for all")
-                    .isLessThanOrEqualTo(TestServer.WATCHES.totalBytes() + (1 << 20));
+                    .isLessThanOrEqualTo(TestServer.WATCHES.maxBufferedSize().toBytes() + (1 << 20));
         }
         await().untilAsserted(() -> assertThat(SERVER.hub().counts().laggingEnds() - lagging).isEqualTo(50));
         assertThat(SERVER.hub().bufferedBytes()).isZero();

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
@@ -40,10 +41,10 @@ class WatchTest {
     @BeforeEach
     void open() {
         feed = new FeedStore(directory.resolve("store"));
-        hub = hub(new WatchLimits(4, 1 << 20, 64, 4 << 20));
+        hub = hub(FeedStore.limits(4, 1 << 20, 64, 4 << 20));
     }
 
-    private WatchHub hub(WatchLimits limits) {
+    private WatchHub hub(KvProperties.Watch limits) {
         WatchHub made = new WatchHub(feed.store().queries(), limits);
         feed.store().observe(made);
         made.start();
@@ -270,7 +271,7 @@ class WatchTest {
 
     @Test
     void aSingleRevisionHasRoomHoweverLargeAndTheNextHasNone() throws Exception {
-        hub = hub(new WatchLimits(4, 100, 64, 4 << 20));
+        hub = hub(FeedStore.limits(4, 100, 64, 4 << 20));
         try (Watch slow = watch(ALL, 1)) {
             feed.put("a", "x".repeat(1000));
             assertThat(word(next(slow))).startsWith("1 a=x");
@@ -284,7 +285,7 @@ class WatchTest {
     @Test
     void whenAllTogetherKeepTooMuchTheSlowestEndsFirstAndWhatIsSharedCountsOnce() throws Exception {
         String value = "x".repeat(10_000);
-        hub = hub(new WatchLimits(10, 1 << 20, 64, 45_000));
+        hub = hub(FeedStore.limits(10, 45_000, 64, 45_000));
         try (Watch slowest = watch(prefix("a"), 1);
                 Watch slow = watch(prefix("b"), 1);
                 Watch same = watch(prefix("b"), 1)) {
@@ -329,7 +330,7 @@ class WatchTest {
     @Test
     void aRevisionThatIsTooLargeForOneEventComesInPartsLiveAndFromHistory() throws Exception {
         String value = "v".repeat(1 << 20);
-        hub = hub(new WatchLimits(4, 16 << 20, 64, 64 << 20));
+        hub = hub(FeedStore.limits(4, 16 << 20, 64, 64 << 20));
         List<List<String>> seen = new ArrayList<>();
         try (Watch live = watch(ALL, 1); Watch first = watch(prefix("k0"), 1)) {
             feed.put("a", "1");
@@ -416,7 +417,7 @@ class WatchTest {
 
     @Test
     void thousandStreamsOfOtherKeysCostAChangeNothing() {
-        hub = hub(new WatchLimits(2000, 1 << 20, 64, 4 << 20));
+        hub = hub(FeedStore.limits(2000, 1 << 20, 64, 4 << 20));
         List<Watch> streams = IntStream.range(0, 1000)
                 .mapToObj(n -> watch(prefix(String.format("tenant-%04d/", n)), 1))
                 .toList();

@@ -9,11 +9,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.calls.ClusterProblems.Attempt;
 import io.canvass.kv.http.problem.Denials;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.ResultHolds;
 import io.canvass.kv.replica.Replication;
@@ -39,7 +40,7 @@ import org.springframework.stereotype.Component;
 @Component
 public final class ClusterCalls {
     private final Replication replication;
-    private final ApiLimits limits;
+    private final KvProperties settings;
     private final KeysInFlight inFlight;
     private final Security security;
     private final ResultSizes sizes;
@@ -48,14 +49,14 @@ public final class ClusterCalls {
 
     ClusterCalls(
             Replication replication,
-            ApiLimits limits,
+            KvProperties settings,
             KeysInFlight inFlight,
             Security security,
             ResultSizes sizes,
             ResultMemory results,
             Waits waits) {
         this.replication = replication;
-        this.limits = limits;
+        this.settings = settings;
         this.inFlight = inFlight;
         this.security = security;
         this.sizes = sizes;
@@ -91,7 +92,7 @@ public final class ClusterCalls {
 
     /** Reserves memory for the result, and waits if other requests are using all of it. */
     private void reserveResult(HttpServletRequest request, Command command) {
-        Duration longest = limits.requestTimeout().dividedBy(2);
+        Duration longest = settings.request().timeout().dividedBy(2);
         try {
             ResultMemory.Hold hold = results.reserve(sizes.of(command), longest)
                     .orElseThrow(() -> writeFailed(Reason.OVERLOADED, "Other requests are using all "
@@ -134,7 +135,7 @@ public final class ClusterCalls {
 
     private CompletableFuture<Result> replicated(Command command) {
         try {
-            return replication.write(command, limits.requestTimeout());
+            return replication.write(command, settings.request().timeout());
         } catch (ReplicationException e) {
             return CompletableFuture.failedFuture(e);
         }
@@ -183,7 +184,7 @@ public final class ClusterCalls {
      * @throws ProblemException 503; 400 if lease reads are disabled
      */
     public Consistency awaitFreshness(Consistency consistency) {
-        return awaitFreshness(consistency, limits.requestTimeout());
+        return awaitFreshness(consistency, settings.request().timeout());
     }
 
     private Consistency awaitFreshness(Consistency consistency, Duration timeout) {
@@ -213,7 +214,7 @@ public final class ClusterCalls {
 
     /** Starts a linearizable read. Pass the result to {@link #awaitRead}. */
     public CompletableFuture<Void> beginRead() {
-        return beginRead(limits.requestTimeout());
+        return beginRead(settings.request().timeout());
     }
 
     private CompletableFuture<Void> beginRead(Duration timeout) {
@@ -319,66 +320,17 @@ public final class ClusterCalls {
     }
 
     private ProblemException writeFailed(Reason reason, String message, Problem.Repeat repeat) {
-        String undone = "The write was not applied. Send it again after a second.";
-        Problem problem = switch (reason) {
-            case NO_QUORUM -> Problem.of(ProblemType.NO_QUORUM, sentences(votersSeen(), message, undone));
-            case OVERLOADED -> Problem.of(ProblemType.OVERLOADED, sentences("Too many writes wait.", message, undone));
-            case QUOTA_EXCEEDED -> Problem.of(ProblemType.QUOTA_EXCEEDED, sentences(
-                    "A disk is nearly full.", message,
-                    "The write was not applied. Reads and deletes work; writes are taken again when there is room."));
-            case READ_ONLY -> Problem.of(ProblemType.READ_ONLY_ALARM, sentences(
-                    "The cluster takes no writes that need room.", message,
-                    "The write was not applied. Reads and deletes work; writes are taken again when there is room."));
-            case DAMAGED -> Problem.of(ProblemType.REPLICA_DAMAGED, sentences("This node's data is damaged.", message,
-                    "The write was not applied. Send it to another node."));
-            case STARTING -> Problem.of(ProblemType.STARTING, sentences("This node is starting.", message, undone));
-            case DRAINING -> Problem.of(ProblemType.DRAINING, sentences("This node is stopping.", message,
-                    "The write was not applied. Send it to another node."));
-            case REMOVED -> removed(message);
-            case UNSUPPORTED -> Problem.of(ProblemType.NOT_IMPLEMENTED, sentences(
-                    "This cluster does not take this kind of write yet.", message,
-                    "The write was not applied. Send it again when all nodes are upgraded."));
-            case OUTCOME_UNKNOWN -> Problem.of(ProblemType.OUTCOME_UNKNOWN, sentences(
-                            "The write was handed to the cluster, and its outcome is not known.", message,
-                            "It may have been applied, or still be. "
-                                    + (repeat == Problem.Repeat.SAFE
-                                            ? "Send the very same request again: it is not applied twice."
-                                            : "Read the key to learn it, or repeat the write with a precondition.")))
-                    .whenRepeated(repeat);
-        };
-        return problem.asException();
+        return failed(repeat == Problem.Repeat.SAFE ? Attempt.REPEATABLE_WRITE : Attempt.WRITE, reason, message);
     }
 
     private ProblemException readFailed(Reason reason, String message) {
-        String advice = "Nothing was read. Send the request again after a second, or read with consistency=local.";
-        Problem problem = switch (reason) {
-            // A read has no outcome: whatever became of it, no leader confirmed it in time.
-            case NO_QUORUM, OUTCOME_UNKNOWN, UNSUPPORTED ->
-                Problem.of(ProblemType.NO_QUORUM, sentences(votersSeen(), message, advice));
-            case OVERLOADED -> Problem.of(ProblemType.OVERLOADED, sentences("Too many reads wait.", message, advice));
-            case QUOTA_EXCEEDED, READ_ONLY -> throw new IllegalStateException("A read needs no room on a disk");
-            case DAMAGED -> damaged(message);
-            case STARTING -> Problem.of(ProblemType.STARTING, sentences("This node is starting.", message, advice));
-            case DRAINING -> Problem.of(ProblemType.DRAINING, sentences("This node is stopping.", message,
-                    "Nothing was read. Send the request to another node."));
-            case REMOVED -> removed(message);
-        };
-        return problem.asException();
+        return failed(Attempt.READ, reason, message);
     }
 
-    /** Of a read. */
-    public static Problem damaged(String message) {
-        return Problem.of(ProblemType.REPLICA_DAMAGED, sentences("This node's data is damaged.", message,
-                "Nothing was read. Send the request to another node."));
-    }
-
-    /** Of what waits on a node that does not belong to its cluster any more. */
-    static Problem noMember(ReplicationException why) {
-        return why.reason() == Reason.DAMAGED ? damaged(message(why)) : removed(message(why));
-    }
-
-    private static Problem removed(String message) {
-        return Problem.of(ProblemType.REMOVED, sentences(message + ".", "Nothing was done.", "Send the request to a member."));
+    private ProblemException failed(Attempt attempt, Reason reason, String message) {
+        Problem problem = ClusterProblems.of(attempt, reason, message);
+        boolean noQuorum = problem.reference().equals(ProblemType.NO_QUORUM.reference());
+        return (noQuorum ? problem.withDetail(votersSeen() + " " + problem.detail()) : problem).asException();
     }
 
     private String votersSeen() {
@@ -387,19 +339,10 @@ public final class ClusterCalls {
                 + voters.needed() + " needed.";
         return voters.reachable() < voters.needed()
                 ? seen + " Writes and linearizable reads are refused."
-                : seen + " No leader answered within " + limits.requestTimeout().toMillis() + " ms.";
+                : seen + " No leader answered within " + settings.request().timeout().toMillis() + " ms.";
     }
 
     private static String message(ReplicationException e) {
         return Objects.requireNonNullElse(e.getMessage(), "");
-    }
-
-    private static String sentences(String what, String more, String advice) {
-        String said = more.strip();
-        if (said.isEmpty()) {
-            return what + " " + advice;
-        }
-        // What a part of the cluster says of itself is often half a sentence.
-        return what + " " + said + (said.endsWith(".") ? " " : ". ") + advice;
     }
 }

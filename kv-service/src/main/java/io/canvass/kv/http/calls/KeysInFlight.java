@@ -6,10 +6,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.security.Security;
 import org.springframework.stereotype.Component;
 
@@ -29,9 +29,9 @@ public final class KeysInFlight {
     /** Two callers may use the same key. */
     private record Held(String caller, ByteString key) {}
 
-    KeysInFlight(WriteLimits limits, Security security) {
+    KeysInFlight(KvProperties settings, Security security) {
         this.security = security;
-        this.bound = limits.maxInFlight();
+        this.bound = settings.request().maxInFlight();
         this.room = new Semaphore(bound);
     }
 

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.QueryParameters;
 
@@ -44,16 +44,16 @@ public record ReadTerms(
     private static final Duration LONGEST_STALENESS = Duration.ofDays(365);
 
     /** The defaults for linearizable reads. */
-    public static ReadTerms plain(ApiLimits limits) {
+    public static ReadTerms plain(KvProperties settings) {
         return new ReadTerms(
                 Consistency.LINEARIZABLE, OptionalLong.empty(), 0, Optional.empty(), OptionalLong.empty(),
-                limits.requestTimeout());
+                settings.request().timeout());
     }
 
     /** The defaults for endpoints that read local state. */
-    public static ReadTerms local(ApiLimits limits) {
+    public static ReadTerms local(KvProperties settings) {
         return new ReadTerms(
-                Consistency.LOCAL, OptionalLong.empty(), 0, Optional.empty(), OptionalLong.empty(), limits.requestTimeout());
+                Consistency.LOCAL, OptionalLong.empty(), 0, Optional.empty(), OptionalLong.empty(), settings.request().timeout());
     }
 
     /** Returns the endpoint's own parameters plus all read parameters except {@link #REVISION}. */

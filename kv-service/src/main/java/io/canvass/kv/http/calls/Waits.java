@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
+import io.canvass.kv.http.calls.ClusterProblems.Attempt;
 import io.canvass.kv.http.problem.Denials;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
@@ -120,7 +121,7 @@ public final class Waits {
             return switch (end) {
                 case NODE_STOPS -> Problem.of(ProblemType.DRAINING, "This node is stopping, so the wait was cancelled. Send"
                         + " the request to another node.").asException();
-                case NOT_A_MEMBER -> ClusterCalls.noMember(whyNoMember().orElseThrow()).asException();
+                case NOT_A_MEMBER -> ClusterProblems.of(Attempt.WAIT, whyNoMember().orElseThrow()).asException();
                 case RIGHT_LOST -> denial();
                 case CLIENT_LEFT -> throw new IllegalArgumentException("The client has disconnected");
             };

@@ -9,7 +9,6 @@ import java.util.function.Supplier;
 
 import io.canvass.kv.http.problem.ContainerProblems;
 import io.canvass.kv.http.problem.Problem;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.KeyPath;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletResponse;
@@ -28,12 +27,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ProblemErrorReportValve extends ErrorReportValve {
     private final Supplier<ProblemReplies> replies;
-    private final ApiLimits limits;
 
     /** @param replies resolved at the first error, because Tomcat is configured before the cluster's beans exist */
-    public ProblemErrorReportValve(Supplier<ProblemReplies> replies, ApiLimits limits) {
+    public ProblemErrorReportValve(Supplier<ProblemReplies> replies) {
         this.replies = replies;
-        this.limits = limits;
     }
 
     @Override
@@ -108,7 +105,7 @@ public final class ProblemErrorReportValve extends ErrorReportValve {
             return answered.get();
         }
         String path = ProblemReplies.Occurrence.text(request.getRequestURI());
-        Optional<Problem> wrongKey = status == 400 ? KeyPath.problemOf(path, limits.maxKeyBytes()) : Optional.empty();
+        Optional<Problem> wrongKey = status == 400 ? KeyPath.problemOf(path) : Optional.empty();
         return wrongKey.orElseGet(() -> ContainerProblems.ofStatus(status));
     }
 }

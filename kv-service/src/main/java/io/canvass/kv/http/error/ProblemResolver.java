@@ -4,17 +4,17 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.RevisionProblems;
+import io.canvass.kv.http.calls.ClusterProblems;
+import io.canvass.kv.http.calls.ClusterProblems.Attempt;
 import io.canvass.kv.http.problem.ContainerProblems;
 import io.canvass.kv.http.problem.Denials;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestIds;
+import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.DamagedStateException;
@@ -47,11 +47,9 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
     private static final Logger log = LoggerFactory.getLogger(ProblemResolver.class);
 
     private final ProblemReplies replies;
-    private final ApiLimits limits;
 
-    ProblemResolver(ProblemReplies replies, ApiLimits limits) {
+    ProblemResolver(ProblemReplies replies) {
         this.replies = replies;
-        this.limits = limits;
     }
 
     @Override
@@ -116,18 +114,25 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
             return Denials.of(denied);
         }
         if (exception instanceof DamagedStateException damaged) {
-            return ClusterCalls.damaged(String.valueOf(damaged.getMessage()));
+            return ClusterProblems.of(Attempt.READ, ReplicationException.Reason.DAMAGED, String.valueOf(damaged.getMessage()));
         }
         if (exception instanceof BusyStoreException busy) {
             return Problem.of(ProblemType.OVERLOADED, busy.getMessage()
                     + " Nothing was done. Use another node, or retry after a second.");
         }
-        if (exception instanceof RevisionCompactedException gone) {
-            return RevisionProblems.of(gone);
+        if (exception instanceof RevisionCompactedException compacted) {
+            return Problem.of(ProblemType.REVISION_COMPACTED, String.valueOf(compacted.getMessage()))
+                    .withMembers(json -> json.writeNumberProperty("compactRevision", compacted.compactRevision()));
         }
         if (exception instanceof RevisionInFutureException early) {
-            return RevisionProblems.of(early);
+            return Problem.of(ProblemType.REVISION_IN_FUTURE,
+                    early.getMessage() + " Use a revision from an earlier response, or wait for this one with min-revision.");
         }
+        return frameworkProblem(request, exception);
+    }
+
+    /** Handles the exceptions of Spring and Tomcat, and unexpected ones. */
+    private static Problem frameworkProblem(HttpServletRequest request, Exception exception) {
         if (exception instanceof HttpRequestMethodNotSupportedException refused) {
             String[] supported = refused.getSupportedMethods();
             if (supported != null && List.of(supported).equals(List.of("OPTIONS"))) {
@@ -148,7 +153,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
         Optional<HttpStatusCode> status = statusOf(exception);
         // Tomcat resolves .. before it picks a servlet, so a key that contains it can end up here.
         if (status.isPresent() && status.get().value() == HttpServletResponse.SC_NOT_FOUND) {
-            return KeyPath.problemOf(RawPath.of(request), limits.maxKeyBytes())
+            return KeyPath.problemOf(RawPath.of(request))
                     .orElseGet(() -> ContainerProblems.ofStatus(HttpServletResponse.SC_NOT_FOUND));
         }
         if (status.isPresent() && !status.get().is5xxServerError()) {

@@ -19,8 +19,8 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.SentFiles;
-import io.canvass.kv.http.request.ValueBody;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -36,6 +36,11 @@ import tools.jackson.core.json.JsonFactory;
  * {@link ProblemException} with 400 {@code invalid-request}. Not thread-safe.
  */
 public final class JsonReader implements AutoCloseable {
+    /** Has no limit on the length of numbers, because the bodies that it reads are small. */
+    private static final JsonFactory SMALL_BODIES = JsonFactory.builder()
+            .streamReadConstraints(StreamReadConstraints.builder().maxNumberLength(Integer.MAX_VALUE).build())
+            .build();
+
     private final String what;
     private final JsonParser json;
     private final List<String> place = new ArrayList<>();
@@ -57,6 +62,20 @@ public final class JsonReader implements AutoCloseable {
                 new UnmarkedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()
                         .onMalformedInput(CodingErrorAction.REPORT)
                         .onUnmappableCharacter(CodingErrorAction.REPORT))));
+    }
+
+    private JsonReader(JsonParser json) {
+        this.what = "The body";
+        this.json = json;
+    }
+
+    /** Reads a small body in UTF-8, UTF-16 or UTF-32. */
+    static JsonReader ofAnyUnicode(byte[] body) {
+        try {
+            return new JsonReader(SMALL_BODIES.createParser(ObjectReadContext.empty(), body));
+        } catch (JacksonException e) {
+            throw QueryParameters.invalid("The body is not JSON: " + Excerpt.ofMessage(e.getOriginalMessage()) + ".");
+        }
     }
 
     @Override
@@ -91,7 +110,7 @@ public final class JsonReader implements AutoCloseable {
             String name = guarded(json::currentName);
             if (!known.contains(name)) {
                 throw invalid("has the member '" + Excerpt.of(name) + "', which is not known here. Known: "
-                        + String.join(", ", known));
+                        + (known.isEmpty() ? "none" : String.join(", ", known)));
             }
             if (!seen.add(name)) {
                 throw invalid("has the member '" + name + "' more than once");
@@ -200,12 +219,12 @@ public final class JsonReader implements AutoCloseable {
             return step.get();
         } catch (StreamConstraintsException e) {
             throw Problem.of(ProblemType.VALUE_TOO_LARGE, subject() + " exceeds the size limit for keys and values. Nothing"
-                    + " was done. Store less, or raise " + ValueBody.LIMIT_PROPERTY + " on every node.")
-                    .withMembers(members -> members.writeStringProperty("property", ValueBody.LIMIT_PROPERTY))
-                    .ofLimit(ValueBody.LIMIT_PROPERTY)
+                    + " was done. Store less, or raise " + RequestBody.VALUE_LIMIT_PROPERTY + " on every node.")
+                    .withMembers(members -> members.writeStringProperty("property", RequestBody.VALUE_LIMIT_PROPERTY))
+                    .ofLimit(RequestBody.VALUE_LIMIT_PROPERTY)
                     .asException();
         } catch (JacksonException e) {
-            if (e.getCause() instanceof CharacterCodingException) {
+            if (e.getCause() instanceof CharacterCodingException || e.getLocation() == null) {
                 throw QueryParameters.invalid(what + " is not UTF-8.");
             }
             throw QueryParameters.invalid(what + " is not JSON at line " + e.getLocation().getLineNr() + ", column "

@@ -5,15 +5,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-import io.canvass.kv.http.problem.Excerpt;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.BodyStream;
+import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.SentFiles;
 import jakarta.servlet.http.HttpServletRequest;
-import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
 
 /** Reads an {@code application/x-ndjson} body of any length, one line at a time. Not thread-safe. */
@@ -26,7 +25,7 @@ public final class NdjsonLines {
 
     private static final int RAW_BESIDE = 4096;
 
-    private final BodyStream in;
+    private final RequestBody in;
     private final long maxLineBytes;
     /** The Content-Length, or -1 if it is unknown. */
     private final long length;
@@ -43,32 +42,10 @@ public final class NdjsonLines {
     }
 
     /** The line limit allows for the longest key and value, fully escaped. */
-    public NdjsonLines(HttpServletRequest request, ApiLimits limits) throws IOException {
-        this.in = BodyStream.ofLines(request);
+    public NdjsonLines(HttpServletRequest request, KvProperties settings) throws IOException {
+        this.in = RequestBody.ofLines(request);
         this.length = request.getContentLengthLong();
-        this.maxLineBytes = RAW_PER_BYTE * ((long) limits.maxValueBytes() + limits.maxKeyBytes()) + RAW_BESIDE;
-    }
-
-    /**
-     * A foreign page cannot send this type unasked.
-     *
-     * @throws ProblemException 415 {@code unsupported-media-type}
-     */
-    public static void requireType(HttpServletRequest request) {
-        String type = request.getContentType();
-        try {
-            if (type != null && MediaType.APPLICATION_NDJSON.isCompatibleWith(MediaType.parseMediaType(type))) {
-                return;
-            }
-        } catch (InvalidMediaTypeException e) {
-            // As any other type: told below.
-        }
-        throw Problem.of(ProblemType.UNSUPPORTED_MEDIA_TYPE, "The body has "
-                        + (type == null ? "no Content-Type" : "the Content-Type '" + Excerpt.of(type) + "'")
-                        + ", but must be " + MEDIA_TYPE + ", one JSON object on each line. Nothing was done. With curl, send it"
-                        + " by -H 'Content-Type: " + MEDIA_TYPE + "' --data-binary @FILE.")
-                .withHeader("Accept", MEDIA_TYPE)
-                .asException();
+        this.maxLineBytes = RAW_PER_BYTE * ((long) settings.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + RAW_BESIDE;
     }
 
     /** The number of the last line read, starting at 1 and including blank lines. */

@@ -30,8 +30,8 @@ public record Access(Function<HttpServletRequest, List<Need>> needs, boolean isO
     }
 
     /** Requires a right on the key in the path. */
-    public static Access toKey(Right right, int maxKeyBytes) {
+    public static Access toKey(Right right) {
         return new Access(
-                request -> List.of(Need.on(right, KeyPath.parse(RawPath.of(request), maxKeyBytes))), false, false);
+                request -> List.of(Need.on(right, KeyPath.parse(RawPath.of(request)))), false, false);
     }
 }

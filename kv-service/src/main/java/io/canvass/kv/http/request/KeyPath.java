@@ -1,7 +1,6 @@
 package io.canvass.kv.http.request;
 
 import java.nio.charset.StandardCharsets;
-import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,6 +20,9 @@ import io.canvass.raft.core.Bytes;
  * <p>{@code /v1/kv64/{base64url}} accepts any bytes in canonical base64url, with or without padding.
  */
 public final class KeyPath {
+    /** The maximum length of a key after decoding. */
+    public static final int MAX_KEY_BYTES = 1024;
+
     public static final String TEXT_ROOT = "/v1/kv/";
     static final String BASE64_ROOT = "/v1/kv64/";
     /** The paths of one key: as text and as base64url. */
@@ -34,13 +36,13 @@ public final class KeyPath {
      * @param rawPath the undecoded request URI, without the context path and the query
      * @throws ProblemException 400 {@code invalid-key}
      */
-    public static Bytes parse(String rawPath, int maxKeyBytes) {
+    public static Bytes parse(String rawPath) {
         requireNoParameters(rawPath);
         if (rawPath.startsWith(TEXT_ROOT)) {
-            return text(rawPath.substring(TEXT_ROOT.length()), maxKeyBytes);
+            return text(rawPath.substring(TEXT_ROOT.length()), MAX_KEY_BYTES);
         }
         if (rawPath.startsWith(BASE64_ROOT)) {
-            return base64(rawPath.substring(BASE64_ROOT.length()), maxKeyBytes);
+            return base64(rawPath.substring(BASE64_ROOT.length()));
         }
         if (rawPath.equals("/v1/kv64")) {
             throw invalid("The key is empty; a key has at least one byte.");
@@ -62,12 +64,12 @@ public final class KeyPath {
     }
 
     /** Diagnoses a path that never reached a handler. Returns empty if it has no key or a valid key. */
-    public static Optional<Problem> problemOf(String rawPath, int maxKeyBytes) {
+    public static Optional<Problem> problemOf(String rawPath) {
         if (!rawPath.startsWith(TEXT_ROOT) && !rawPath.startsWith(BASE64_ROOT)) {
             return Optional.empty();
         }
         try {
-            parse(rawPath, maxKeyBytes);
+            parse(rawPath);
             return Optional.empty();
         } catch (ProblemException e) {
             return Optional.of(e.problem());
@@ -92,22 +94,11 @@ public final class KeyPath {
         return Bytes.wrap(bytes);
     }
 
-    private static Bytes base64(String raw, int maxKeyBytes) {
-        String spelt = new String(decode(raw), StandardCharsets.ISO_8859_1);
-        byte[] bytes;
-        try {
-            bytes = Base64.getUrlDecoder().decode(spelt);
-        } catch (IllegalArgumentException e) {
-            throw invalid("The key in the path is not base64url (RFC 4648, section 5).");
-        }
-        requireLength(bytes, maxKeyBytes);
-        Base64.Encoder encoder = Base64.getUrlEncoder();
-        if (!spelt.equals(encoder.withoutPadding().encodeToString(bytes))
-                && !spelt.equals(encoder.encodeToString(bytes))) {
-            throw invalid("The key in the path is not canonical base64url: its last character carries bits that no"
-                    + " byte holds.");
-        }
-        return Bytes.wrap(bytes);
+    private static Bytes base64(String raw) {
+        Bytes key = Base64Url.decode(new String(decode(raw), StandardCharsets.ISO_8859_1))
+                .orElseThrow(() -> invalid("The key in the path is not canonical base64url (RFC 4648, section 5)."));
+        requireLength(key.array(), MAX_KEY_BYTES);
+        return key;
     }
 
     private static byte[] decode(String raw) {

@@ -29,11 +29,11 @@ public final class KeySpans {
      *
      * @throws ProblemException 400 {@code invalid-request}
      */
-    public static KeySpan of(QueryParameters query, int maxKeyBytes) {
-        Optional<Bytes> prefix = bytes(query, PREFIX, maxKeyBytes);
+    public static KeySpan of(QueryParameters query) {
+        Optional<Bytes> prefix = bytes(query, PREFIX, KeyPath.MAX_KEY_BYTES);
         // Allow one extra byte, so that a bound can lie just after the longest key.
-        Optional<Bytes> start = bytes(query, START, maxKeyBytes + 1);
-        Optional<Bytes> end = bytes(query, END, maxKeyBytes + 1);
+        Optional<Bytes> start = bytes(query, START, KeyPath.MAX_KEY_BYTES + 1);
+        Optional<Bytes> end = bytes(query, END, KeyPath.MAX_KEY_BYTES + 1);
         if (prefix.isPresent()) {
             query.requireAbsent("the prefix already defines the range", START, START_64, END, END_64);
             return KeySpan.prefix(prefix.get());

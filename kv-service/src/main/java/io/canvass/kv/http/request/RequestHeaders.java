@@ -3,6 +3,7 @@ package io.canvass.kv.http.request;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
@@ -15,6 +16,31 @@ import org.springframework.http.MediaType;
 /** Parses and validates request headers. {@link Condition} handles the conditional ones. */
 public final class RequestHeaders {
     private RequestHeaders() {}
+
+    /**
+     * Requires a JSON or NDJSON body. This also blocks cross-site forms, which cannot send these types.
+     *
+     * @throws ProblemException 415 {@code unsupported-media-type}; 400 if JSON is required and the header is malformed
+     */
+    public static void requireContentType(HttpServletRequest request, MediaType required) {
+        String type = request.getContentType();
+        boolean json = required.equals(MediaType.APPLICATION_JSON);
+        try {
+            if (type != null && required.isCompatibleWith(MediaType.parseMediaType(type))) {
+                return;
+            }
+        } catch (InvalidMediaTypeException e) {
+            if (json) {
+                throw QueryParameters.invalid(
+                        "The header Content-Type is '" + Excerpt.of(String.valueOf(type)) + "', which is not a media type.");
+            }
+        }
+        String found = type == null ? "no Content-Type" : "the Content-Type '" + Excerpt.of(type) + "'";
+        throw Problem.of(ProblemType.UNSUPPORTED_MEDIA_TYPE, "The body has " + found + ", but must be " + required
+                        + ". Nothing was done. With curl, add -H 'Content-Type: " + required + (json ? "'." : "' --data-binary @FILE."))
+                .withHeader("Accept", required.toString())
+                .asException();
+    }
 
     /**
      * Rejects a read whose {@code Accept} header excludes the served media type (RFC 9110, section 12.5.1). Writes skip this
@@ -48,7 +74,7 @@ public final class RequestHeaders {
     }
 
     /** The weight of the most specific range that includes the type; 0 if none does. */
-    private static double quality(String accept, MediaType served) {
+    public static double quality(String accept, MediaType served) {
         List<MediaType> ranges;
         try {
             ranges = MediaType.parseMediaTypes(accept);
@@ -73,16 +99,15 @@ public final class RequestHeaders {
      * {@code return} wins.
      */
     public static boolean prefersMinimal(HttpServletRequest request) {
-        if (request.getHeader("Prefer") == null) {
-            return false;
-        }
-        for (String preference : String.join(",", Collections.list(request.getHeaders("Prefer"))).split(",", -1)) {
-            String word = preference.split(";", 2)[0].replaceAll("[ \t\"]", "").toLowerCase(Locale.ROOT);
-            if (word.startsWith("return=")) {
-                return word.equals("return=minimal");
-            }
-        }
-        return false;
+        return request.getHeader("Prefer") != null && preferences(request, "return").findFirst().orElse("").equals("minimal");
+    }
+
+    /** Returns the values of one preference in the {@code Prefer} headers, in order and in lower case. */
+    public static Stream<String> preferences(HttpServletRequest request, String name) {
+        return Stream.of(String.join(",", Collections.list(request.getHeaders("Prefer"))).split(",", -1))
+                .map(preference -> preference.split(";", 2)[0].replaceAll("[ \t\"]", "").toLowerCase(Locale.ROOT))
+                .filter(preference -> preference.startsWith(name + "="))
+                .map(preference -> preference.substring(name.length() + 1));
     }
 
     /**

@@ -122,7 +122,7 @@ class FreshnessTest extends ApiTest {
         http.get("/v1/kv/a?timeout=1234ms");
         assertThat(store.lastTimeout()).isEqualTo(Duration.ofMillis(1234));
         http.get("/v1/kv?timeout=10s");
-        assertThat(store.lastTimeout()).isEqualTo(TestServer.SMALL.requestTimeout());
+        assertThat(store.lastTimeout()).isEqualTo(TestServer.SMALL.request().timeout());
     }
 
     @Test

@@ -1,12 +1,11 @@
 package io.canvass.kv.http.calls;
 
-import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.api.TestServer;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.AuthState;
@@ -20,7 +19,7 @@ class KeysInFlightTest {
     private static final int BOUND = 2;
 
     private final KeysInFlight keys = new KeysInFlight(
-            new WriteLimits(BOUND, 512, 1 << 20, 0, List.of()),
+            TestServer.settings("request.max-in-flight=" + BOUND),
             Security.off(() -> AuthState.EMPTY, new AuditLog(1, false, () -> 0)));
 
     private KeysInFlight.Hold hold(String key) {

@@ -16,8 +16,7 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.watch.WatchTimes;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LockRelease;
@@ -41,10 +40,9 @@ import static org.awaitility.Awaitility.await;
 /** Everything that waits ends within seconds once it is of no use. */
 @Timeout(120)
 class WaitsTest {
-    private static final ApiLimits PATIENT = new ApiLimits(64 * 1024, 1024, 100, 1000, 1 << 20, Duration.ofMinutes(5));
-    /** Nothing is sent on a stream by which its end could be noticed. */
-    private static final WatchTimes SILENT =
-            new WatchTimes(Duration.ofMinutes(5), Duration.ofMinutes(10), Duration.ofMinutes(5));
+    /** No timeout or progress event can end a wait during a test. */
+    private static final KvProperties PATIENT =
+            TestServer.settings("request.timeout=5m", "watch.progress-interval=5m", "raft.election-timeout=60s");
 
     private static final Duration SECONDS = Duration.ofSeconds(10);
 
@@ -104,7 +102,7 @@ class WaitsTest {
 
     @BeforeAll
     static void begin() {
-        shared = TestServer.start(PATIENT, List.of(SILENT));
+        shared = TestServer.start(PATIENT);
     }
 
     @AfterAll
@@ -135,7 +133,7 @@ class WaitsTest {
 
     @Test
     void whatWaitsEndsWhenTheNodeStopsAndSaysWhy() throws Exception {
-        TestServer server = TestServer.start(PATIENT, List.of(SILENT), "--server.shutdown=graceful",
+        TestServer server = TestServer.start(PATIENT, "--server.shutdown=graceful",
                 "--spring.lifecycle.timeout-per-shutdown-phase=60s");
         hold(server);
         Map<Kind, Socket> open = new EnumMap<>(Kind.class);

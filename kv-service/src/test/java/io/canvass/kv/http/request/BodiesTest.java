@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** Values of every length, announced or chunked, whole or cut off. */
 class BodiesTest extends ApiTest {
-    private static final int LIMIT = TestServer.SMALL.maxValueBytes();
+    private static final int LIMIT = TestServer.SMALL.value().maxBytes();
 
     @Test
     void aValueMayBeAsLongAsTheLimit() {
@@ -133,7 +133,7 @@ class BodiesTest extends ApiTest {
         MockHttpServletRequest request = new MockHttpServletRequest("PUT", "/v1/kv/a");
         request.setContent(new byte[100]);
         AtomicLong seconds = new AtomicLong();
-        return ValueBody.read(request, 1000, () -> TimeUnit.SECONDS.toNanos(seconds.getAndAdd(secondsPerLook)));
+        return RequestBody.value(request, 1000, () -> TimeUnit.SECONDS.toNanos(seconds.getAndAdd(secondsPerLook)));
     }
 
     @Test
@@ -163,7 +163,7 @@ class BodiesTest extends ApiTest {
         assertProblem(reply, 413, "value-too-large");
         assertOutcome(reply, "not-applied");
         assertThat(reply.json().path("limit").asInt()).isEqualTo(LIMIT);
-        assertThat(reply.json().path("property").asString()).isEqualTo(ValueBody.LIMIT_PROPERTY);
+        assertThat(reply.json().path("property").asString()).isEqualTo(RequestBody.VALUE_LIMIT_PROPERTY);
         assertThat(store.commands()).isEmpty();
     }
 
