@@ -1,8 +1,8 @@
-# HTTP. The API itself is io.canvass.kv.api; what has no property is in its server.TomcatSettings.
+# Tomcat options that have no Spring property are set in io.canvass.kv.server.TomcatSettings.
 server:
-  # Beyond this machine only with authentication, or where the operator says so: kv.security (docs/security.md).
+  # Listening on other addresses requires authentication or kv.security.insecure (docs/security.md).
   address: 127.0.0.1
-  # On Kubernetes, Boot would believe X-Forwarded-For of anyone in a private network: limits and the audit go by that address.
+  # On Kubernetes, Boot would trust X-Forwarded-For from any private address. Rate limits and audits need the real one.
   forward-headers-strategy: none
   # A key of 1024 bytes may be 3072 characters of percent-encoding, and If-Match may list revisions.
   max-http-request-header-size: 16KB
@@ -10,28 +10,27 @@ server:
     # An idle connection costs a file descriptor and some buffers, not a thread.
     max-connections: 10000
     accept-count: 1024
-    # Requests under way at once whose buffers, about 60 KB each, are kept to be used again. With Tomcat's 200, each one
-    # beyond makes and throws away its own.
+    # The number of request buffers (about 60 KB each) kept for reuse. Requests beyond this number allocate new ones.
     processor-cache: 512
-    # The time for a request's headers, and the longest pause within a body.
+    # The longest pause while a request is being received.
     connection-timeout: 20s
     keep-alive-timeout: 60s
-    # A client that speaks for hours on one connection is what we hope for.
+    # Long-lived connections are preferred, so their requests are not limited.
     max-keep-alive-requests: -1
-    # After a refusal, so much of the body is still read to keep the connection; beyond, it is closed.
+    # How much of a rejected request's body Tomcat reads to keep the connection open.
     max-swallow-size: 2MB
 spring:
   config:
-    # The files beside the jar, where the main class found them.
+    # The configuration files that the main class found next to the jar.
     import: "${canvass.beside-jar:}"
   lifecycle:
-    # For the requests under way when this node stops: longer than one may take (kv.request.timeout).
+    # Time for requests to finish at shutdown. It must exceed kv.request.timeout.
     timeout-per-shutdown-phase: 20s
   threads:
     virtual:
       enabled: true
   mvc:
-    # Otherwise a PUT by `curl -d` is taken for a form, and an empty value is stored (KV-API.md, section 9).
+    # Otherwise Spring would parse a PUT from `curl -d` as a form, and an empty value would be stored.
     formcontent:
       filter:
         enabled: false
@@ -49,9 +48,9 @@ spring:
       # No static files: an unknown path is 404 at once.
       add-mappings: false
 
-# Health, probes, metrics: OPERATIONS.md, sections 1 to 3. What a group shows is public; all else keeps Boot's default.
+# Health, probes and metrics (docs/monitoring.md). Only the cluster group always shows its details.
 management:
-  # Traces, by OTLP: docs/monitoring.md.
+  # OTLP trace export is off by default (docs/monitoring.md).
   tracing:
     export:
       enabled: false
@@ -61,7 +60,7 @@ management:
       "[service.instance.id]": "${kv.node.id:kv-1}"
   metrics:
     distribution:
-      # Requests by route, as our other histograms.
+      # The same buckets as the other latency histograms.
       slo:
         http.server.requests: 1ms,2500us,5ms,10ms,25ms,50ms,100ms,250ms,500ms,1s,2500ms,5s,10s
   endpoints:
@@ -82,46 +81,44 @@ management:
           include: readinessState,raftReady
           additional-path: "server:/readyz"
 
-# The description of the API, /v3/api-docs: openapi.yaml as it is, without what could be guessed from Java signatures.
+# /v3/api-docs serves openapi.yaml unchanged. Nothing is derived from Java signatures.
 springdoc:
   api-docs:
     version: openapi_3_1
   paths-to-match: /none
   override-with-generic-response: false
-  # It would take away what only a description mentions.
+  # Otherwise springdoc removes schemas that only a description mentions.
   remove-broken-reference-definitions: false
   enable-default-api-docs: true
 
-# Logs: our own lines, and the warnings of everybody else.
+# Canvass logs at info level, and libraries at warn level.
 logging:
-  # For whoever asks for JSON: logging.structured.format.console=ecs (docs/monitoring.md).
+  # Used for JSON logs: logging.structured.format.console=ecs (docs/monitoring.md).
   structured:
     ecs:
       service:
         name: canvass
-        # As kv.node.id is by default.
+        # kv-1 is the default of kv.node.id.
         node-name: "${kv.node.id:kv-1}"
     json:
       rename:
-        # Of the audit; event alone is an object there.
+        # Renames the audit log's field, because ECS defines event as an object.
         event: event.action
   pattern:
-    # The id of a request in brackets, on the lines of one.
+    # Lines logged during a request show its ID in brackets.
     console: "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}%replace( [%X{http.request.id}]){' \\[\\]', ''}: %msg%n%wEx"
   level:
     root: warn
     io.canvass: info
-    # Who changed what, and who was refused what (docs/security.md).
+    # The audit log of changes and denied requests (docs/security.md).
     canvass.audit: info
-    # Says what the failure report says, before it and at greater length.
+    # Its warning duplicates the startup failure report.
     org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext: error
-    # That the description of the API is served is meant so.
+    # It warns that /v3/api-docs is enabled, which is intended.
     org.springdoc.core.events.SpringDocAppInitializer: error
-    # springdoc warns that it cannot copy the API description, and then serves the original, which is correct.
-    org.springdoc.core.utils.SpringDocUtils: error
-    # Anyone can ask for paths that are not there, as often as they like.
+    # Any client could flood the log by requesting unknown paths.
     org.springframework.web.servlet.PageNotFound: error
-    # Anyone can send an Accept header that cannot be read.
+    # Any client could flood the log with malformed Accept headers.
     org.springframework.boot.webmvc.autoconfigure.WelcomePageHandlerMapping: error
-    # Oversized and broken frames at the peer port are counted and refused; no stack trace for each.
+    # Invalid frames on the peer port are rejected and counted, and need no stack trace.
     io.grpc.netty.shaded: error

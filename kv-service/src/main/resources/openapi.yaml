@@ -3,20 +3,20 @@ info:
   title: Canvass
   summary: A replicated key-value store over plain HTTP
   description: |
-    Every node answers every request: writes and linearizable reads go to the leader by themselves.
-    An error is `application/problem+json` (RFC 9457); its `type` is a page that the node serves. A failed write
-    says in `outcome` whether it may have happened: `not-applied` or `unknown`.
+    Any node accepts any request, and contacts the leader for writes and linearizable reads.
+    Errors are `application/problem+json` (RFC 9457), and their `type` links to a page on the node. For a failed write,
+    `outcome` is `not-applied` or `unknown`.
 
-    Every request may have a header `X-Request-Id`: 1 to 128 letters, digits and `. _ ~ : + / = @ -`. It then is the request's id
-    in `Kv-Request-Id`, in problems, in the log and in the audit, on the leader as well, and is answered in `X-Request-Id`.
-    In place of any other a fresh one is made.
+    A request may set its own ID in `X-Request-Id`: 1 to 128 letters, digits and `. _ ~ : + / = @ -`. The response returns
+    the ID in `X-Request-Id` and `Kv-Request-Id`. It also appears in problems, the audit log, and the logs of the node
+    and the leader. An invalid ID is replaced with a generated one.
   version: v1
   license:
     name: Apache 2.0
     identifier: Apache-2.0
 servers:
   - url: /
-# Where authentication is off, a node asks for neither.
+# The empty alternative applies when authentication is off.
 security:
   - token: []
   - certificate: []
@@ -25,9 +25,9 @@ tags:
   - name: keys
     description: Keys and values
   - name: transactions
-    description: Several keys at once
+    description: Operations on several keys
   - name: leases
-    description: What ends by itself
+    description: Expiry for keys and locks
   - name: locks
     description: Locks and elections
   - name: watching
@@ -37,14 +37,14 @@ tags:
   - name: operations
     description: Snapshots, compaction, version
   - name: security
-    description: Roles, tokens, client certificates, the audit
+    description: Roles, tokens, client certificates and the audit log
 paths:
   /v1/kv/{key}:
     parameters:
       - {$ref: '#/components/parameters/key'}
     get:
       tags: [keys]
-      summary: The value of a key, its entry or its history
+      summary: Read a key or its history
       operationId: getKey
       parameters:
         - {$ref: '#/components/parameters/format'}
@@ -63,10 +63,10 @@ paths:
         - {$ref: '#/components/parameters/Prefer'}
       responses:
         "200":
-          description: The value byte for byte; with format=json its Entry, with history=true its History, as application/json
+          description: The raw value. With format=json the response is a JSON Entry, and with history=true a JSON History
           content:
             application/octet-stream: {schema: {type: string, format: binary}}
-        "304": {description: The key stands as the tag says}
+        "304": {description: "The key still matches If-None-Match"}
         default: {$ref: '#/components/responses/Failure'}
     put:
       tags: [keys]
@@ -94,12 +94,12 @@ paths:
           description: Created
           content:
             application/json: {schema: {$ref: '#/components/schemas/Receipt'}}
-        "204": {description: Written; asked for by return=minimal}
-        "307": {description: The leader is elsewhere; asked for by Kv-Routing}
+        "204": {description: "Written, and the request had return=minimal"}
+        "307": {description: "Redirect to the leader, if Kv-Routing requested it"}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       tags: [keys]
-      summary: Delete a key; one that is not there is no error
+      summary: Delete a key; succeeds even if the key does not exist
       operationId: deleteKey
       parameters:
         - {$ref: '#/components/parameters/prev'}
@@ -110,18 +110,18 @@ paths:
         - {$ref: '#/components/parameters/Kv-Routing'}
       responses:
         "200":
-          description: How many were deleted
+          description: The number of deleted keys
           content:
             application/json: {schema: {$ref: '#/components/schemas/Deleted'}}
-        "204": {description: Done; asked for by return=minimal}
-        "307": {description: The leader is elsewhere; asked for by Kv-Routing}
+        "204": {description: "Deleted, and the request had return=minimal"}
+        "307": {description: "Redirect to the leader, if Kv-Routing requested it"}
         default: {$ref: '#/components/responses/Problem'}
   /v1/kv64/{key}:
     parameters:
       - {$ref: '#/components/parameters/key64'}
     get:
       tags: [keys]
-      summary: The value of a key, its entry or its history
+      summary: Read a key or its history
       operationId: getKey64
       parameters:
         - {$ref: '#/components/parameters/format'}
@@ -140,10 +140,10 @@ paths:
         - {$ref: '#/components/parameters/Prefer'}
       responses:
         "200":
-          description: The value byte for byte; with format=json its Entry, with history=true its History, as application/json
+          description: The raw value. With format=json the response is a JSON Entry, and with history=true a JSON History
           content:
             application/octet-stream: {schema: {type: string, format: binary}}
-        "304": {description: The key stands as the tag says}
+        "304": {description: "The key still matches If-None-Match"}
         default: {$ref: '#/components/responses/Failure'}
     put:
       tags: [keys]
@@ -171,12 +171,12 @@ paths:
           description: Created
           content:
             application/json: {schema: {$ref: '#/components/schemas/Receipt'}}
-        "204": {description: Written; asked for by return=minimal}
-        "307": {description: The leader is elsewhere; asked for by Kv-Routing}
+        "204": {description: "Written, and the request had return=minimal"}
+        "307": {description: "Redirect to the leader, if Kv-Routing requested it"}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       tags: [keys]
-      summary: Delete a key; one that is not there is no error
+      summary: Delete a key; succeeds even if the key does not exist
       operationId: deleteKey64
       parameters:
         - {$ref: '#/components/parameters/prev'}
@@ -187,16 +187,16 @@ paths:
         - {$ref: '#/components/parameters/Kv-Routing'}
       responses:
         "200":
-          description: How many were deleted
+          description: The number of deleted keys
           content:
             application/json: {schema: {$ref: '#/components/schemas/Deleted'}}
-        "204": {description: Done; asked for by return=minimal}
-        "307": {description: The leader is elsewhere; asked for by Kv-Routing}
+        "204": {description: "Deleted, and the request had return=minimal"}
+        "307": {description: "Redirect to the leader, if Kv-Routing requested it"}
         default: {$ref: '#/components/responses/Problem'}
   /v1/kv:
     get:
       tags: [keys]
-      summary: Keys of a range, page by page or as one stream
+      summary: List a range of keys, in pages or as a stream
       operationId: getRange
       parameters:
         - {$ref: '#/components/parameters/prefix'}
@@ -220,7 +220,7 @@ paths:
         - {$ref: '#/components/parameters/timeout'}
       responses:
         "200":
-          description: A page; as NDJSON the whole range
+          description: One page as JSON, or the whole range as NDJSON
           content:
             application/json: {schema: {$ref: '#/components/schemas/Page'}}
             application/x-ndjson: {schema: {type: string, format: binary}}
@@ -243,15 +243,15 @@ paths:
         - {$ref: '#/components/parameters/Kv-Routing'}
       responses:
         "200":
-          description: How many were deleted
+          description: The number of deleted keys
           content:
             application/json: {schema: {$ref: '#/components/schemas/Deleted'}}
-        "307": {description: The leader is elsewhere; asked for by Kv-Routing}
+        "307": {description: "Redirect to the leader, if Kv-Routing requested it"}
         default: {$ref: '#/components/responses/Problem'}
   /v1/txn:
     post:
       tags: [transactions]
-      summary: Compare, then one of two lists of operations, in one revision
+      summary: Compare keys, then run one of two lists of operations atomically
       operationId: transact
       parameters:
         - {$ref: '#/components/parameters/on-fail'}
@@ -263,15 +263,15 @@ paths:
           application/json: {schema: {$ref: '#/components/schemas/Txn'}}
       responses:
         "200":
-          description: What was done
+          description: The result of each operation
           content:
             application/json: {schema: {$ref: '#/components/schemas/TxnDone'}}
-        "307": {description: The leader is elsewhere; asked for by Kv-Routing}
+        "307": {description: "Redirect to the leader, if Kv-Routing requested it"}
         default: {$ref: '#/components/responses/Problem'}
   /v1/batch:
     post:
       tags: [transactions]
-      summary: Single operations, each for itself, a line each
+      summary: Run independent operations, one per line
       operationId: batch
       parameters:
         - {$ref: '#/components/parameters/Idempotency-Key'}
@@ -281,14 +281,14 @@ paths:
           application/x-ndjson: {schema: {type: string, format: binary}}
       responses:
         "200":
-          description: A line for each
+          description: One result per line
           content:
             application/x-ndjson: {schema: {type: string, format: binary}}
         default: {$ref: '#/components/responses/Problem'}
   /v1/export:
     get:
       tags: [transactions]
-      summary: All keys of a prefix at one revision, a line each
+      summary: Export the keys with a prefix at one revision
       operationId: exportKeys
       parameters:
         - {$ref: '#/components/parameters/prefix'}
@@ -301,14 +301,14 @@ paths:
         - {$ref: '#/components/parameters/timeout'}
       responses:
         "200":
-          description: A header, the keys, and an end
+          description: A header line, one line per key, and a trailer line
           content:
             application/x-ndjson: {schema: {type: string, format: binary}}
         default: {$ref: '#/components/responses/Failure'}
   /v1/import:
     post:
       tags: [transactions]
-      summary: Write what an export has
+      summary: Import the keys from an export
       operationId: importKeys
       parameters:
         - {$ref: '#/components/parameters/Idempotency-Key'}
@@ -318,7 +318,7 @@ paths:
           application/x-ndjson: {schema: {type: string, format: binary}}
       responses:
         "200":
-          description: How many were written
+          description: The number of imported keys
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
@@ -327,7 +327,7 @@ paths:
       - {$ref: '#/components/parameters/name'}
     get:
       tags: [keys]
-      summary: The value of a counter
+      summary: Read a counter
       operationId: getCounter
       parameters:
         - {$ref: '#/components/parameters/consistency'}
@@ -339,7 +339,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     post:
       tags: [keys]
-      summary: Add to a counter; one that is not there is 0
+      summary: Add to a counter; a new counter starts at 0
       operationId: addToCounter
       parameters:
         - {$ref: '#/components/parameters/add'}
@@ -367,14 +367,14 @@ paths:
         - {$ref: '#/components/parameters/Kv-Routing'}
       responses:
         "200":
-          description: How many were deleted
+          description: The number of deleted keys
           content:
             application/json: {schema: {$ref: '#/components/schemas/Deleted'}}
         default: {$ref: '#/components/responses/Problem'}
   /v1/compact:
     post:
       tags: [operations]
-      summary: Let go of history below a revision
+      summary: Delete the history below a revision
       operationId: compact
       parameters:
         - {$ref: '#/components/parameters/Idempotency-Key'}
@@ -391,7 +391,7 @@ paths:
   /v1/auth/whoami:
     get:
       tags: [security]
-      summary: Who the request comes from, and what they may do
+      summary: Show the caller's identity and rights
       operationId: whoAmI
       responses:
         "200":
@@ -402,11 +402,11 @@ paths:
   /v1/auth/roles:
     get:
       tags: [security]
-      summary: All roles, page by page
+      summary: List roles
       operationId: getRoles
       parameters:
         - {$ref: '#/components/parameters/limit'}
-        - {name: after, in: query, description: Only those behind this name, schema: {type: string}}
+        - {name: after, in: query, description: Return only names after this one, schema: {type: string}}
       responses:
         "200":
           description: A page
@@ -416,7 +416,7 @@ paths:
   /v1/auth/roles/{name}:
     get:
       tags: [security]
-      summary: One role
+      summary: Read a role
       operationId: getRole
       parameters:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
@@ -428,7 +428,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     put:
       tags: [security]
-      summary: Make a role, or change what it grants
+      summary: Create or replace a role
       operationId: putRole
       parameters:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
@@ -444,7 +444,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     delete:
       tags: [security]
-      summary: Delete a role that nobody has
+      summary: Delete an unused role
       operationId: deleteRole
       parameters:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
@@ -457,11 +457,11 @@ paths:
   /v1/auth/tokens:
     get:
       tags: [security]
-      summary: All tokens, without their secrets, page by page
+      summary: List tokens, without their secrets
       operationId: getTokens
       parameters:
         - {$ref: '#/components/parameters/limit'}
-        - {name: after, in: query, description: Only those behind this name, schema: {type: string}}
+        - {name: after, in: query, description: Return only names after this one, schema: {type: string}}
       responses:
         "200":
           description: A page
@@ -470,7 +470,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     post:
       tags: [security]
-      summary: Make a token, which is shown once
+      summary: Create a token; its secret is shown only once
       operationId: makeToken
       requestBody:
         required: true
@@ -485,7 +485,7 @@ paths:
   /v1/auth/tokens/{name}:
     get:
       tags: [security]
-      summary: One token, without its secret
+      summary: Read a token, without its secret
       operationId: getToken
       parameters:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
@@ -510,7 +510,7 @@ paths:
   /v1/auth/tokens/{name}/rotate:
     post:
       tags: [security]
-      summary: Give a token a new secret; the one before counts for a while
+      summary: Rotate a token's secret; the old secret stays valid during the overlap
       operationId: rotateToken
       parameters:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
@@ -526,11 +526,11 @@ paths:
   /v1/auth/certificates:
     get:
       tags: [security]
-      summary: All client certificates that name a principal, page by page
+      summary: List registered client certificates
       operationId: getCertificates
       parameters:
         - {$ref: '#/components/parameters/limit'}
-        - {name: after, in: query, description: Only those behind this name, schema: {type: string}}
+        - {name: after, in: query, description: Return only names after this one, schema: {type: string}}
       responses:
         "200":
           description: A page
@@ -540,7 +540,7 @@ paths:
   /v1/auth/certificates/{name}:
     get:
       tags: [security]
-      summary: One of them
+      summary: Read a registered client certificate
       operationId: getCertificate
       parameters:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
@@ -552,7 +552,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     put:
       tags: [security]
-      summary: Say who a client certificate is
+      summary: Register a client certificate as a principal
       operationId: putCertificate
       parameters:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
@@ -568,7 +568,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     delete:
       tags: [security]
-      summary: Forget it
+      summary: Unregister a client certificate
       operationId: deleteCertificate
       parameters:
         - {name: name, in: path, required: true, schema: {type: string, pattern: "^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$"}}
@@ -581,11 +581,11 @@ paths:
   /v1/audit:
     get:
       tags: [security]
-      summary: The newest changes and refusals of this node
+      summary: List this node's recent audit entries
       operationId: getAudit
       parameters:
         - {$ref: '#/components/parameters/limit'}
-        - {name: after, in: query, description: Only entries behind this sequence, schema: {type: integer, format: int64, minimum: 0}}
+        - {name: after, in: query, description: Return only entries after this sequence number, schema: {type: integer, format: int64, minimum: 0}}
       responses:
         "200":
           description: The entries, oldest first
@@ -595,7 +595,7 @@ paths:
   /v1/leases:
     get:
       tags: [leases]
-      summary: All leases, page by page
+      summary: List leases
       operationId: getLeases
       parameters:
         - {$ref: '#/components/parameters/limit'}
@@ -609,7 +609,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     post:
       tags: [leases]
-      summary: Make a lease
+      summary: Create a lease
       operationId: grantLease
       parameters:
         - {$ref: '#/components/parameters/Idempotency-Key'}
@@ -628,7 +628,7 @@ paths:
       - {$ref: '#/components/parameters/leaseId'}
     get:
       tags: [leases]
-      summary: A lease, and what is attached to it
+      summary: Read a lease and its keys
       operationId: getLease
       parameters:
         - {$ref: '#/components/parameters/keys'}
@@ -643,13 +643,13 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     delete:
       tags: [leases]
-      summary: End a lease and what is attached to it
+      summary: Revoke a lease, and delete its keys and locks
       operationId: revokeLease
       parameters:
         - {$ref: '#/components/parameters/Idempotency-Key'}
       responses:
         "200":
-          description: What ended
+          description: The lease was revoked
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
@@ -658,7 +658,7 @@ paths:
       - {$ref: '#/components/parameters/leaseId'}
     post:
       tags: [leases]
-      summary: Keep a lease alive for its TTL from now on
+      summary: Renew a lease for its full TTL
       operationId: keepLeaseAlive
       responses:
         "200":
@@ -671,7 +671,7 @@ paths:
       - {$ref: '#/components/parameters/name'}
     get:
       tags: [locks]
-      summary: Who holds the lock, and who waits
+      summary: Show the lock's holder and waiters
       operationId: getLock
       parameters:
         - {$ref: '#/components/parameters/limit'}
@@ -684,7 +684,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     put:
       tags: [locks]
-      summary: Take the lock, wait for it, or renew
+      summary: Acquire, wait for or renew a lock
       operationId: takeLock
       parameters:
         - {$ref: '#/components/parameters/wait'}
@@ -699,20 +699,20 @@ paths:
           content:
             application/json: {schema: {$ref: '#/components/schemas/Holder'}}
         "201":
-          description: Taken
+          description: Acquired
           content:
             application/json: {schema: {$ref: '#/components/schemas/Holder'}}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       tags: [locks]
-      summary: Give the lock back, or stop waiting
+      summary: Release a lock, or leave its queue
       operationId: releaseLock
       parameters:
         - {$ref: '#/components/parameters/If-Match'}
         - {$ref: '#/components/parameters/Idempotency-Key'}
       responses:
         "200":
-          description: Who holds it now
+          description: The current holder
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
@@ -721,7 +721,7 @@ paths:
       - {$ref: '#/components/parameters/name'}
     get:
       tags: [watching]
-      summary: The queue of the lock, after each change
+      summary: Watch a lock's queue
       operationId: watchLock
       parameters:
         - {$ref: '#/components/parameters/require-leader'}
@@ -738,7 +738,7 @@ paths:
       - {$ref: '#/components/parameters/name'}
     get:
       tags: [locks]
-      summary: Who holds the election, and who waits
+      summary: Show the election's leader and waiting candidates
       operationId: getElection
       parameters:
         - {$ref: '#/components/parameters/limit'}
@@ -751,7 +751,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     put:
       tags: [locks]
-      summary: Take the election, wait for it, or renew
+      summary: Campaign in an election, or renew leadership
       operationId: takeElection
       parameters:
         - {$ref: '#/components/parameters/wait'}
@@ -766,20 +766,20 @@ paths:
           content:
             application/json: {schema: {$ref: '#/components/schemas/Holder'}}
         "201":
-          description: Taken
+          description: Acquired
           content:
             application/json: {schema: {$ref: '#/components/schemas/Holder'}}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       tags: [locks]
-      summary: Give the election back, or stop waiting
+      summary: Resign, or leave the election's queue
       operationId: releaseElection
       parameters:
         - {$ref: '#/components/parameters/If-Match'}
         - {$ref: '#/components/parameters/Idempotency-Key'}
       responses:
         "200":
-          description: Who holds it now
+          description: The current holder
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
@@ -788,7 +788,7 @@ paths:
       - {$ref: '#/components/parameters/name'}
     get:
       tags: [watching]
-      summary: The queue of the election, after each change
+      summary: Watch an election's queue
       operationId: watchElection
       parameters:
         - {$ref: '#/components/parameters/require-leader'}
@@ -803,7 +803,7 @@ paths:
   /v1/watch:
     get:
       tags: [watching]
-      summary: Every change of a range, in order, from a revision on
+      summary: Watch the changes to a key or range, in order
       operationId: watch
       parameters:
         - {$ref: '#/components/parameters/key-q'}
@@ -836,7 +836,7 @@ paths:
   /v1/cluster:
     get:
       tags: [cluster]
-      summary: The cluster as the leader sees it, or this node
+      summary: Show the cluster's status, from the leader if it is reachable
       operationId: getCluster
       responses:
         "200":
@@ -848,11 +848,11 @@ paths:
   /v1/cluster/members:
     get:
       tags: [cluster]
-      summary: The members, and the configuration that names them
+      summary: List members
       operationId: getMembers
       responses:
         "200":
-          description: The configuration in force and its members
+          description: The current configuration and its members
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Cluster'}
@@ -887,7 +887,7 @@ paths:
       - {$ref: '#/components/parameters/memberId'}
     get:
       tags: [cluster]
-      summary: One member
+      summary: Read a member
       operationId: getMember
       responses:
         "200":
@@ -919,7 +919,7 @@ paths:
         default: {$ref: '#/components/responses/Problem'}
     delete:
       tags: [cluster]
-      summary: Remove a member; a leader hands over first
+      summary: Remove a member; a leader transfers leadership first
       operationId: removeMember
       parameters:
         - {$ref: '#/components/parameters/dryRun'}
@@ -958,7 +958,7 @@ paths:
       - {$ref: '#/components/parameters/memberId'}
     post:
       tags: [cluster]
-      summary: Give up a lost disk for the new one of the same node, in one step
+      summary: Replace a member's lost data directory with its new one
       operationId: replaceMember
       parameters:
         - {$ref: '#/components/parameters/dryRun'}
@@ -982,11 +982,11 @@ paths:
       - {$ref: '#/components/parameters/memberId'}
     get:
       tags: [cluster]
-      summary: Whether the cluster does without this member
+      summary: Check whether a member can be stopped safely
       operationId: isSafeToStop
       responses:
         "200":
-          description: It does
+          description: The member can be stopped
           content:
             application/json:
               schema: {type: object}
@@ -995,7 +995,7 @@ paths:
   /v1/cluster/leader:
     post:
       tags: [cluster]
-      summary: Hand leadership to a voter, or to the best
+      summary: Transfer leadership to the given voter, or to the most suitable one
       operationId: transferLeadership
       parameters:
         - {$ref: '#/components/parameters/dryRun'}
@@ -1014,7 +1014,7 @@ paths:
   /v1/snapshot:
     get:
       tags: [operations]
-      summary: One consistent snapshot of the state, as a file
+      summary: Download a consistent snapshot
       operationId: getSnapshot
       parameters:
         - {$ref: '#/components/parameters/consistency'}
@@ -1031,7 +1031,7 @@ paths:
   /v1/snapshot/verify:
     post:
       tags: [operations]
-      summary: Check a snapshot without keeping it
+      summary: Verify a snapshot without storing it
       operationId: verifySnapshot
       requestBody:
         required: true
@@ -1039,7 +1039,7 @@ paths:
           application/octet-stream: {schema: {type: string, format: binary}}
       responses:
         "200":
-          description: It is sound; what is in it
+          description: The snapshot is valid; the response summarizes its contents
           content:
             application/json:
               schema: {type: object}
@@ -1047,24 +1047,24 @@ paths:
   /v1/alarms:
     get:
       tags: [operations]
-      summary: What the members would have an operator look at
-      description: All members are asked at once, from any node; no leader is needed. Who does not answer is silent.
+      summary: List the alarms of all members
+      description: The node queries all members in parallel and needs no leader. Members that do not respond are listed in `silent`.
       operationId: getAlarms
       responses:
         "200":
-          description: The alarms, perhaps none
+          description: The alarms, if any
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Alarms'}
         default: {$ref: '#/components/responses/Problem'}
     delete:
       tags: [operations]
-      summary: Forget what is only remembered, because it was seen
-      description: What is still so stays an alarm. Safe to repeat.
+      summary: Clear alarms whose cause has ended
+      description: Alarms whose cause persists stay active. Safe to repeat.
       operationId: disarmAlarms
       responses:
         "200":
-          description: What was forgotten, and what is left
+          description: The cleared and the remaining alarms
           content:
             application/json:
               schema: {$ref: '#/components/schemas/Alarms'}
@@ -1072,7 +1072,7 @@ paths:
   /:
     options:
       tags: [operations]
-      summary: Whether this node is ready, as `/readyz` says. HAProxy asks so by default
+      summary: Check readiness like `/readyz`; this is HAProxy's default health check
       operationId: checkRoot
       security: []
       responses:
@@ -1081,7 +1081,7 @@ paths:
   /v1/version:
     get:
       tags: [operations]
-      summary: The version of this node
+      summary: Show this node's version
       operationId: getVersion
       responses:
         "200":
@@ -1089,28 +1089,28 @@ paths:
           content:
             application/json:
               schema:
-                description: version, of the node, and java, of its JVM
+                description: Contains the Canvass version in `version` and the JVM version in `java`
                 type: object
-                # Not as properties: one called java hides the package of that name in generated code.
+                # A map, because a property named java would hide the java package in generated code.
                 additionalProperties: {type: string}
                 examples: [{version: 0.1.0, java: 25.0.3+9-LTS}]
         default: {$ref: '#/components/responses/Problem'}
   /problems:
     get:
       tags: [operations]
-      summary: All kinds of errors
+      summary: List all error types
       operationId: getProblems
       security: []
       responses:
         "200":
-          description: A line each
+          description: One line per type
           content:
             text/plain: {schema: {type: string}}
         default: {$ref: '#/components/responses/Problem'}
   /problems/{name}:
     get:
       tags: [operations]
-      summary: What an error means, and what to do
+      summary: Explain an error type
       operationId: getProblem
       security: []
       parameters:
@@ -1126,7 +1126,7 @@ components:
     token:
       type: http
       scheme: bearer
-      description: 'The token of a principal: `Authorization: Bearer cvt_…`. Made by POST /v1/auth/tokens'
+      description: 'Send `Authorization: Bearer cvt_…`. Create tokens with POST /v1/auth/tokens'
     certificate:
       type: mutualTLS
       description: A client certificate that names a principal
@@ -1139,12 +1139,12 @@ components:
     dryRun:
       name: dry-run
       in: query
-      description: Say what would be done or refused, and do nothing
+      description: Report the result without changing anything
       schema: {type: boolean, default: false}
     force:
       name: force
       in: query
-      description: Do it though it looks wrong
+      description: Skip the safety checks
       schema: {type: boolean, default: false}
     consistency:
       name: consistency
@@ -1156,8 +1156,8 @@ components:
       in: path
       required: true
       description: >-
-        1 to 1024 bytes of UTF-8 without control characters, '\' and empty or dotted segments; slashes are welcome. Keys that begin or
-        end with a slash are named by /v1/kv64
+        1 to 1024 bytes of UTF-8. Slashes are allowed. Control characters, '\', empty segments and dot segments are not.
+        Use /v1/kv64 for a key that begins or ends with a slash
       schema: {type: string}
     key64:
       name: key
@@ -1169,7 +1169,7 @@ components:
       name: name
       in: path
       required: true
-      description: Spelt as keys are
+      description: Follows the same rules as a key
       schema: {type: string}
     leaseId:
       name: id
@@ -1179,17 +1179,17 @@ components:
     format:
       name: format
       in: query
-      description: The entry as JSON in place of the value
+      description: Return the entry as JSON instead of the raw value
       schema: {type: string, enum: [json]}
     history:
       name: history
       in: query
-      description: The versions of the key that are kept, newest first
+      description: Return the key's retained versions, newest first
       schema: {type: boolean, default: false}
     limit:
       name: limit
       in: query
-      description: At most so many items
+      description: Maximum number of items
       schema: {type: integer, minimum: 1, maximum: 1000, default: 100}
     before:
       name: before
@@ -1199,7 +1199,7 @@ components:
     wait:
       name: wait
       in: query
-      description: Wait so long for a change, or for a lock
+      description: Maximum time to wait for a change or a lock
       schema: {$ref: '#/components/schemas/Duration'}
     consistency-of-stream:
       name: consistency
@@ -1209,42 +1209,42 @@ components:
     max-staleness:
       name: max-staleness
       in: query
-      description: 'Of a local read: how long ago the leader may have been heard'
+      description: For local reads, the maximum time since the node heard from the leader
       schema: {$ref: '#/components/schemas/Duration'}
     max-lag:
       name: max-lag
       in: query
-      description: 'Of a local read: how many entries may be missing'
+      description: For local reads, the maximum number of missing log entries
       schema: {type: integer, format: int64, minimum: 0}
     min-revision:
       name: min-revision
       in: query
-      description: Wait until the store has come to this revision
+      description: Wait until the store has reached this revision
       schema: {type: integer, format: int64, minimum: 1}
     revision:
       name: revision
       in: query
-      description: As it stood at this revision
+      description: Read at this revision
       schema: {type: integer, format: int64, minimum: 1}
     timeout:
       name: timeout
       in: query
-      description: How long the read may take, at most the server's own bound
+      description: Timeout for the read, up to kv.request.timeout
       schema: {$ref: '#/components/schemas/Duration'}
     prev:
       name: prev
       in: query
-      description: Show what was there before
+      description: Include the previous entry
       schema: {type: boolean, default: false}
     ttl:
       name: ttl
       in: query
-      description: The key ends by itself after so long
+      description: Delete the key after this time
       schema: {$ref: '#/components/schemas/Duration'}
     ttl-of-counter:
       name: ttl
       in: query
-      description: A counter that this request creates ends by itself after so long. One that exists keeps its life
+      description: If this request creates the counter, delete it after this time. An existing counter keeps its TTL
       schema: {$ref: '#/components/schemas/Duration'}
     lease:
       name: lease
@@ -1254,92 +1254,92 @@ components:
     prefix:
       name: prefix
       in: query
-      description: Keys that begin so
+      description: Key prefix
       schema: {type: string}
     prefix64:
       name: prefix64
       in: query
-      description: Keys that begin so; base64url
+      description: Key prefix, as base64url
       schema: {type: string}
     start:
       name: start
       in: query
-      description: From this key on, inclusive
+      description: Start of the range, inclusive
       schema: {type: string}
     start64:
       name: start64
       in: query
-      description: From this key on, inclusive; base64url
+      description: Start of the range, inclusive, as base64url
       schema: {type: string}
     end:
       name: end
       in: query
-      description: Up to this key, exclusive
+      description: End of the range, exclusive
       schema: {type: string}
     end64:
       name: end64
       in: query
-      description: Up to this key, exclusive; base64url
+      description: End of the range, exclusive, as base64url
       schema: {type: string}
     max-bytes:
       name: max-bytes
       in: query
-      description: At most so many bytes of keys and values on a page
+      description: Maximum size of the keys and values in a page, in bytes
       schema: {type: integer, minimum: 1}
     cursor:
       name: cursor
       in: query
-      description: Go on where the page before ended
+      description: Continue after the previous page
       schema: {type: string}
     reverse:
       name: reverse
       in: query
-      description: From the last key to the first
+      description: Return keys in descending order
       schema: {type: boolean, default: false}
     keys-only:
       name: keys-only
       in: query
-      description: Without values
+      description: Omit the values
       schema: {type: boolean, default: false}
     count-only:
       name: count-only
       in: query
-      description: Only how many there are
+      description: Return only the number of keys
       schema: {type: boolean, default: false}
     separator:
       name: separator
       in: query
-      description: Show keys that have it after the prefix as one folder
+      description: Group keys into folders at the first separator after the prefix
       schema: {type: string}
     all:
       name: all
       in: query
-      description: All keys of the store
+      description: Delete every key in the store
       schema: {type: boolean, default: false}
     partial:
       name: partial
       in: query
-      description: As many as one entry of the log may delete, in place of a refusal
+      description: If the range is too large for one request, delete part of it instead of failing
       schema: {type: boolean, default: false}
     on-fail:
       name: on-fail
       in: query
-      description: Answer so where the comparisons do not hold
+      description: Status to return if a comparison fails
       schema: {type: integer, enum: [412]}
     add:
       name: add
       in: query
-      description: How much; may be negative
+      description: Amount to add; may be negative
       schema: {type: integer, format: int64}
     min:
       name: min
       in: query
-      description: Refuse to go below
+      description: Fail if the result would be below this value
       schema: {type: integer, format: int64}
     max:
       name: max
       in: query
-      description: Refuse to go above
+      description: Fail if the result would be above this value
       schema: {type: integer, format: int64}
     keys:
       name: keys
@@ -1349,32 +1349,32 @@ components:
     key-q:
       name: key
       in: query
-      description: This key alone
+      description: Watch only this key
       schema: {type: string}
     key64-q:
       name: key64
       in: query
-      description: This key alone; base64url
+      description: Watch only this key, given as base64url
       schema: {type: string}
     from-revision:
       name: from-revision
       in: query
-      description: From this revision on, inclusive
+      description: First revision to send
       schema: {type: integer, format: int64, minimum: 1}
     initial:
       name: initial
       in: query
-      description: First what is there
+      description: Send the existing keys first
       schema: {type: boolean, default: false}
     events:
       name: events
       in: query
-      description: put, delete or both; a comma between
+      description: Comma-separated event types (put, delete)
       schema: {type: string}
     progress:
       name: progress
       in: query
-      description: 'Send progress so often, from 1s to 60s. Without it: kv.watch.progress-interval, 15s'
+      description: Interval between progress events, from 1s to 60s. The default is kv.watch.progress-interval (15s)
       schema: {$ref: '#/components/schemas/Duration'}
     require-leader:
       name: require-leader
@@ -1384,17 +1384,17 @@ components:
     If-Match:
       name: If-Match
       in: header
-      description: ETags of which one must be the key's; * for one that exists
+      description: The key must have one of these ETags; * means that it must exist
       schema: {type: string}
     If-None-Match:
       name: If-None-Match
       in: header
-      description: ETags of which none may be the key's; * for one that does not exist
+      description: The key must have none of these ETags; * means that it must not exist
       schema: {type: string}
     Idempotency-Key:
       name: Idempotency-Key
       in: header
-      description: Sent again with the same key, the request is answered as the first time and done once
+      description: A retry with the same key returns the first result and is not applied again
       schema: {type: string}
     Prefer:
       name: Prefer
@@ -1404,16 +1404,16 @@ components:
     Kv-Routing:
       name: Kv-Routing
       in: header
-      description: 'forward, local or redirect: what a node does with a write that does not lead'
+      description: 'How a follower handles a write: forward (the default), redirect (307) or local (421)'
       schema: {type: string}
     Last-Event-ID:
       name: Last-Event-ID
       in: header
-      description: Go on behind this event
+      description: Resume after this event
       schema: {type: string}
   headers:
     Kv-Revision:
-      description: The revision that last wrote the key, or of the whole answer
+      description: The revision of the key's last write, or the revision that the response reflects
       schema: {type: integer, format: int64}
   responses:
     Problem:
@@ -1421,15 +1421,15 @@ components:
       content:
         application/problem+json:
           schema: {$ref: '#/components/schemas/Problem'}
-    # Where the answer is no JSON: generated clients that know of a JSON type ask for that alone.
+    # For operations that do not return JSON. If a JSON type were listed, generated clients would accept only that type.
     Failure:
       description: Refused or failed; a Problem as application/problem+json
     Changed:
-      description: Done, or with dry-run what would be done
+      description: The change that was made, or that a dry run would make
       content:
         application/json:
           schema: {type: object}
-  # Answers allow other members: later releases add some, and strict clients refuse what is not allowed.
+  # Responses allow additional members, so that strict clients accept the members that later releases add.
   schemas:
     Alarm:
       type: object
@@ -1439,13 +1439,13 @@ components:
         node: {$ref: '#/components/schemas/NodeId'}
         code: {type: string, examples: [DISK_LOW]}
         detail: {type: string}
-        remembered: {type: boolean, description: Whether it is over and stays until it is disarmed}
+        remembered: {type: boolean, description: True if the cause has ended and the alarm only waits to be cleared}
     Alarms:
       type: object
       additionalProperties: true
       required: [alarms, silent]
       properties:
-        disarmed: {type: array, items: {$ref: '#/components/schemas/Alarm'}, description: After DELETE}
+        disarmed: {type: array, items: {$ref: '#/components/schemas/Alarm'}, description: The alarms that DELETE cleared}
         alarms: {type: array, items: {$ref: '#/components/schemas/Alarm'}}
         silent:
           type: array
@@ -1526,7 +1526,7 @@ components:
         else: {type: array, items: {$ref: '#/components/schemas/Operation'}}
     Compare:
       type: object
-      description: One key, and exists or one relation (eq, ne, gt, gte, lt, lte) of revision, createRevision, version, value or lease
+      description: Tests whether a key exists, or compares its revision, createRevision, version, value or lease using eq, ne, gt, gte, lt or lte
       examples: [{key: a, revision: {eq: 17}}, {key: b, exists: false}, {key: c, value: {eq: x}}]
     Operation:
       type: object
@@ -1566,7 +1566,7 @@ components:
       required: [token, lease]
       properties:
         name: {type: string}
-        token: {type: integer, format: int64, description: 'The fencing token: of two holders the later has the higher'}
+        token: {type: integer, format: int64, description: 'The fencing token. Each new holder gets a higher one'}
         lease: {type: string}
         expiresInMs: {oneOf: [{type: integer, format: int64}, {type: 'null'}]}
     Queue:

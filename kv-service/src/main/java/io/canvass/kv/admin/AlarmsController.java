@@ -6,30 +6,35 @@ import java.util.List;
 import io.canvass.kv.admin.ClusterAlarms.Member;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.Requires;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.Alarm;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.DeleteMapping;
-import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/alarms}: lists and clears the alarms of all members. */
-@Controller
-final class AlarmsController {
+@Component
+final class AlarmsController implements Endpoints {
     private final AdminCalls calls;
 
     AlarmsController(AdminCalls calls) {
         this.calls = calls;
     }
 
-    @Requires(Right.MONITOR)
-    @GetMapping("/v1/alarms")
-    void list(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.control("/v1/alarms", "GET", Access.to(Right.MONITOR), this::list)
+                        .and("DELETE", Access.to(Right.ADMIN), this::disarm));
+    }
+
+    private void list(HttpServletRequest request, HttpServletResponse response) throws IOException {
         MemberRequests.requireNoParameters(request);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
         List<Member> members = calls.alarms(false);
@@ -39,9 +44,7 @@ final class AlarmsController {
         }));
     }
 
-    @Requires(Right.ADMIN)
-    @DeleteMapping("/v1/alarms")
-    void disarm(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private void disarm(HttpServletRequest request, HttpServletResponse response) throws IOException {
         MemberRequests.bare(request, List.of());
         List<Member> members = calls.alarms(true);
         send(request, response, KvJson.object(json -> {

@@ -1,14 +1,17 @@
 package io.canvass.kv.admin;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.Requires;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
@@ -21,16 +24,11 @@ import io.canvass.proto.kv.v1.SafeToStop;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.DeleteMapping;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PatchMapping;
-import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.stereotype.Component;
 
 /** {@code /v1/cluster}: shows and changes the membership, and transfers leadership. */
-@Controller
-final class ClusterController {
+@Component
+final class ClusterController implements Endpoints {
     private static final String ACCEPT_ADVICE = "Accept it or */*.";
     private final AdminCalls calls;
 
@@ -38,17 +36,29 @@ final class ClusterController {
         this.calls = calls;
     }
 
-    @Requires(Right.MONITOR)
-    @GetMapping("/v1/cluster")
-    void cluster(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.control("/v1/cluster", "GET", Access.to(Right.MONITOR), this::cluster),
+                Endpoint.control("/v1/cluster/members", "GET", Access.to(Right.MONITOR), this::members)
+                        .and("POST", Access.to(Right.ADMIN), this::add),
+                Endpoint.control("/v1/cluster/members/{id}", "GET", Access.to(Right.MONITOR), this::member)
+                        .and("PATCH", Access.to(Right.ADMIN), this::update)
+                        .and("DELETE", Access.to(Right.ADMIN), this::remove),
+                Endpoint.control("/v1/cluster/members/{id}/promote", "POST", Access.to(Right.ADMIN), this::promote),
+                Endpoint.control("/v1/cluster/members/{id}/demote", "POST", Access.to(Right.ADMIN), this::demote),
+                Endpoint.control("/v1/cluster/members/{id}/replace", "POST", Access.to(Right.ADMIN), this::replace),
+                Endpoint.control("/v1/cluster/members/{id}/safe-to-stop", "GET", Access.to(Right.MONITOR), this::safeToStop),
+                Endpoint.control("/v1/cluster/leader", "POST", Access.to(Right.ADMIN), this::transfer));
+    }
+
+    private void cluster(HttpServletRequest request, HttpServletResponse response) throws IOException {
         requireRead(request);
         ClusterDescription cluster = calls.describe();
         send(request, response, KvJson.object(json -> ClusterJson.cluster(json, cluster)));
     }
 
-    @Requires(Right.MONITOR)
-    @GetMapping("/v1/cluster/members")
-    void members(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private void members(HttpServletRequest request, HttpServletResponse response) throws IOException {
         requireRead(request);
         ClusterDescription cluster = calls.describe();
         send(request, response, KvJson.object(json -> {
@@ -57,10 +67,8 @@ final class ClusterController {
         }));
     }
 
-    @Requires(Right.MONITOR)
-    @GetMapping("/v1/cluster/members/{id}")
-    void member(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void member(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequests.memberId(request);
         requireRead(request);
         ClusterDescription cluster = calls.describe();
         MemberDescription found = find(cluster, id).orElseThrow(() -> Problem.of(ProblemType.MEMBER_NOT_FOUND, id + " is not"
@@ -69,9 +77,7 @@ final class ClusterController {
         send(request, response, KvJson.object(json -> ClusterJson.member(json, cluster, found)));
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/members")
-    void add(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private void add(HttpServletRequest request, HttpServletResponse response) throws IOException {
         AdminRequest asked = MemberRequests.add(request);
         AdminReply reply = calls.ask(asked);
         if (!asked.getDryRun()) {
@@ -81,54 +87,41 @@ final class ClusterController {
         changed(request, response, "add", asked, reply, asked.getAdd().getId());
     }
 
-    @Requires(Right.ADMIN)
-    @PatchMapping("/v1/cluster/members/{id}")
-    void update(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void update(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequests.memberId(request);
         AdminRequest asked = MemberRequests.update(request, id);
         changed(request, response, "update", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.ADMIN)
-    @DeleteMapping("/v1/cluster/members/{id}")
-    void remove(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void remove(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequests.memberId(request);
         AdminRequest asked =
                 MemberRequests.bare(request).setRemove(RemoveMember.newBuilder().setId(id)).build();
         changed(request, response, "remove", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/members/{id}/promote")
-    void promote(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void promote(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequests.memberId(request);
         AdminRequest asked =
                 MemberRequests.bare(request).setPromote(PromoteMember.newBuilder().setId(id)).build();
         changed(request, response, "promote", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/members/{id}/demote")
-    void demote(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void demote(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequests.memberId(request);
         AdminRequest asked =
                 MemberRequests.bare(request).setDemote(DemoteMember.newBuilder().setId(id)).build();
         changed(request, response, "demote", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/members/{id}/replace")
-    void replace(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void replace(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequests.memberId(request);
         AdminRequest asked = MemberRequests.replace(request, id);
         changed(request, response, "replace", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.MONITOR)
-    @GetMapping("/v1/cluster/members/{id}/safe-to-stop")
-    void safeToStop(HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
-            throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void safeToStop(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequests.memberId(request);
         requireRead(request);
         AdminReply reply = calls.ask(AdminRequest.newBuilder()
                 .setSafeToStop(SafeToStop.newBuilder().setId(id))
@@ -140,9 +133,7 @@ final class ClusterController {
         }));
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/leader")
-    void transfer(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private void transfer(HttpServletRequest request, HttpServletResponse response) throws IOException {
         AdminRequest asked = MemberRequests.transfer(request);
         AdminReply reply = calls.ask(asked);
         send(request, response, KvJson.object(json -> {

@@ -1,6 +1,7 @@
 package io.canvass.kv.admin;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
@@ -24,6 +25,7 @@ import io.canvass.proto.kv.v1.ReplaceMember;
 import io.canvass.proto.kv.v1.TransferLeadership;
 import io.canvass.proto.kv.v1.UpdateMember;
 import jakarta.servlet.http.HttpServletRequest;
+import org.springframework.web.util.UriUtils;
 
 /** Parses the requests under {@code /v1/cluster}. Unknown names are rejected. */
 final class MemberRequests {
@@ -35,6 +37,8 @@ final class MemberRequests {
     private static final String DIRECTORY_ID = "directoryId";
     private static final String PROMOTE = "promote";
     private static final String TO = "to";
+    /** The position of the ID in {@code /v1/cluster/members/{id}}. */
+    private static final int ID_SEGMENT = 4;
     private static final String ID_FORM =
             "1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit";
 
@@ -110,14 +114,16 @@ final class MemberRequests {
      *
      * @throws ProblemException 400, or 404 {@code member-not-found} if the ID is malformed
      */
-    static void requireMemberPath(HttpServletRequest request, String id) {
+    static String memberId(HttpServletRequest request) {
         if (RawPath.of(request).indexOf(';') >= 0) {
             throw QueryParameters.invalid("The path contains a raw ';', which has no meaning here.");
         }
+        String id = UriUtils.decode(RawPath.of(request).split("/", -1)[ID_SEGMENT], StandardCharsets.UTF_8);
         if (!MemberForms.isNodeId(id)) {
             throw Problem.of(ProblemType.MEMBER_NOT_FOUND, "'" + Excerpt.of(id) + "' is not a valid node ID. Nothing was"
                     + " done. GET /v1/cluster/members lists the members.").asException();
         }
+        return id;
     }
 
     private static AdminRequest.Builder change(HttpServletRequest request) {

@@ -21,11 +21,13 @@ import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Callers;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.OwnThread;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.Requires;
 import io.canvass.kv.http.request.SentFiles;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.Need;
@@ -33,14 +35,12 @@ import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
 /** {@code GET /v1/snapshot} and {@code POST /v1/snapshot/verify}. */
-@Controller
-final class Snapshots {
+@Component
+final class Snapshots implements Endpoints {
     private static final String VERIFY_LIMIT_PROPERTY = "kv.backup.max-verify-size";
     private static final DateTimeFormatter FILE_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -58,10 +58,15 @@ final class Snapshots {
         this.security = security;
     }
 
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.control("/v1/snapshot", "GET", Access.to(Right.BACKUP), this::get),
+                Endpoint.control("/v1/snapshot/verify", "POST", Access.to(Right.BACKUP), this::verify));
+    }
+
     /** Sends this node's state as one file. The digest is computed first, because it goes in a header. */
-    @Requires(Right.BACKUP)
-    @GetMapping("/v1/snapshot")
-    void get(HttpServletRequest request, HttpServletResponse response) throws Exception {
+    private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(Consistency.PARAMETER));
         Consistency consistency = Consistency.of(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_OCTET_STREAM_VALUE, "Accept it or */*.");
@@ -112,9 +117,7 @@ final class Snapshots {
     }
 
     /** Checks a snapshot without keeping it. */
-    @Requires(Right.BACKUP)
-    @PostMapping("/v1/snapshot/verify")
-    void verify(HttpServletRequest request, HttpServletResponse response) throws Exception {
+    private void verify(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
         RequestHeaders.requireKeepable(request);
         SnapshotCheck.Verified verified = OwnThread.call("kv-snapshot-verify", () -> read(request));

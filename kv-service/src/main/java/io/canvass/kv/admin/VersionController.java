@@ -5,20 +5,21 @@ import java.util.List;
 
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.Requires;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.info.BuildProperties;
 import org.springframework.http.MediaType;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.stereotype.Component;
 
 /** {@code GET /v1/version}: returns this node's Canvass and Java versions. */
-@Controller
-final class VersionController {
+@Component
+final class VersionController implements Endpoints {
     private final String version;
     private final AdminCalls calls;
 
@@ -30,9 +31,12 @@ final class VersionController {
         this.calls = calls;
     }
 
-    @Requires
-    @GetMapping("/v1/version")
-    void version(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.control("/v1/version", "GET", Access.KNOWN, this::version));
+    }
+
+    private void version(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
         Replies.stamp(request, response, calls.view());

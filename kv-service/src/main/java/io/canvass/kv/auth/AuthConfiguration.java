@@ -1,6 +1,5 @@
 package io.canvass.kv.auth;
 
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.security.GuardedQueries;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvQueries;
@@ -16,8 +15,8 @@ import org.springframework.web.servlet.handler.MappedInterceptor;
 class AuthConfiguration {
     /** A MappedInterceptor bean is the only kind that also applies on the actuator's separate port. */
     @Bean
-    MappedInterceptor springGate(Gate gate, ClusterCalls cluster) {
-        return new MappedInterceptor(null, null, new SpringGate(gate, cluster));
+    MappedInterceptor springGate(Gate gate) {
+        return new MappedInterceptor(null, null, new SpringGate(gate));
     }
 
     /** Primary, so that components get the view that checks rights by default. */

@@ -1,9 +1,12 @@
 package io.canvass.kv.auth;
 
+import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Callers;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.Need;
@@ -15,10 +18,12 @@ import org.springframework.stereotype.Component;
 public final class Gate {
     private final Security security;
     private final AuditLog audit;
+    private final ClusterCalls cluster;
 
-    Gate(Security security, AuditLog audit) {
+    Gate(Security security, AuditLog audit, ClusterCalls cluster) {
         this.security = security;
         this.audit = audit;
+        this.cluster = cluster;
     }
 
     /**
@@ -40,19 +45,35 @@ public final class Gate {
         return call;
     }
 
+    /**
+     * Like {@link #admit}, for control endpoints. The state machine does not authorize their changes. This method therefore
+     * catches up with the leader and checks again, so that a revoked token cannot change the cluster through a stale node.
+     */
+    public Call admitControl(HttpServletRequest request, Access access) {
+        Call call = admit(request, access);
+        if (access.isOfCluster() && isChange(request) && call.caller() instanceof Caller.Known) {
+            cluster.awaitFreshness(Consistency.LINEARIZABLE);
+            admit(request, access);
+        }
+        return call;
+    }
+
     /** The denial for a handler that declares no access rule. */
-    public DeniedException undeclared(HttpServletRequest request) {
+    DeniedException undeclared(HttpServletRequest request) {
         return security.undeclared(Callers.of(request, security));
     }
 
     /** Audits an admitted request after its response. */
     public void answered(HttpServletRequest request, Access access, int status) {
-        boolean changed = switch (request.getMethod()) {
+        if (isChange(request) && (access.isOfCluster() || audit.tellsWrites()) && status != 401 && status != 403) {
+            audit.changed(Callers.of(request, security), status);
+        }
+    }
+
+    private static boolean isChange(HttpServletRequest request) {
+        return switch (request.getMethod()) {
             case "GET", "HEAD", "OPTIONS" -> false;
             default -> true;
         };
-        if (changed && (access.isOfCluster() || audit.tellsWrites()) && status != 401 && status != 403) {
-            audit.changed(Callers.of(request, security), status);
-        }
     }
 }

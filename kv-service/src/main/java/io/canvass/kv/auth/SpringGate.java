@@ -2,18 +2,13 @@ package io.canvass.kv.auth;
 
 import java.util.Optional;
 
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.OpenToAll;
-import io.canvass.kv.http.request.Requires;
-import io.canvass.kv.security.Call;
-import io.canvass.kv.security.Caller;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.webmvc.error.ErrorController;
 import org.springframework.web.method.HandlerMethod;
 import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
@@ -29,11 +24,9 @@ final class SpringGate implements HandlerInterceptor {
     private static final String API_DESCRIPTION = "org.springdoc.";
 
     private final Gate gate;
-    private final ClusterCalls cluster;
 
-    SpringGate(Gate gate, ClusterCalls cluster) {
+    SpringGate(Gate gate) {
         this.gate = gate;
-        this.cluster = cluster;
     }
 
     @Override
@@ -45,18 +38,9 @@ final class SpringGate implements HandlerInterceptor {
         if (access.isEmpty()) {
             throw gate.undeclared(request);
         }
-        Call call = gate.admit(request, access.get());
-        if (isChangeOfCluster(request, access.get()) && call.caller() instanceof Caller.Known) {
-            // What such a handler asks of the leader is not judged in the log: so the rights are looked at as they stand there.
-            cluster.awaitFreshness(Consistency.LINEARIZABLE);
-            gate.admit(request, access.get());
-        }
+        gate.admitControl(request, access.get());
         request.setAttribute(ACCESS, access.get());
         return true;
-    }
-
-    private static boolean isChangeOfCluster(HttpServletRequest request, Access access) {
-        return access.isOfCluster() && !request.getMethod().equals("GET") && !request.getMethod().equals("HEAD");
     }
 
     @Override
@@ -68,14 +52,10 @@ final class SpringGate implements HandlerInterceptor {
     }
 
     /** Returns empty for an unknown kind of handler. */
-    static Optional<Access> access(HttpServletRequest request, Object handler) {
+    private static Optional<Access> access(HttpServletRequest request, Object handler) {
         if (handler instanceof HandlerMethod method) {
-            if (method.hasMethodAnnotation(OpenToAll.class)) {
+            if (ErrorController.class.isAssignableFrom(method.getBeanType())) {
                 return Optional.of(Access.OPEN);
-            }
-            Requires requires = method.getMethodAnnotation(Requires.class);
-            if (requires != null) {
-                return Optional.of(requires.value().length == 0 ? Access.KNOWN : Access.to(requires.value()));
             }
             String type = method.getBeanType().getName();
             if (type.startsWith(ACTUATOR)) {

@@ -5,6 +5,9 @@ import java.util.Set;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
+import jakarta.servlet.http.HttpServlet;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
@@ -12,40 +15,56 @@ import org.springframework.boot.webmvc.autoconfigure.DispatcherServletAutoConfig
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.Ordered;
+import org.springframework.util.function.SingletonSupplier;
 import org.springframework.web.filter.RequestContextFilter;
 import org.springframework.web.filter.ServerHttpObservationFilter;
 
-/** Registers the servlet for the key-value API, and Spring's filters, which cost more than a read, for Spring's servlet alone. */
+/**
+ * Registers the API's servlet. Spring MVC costs more per request than a whole read, so its servlet and filters serve only
+ * the actuator and the OpenAPI document.
+ */
 @Configuration(proxyBeanMethods = false)
 class ApiServlets {
-    /** Of the key-value API; the cluster's, snapshots and problems are Spring's. */
-    private static final String[] PATHS = {
-        "/v1/kv/*", "/v1/kv64/*", "/v1/txn/*", "/v1/batch/*", "/v1/export/*", "/v1/import/*", "/v1/counters/*",
-        "/v1/leases/*", "/v1/locks/*", "/v1/elections/*", "/v1/watch/*", "/v1/compact/*", "/v1/auth/*",
-        "/v1/audit/*"
-    };
+    /** The empty pattern matches only the root path. */
+    private static final String[] PATHS = {"/v1/*", "/problems/*", ""};
 
     @Bean
     ServletRegistrationBean<KvServlet> kvServlet(ObjectProvider<KvRoutes> routes) {
-        return new ServletRegistrationBean<>(new KvServlet(routes::getObject), PATHS);
+        return new ServletRegistrationBean<>(new KvServlet(SingletonSupplier.of(routes::getObject)), PATHS);
     }
 
-    /** In place of Boot's, which is for every path; {@link RequestTimers} measures the others. */
+    /** Replaces Boot's filter, which covers every path. {@link RequestTimers} times the API. */
     @Bean
     FilterRegistrationBean<ServerHttpObservationFilter> observationFilter(ObjectProvider<ObservationRegistry> registry) {
-        return ofSpringAlone(new ServerHttpObservationFilter(registry.getIfAvailable(() -> ObservationRegistry.NOOP)));
+        return forSpringOnly(new ServerHttpObservationFilter(registry.getIfAvailable(() -> ObservationRegistry.NOOP)));
     }
 
     @Bean
     FilterRegistrationBean<RequestContextFilter> requestContextFilter() {
-        return ofSpringAlone(new RequestContextFilter());
+        return forSpringOnly(new RequestContextFilter());
     }
 
-    private static <F extends Filter> FilterRegistrationBean<F> ofSpringAlone(F filter) {
+    private static <F extends Filter> FilterRegistrationBean<F> forSpringOnly(F filter) {
         FilterRegistrationBean<F> registration = new FilterRegistrationBean<>(filter);
         registration.setServletNames(Set.of(DispatcherServletAutoConfiguration.DEFAULT_DISPATCHER_SERVLET_BEAN_NAME));
         registration.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
         registration.setOrder(Ordered.HIGHEST_PRECEDENCE + 1);
         return registration;
+    }
+
+    static final class KvServlet extends HttpServlet {
+        private static final long serialVersionUID = 1;
+
+        /** Resolved at the first request, because Tomcat is configured before the cluster's beans exist. */
+        private final transient SingletonSupplier<KvRoutes> routes;
+
+        KvServlet(SingletonSupplier<KvRoutes> routes) {
+            this.routes = routes;
+        }
+
+        @Override
+        protected void service(HttpServletRequest request, HttpServletResponse response) {
+            routes.obtain().route(request, response);
+        }
     }
 }

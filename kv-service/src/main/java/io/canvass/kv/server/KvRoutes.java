@@ -37,6 +37,7 @@ import org.springframework.stereotype.Component;
 @Component
 final class KvRoutes {
     private static final String UNKNOWN_TEMPLATE = "UNKNOWN";
+    private static final String NOT_FOUND_TEMPLATE = "NOT_FOUND";
 
     private final RouteTable table;
     private final ProblemResolver problems;
@@ -70,7 +71,7 @@ final class KvRoutes {
 
     void route(HttpServletRequest request, HttpServletResponse response) {
         String path = RawPath.of(request);
-        Optional<Endpoint> endpoint = table.find(path);
+        Optional<Endpoint> endpoint = find(path, request);
         if (spans.areOn()) {
             traced(path, endpoint, request, response);
         } else {
@@ -81,7 +82,7 @@ final class KvRoutes {
     /** Names the span as Spring would. */
     private void traced(
             String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
-        String template = endpoint.map(Endpoint::template).orElse(UNKNOWN_TEMPLATE);
+        String template = uriTag(endpoint, request);
         Spans.Work work = spans.serve("http " + request.getMethod().toLowerCase(Locale.ROOT) + " " + template, request::getHeader);
         try (Tracer.SpanInScope _ = work.enter()) {
             timed(path, endpoint, request, response);
@@ -93,10 +94,25 @@ final class KvRoutes {
     private void timed(
             String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
         long startNanos = System.nanoTime();
+        Access admitted = null;
         try {
-            rates.admit(request);
-            KeyPath.requireNoParameters(path);
-            answer(endpoint.orElseThrow(KvRoutes::notFound), request, response);
+            if (isData(endpoint, request)) {
+                rates.admit(request);
+                KeyPath.requireNoParameters(path);
+            }
+            Endpoint found = endpoint.orElseThrow(KvRoutes::notFound);
+            String method = handlerMethod(request);
+            Endpoint.@Nullable Handler handler = found.handlers().get(method);
+            if (handler == null) {
+                answerOtherMethod(found, request, response);
+                return;
+            }
+            Access access = Objects.requireNonNull(found.access().get(method));
+            Call call = found.isControl() ? gate.admitControl(request, access) : gate.admit(request, access);
+            admitted = access;
+            if (found.isControl() || Routing.takes(request, response, cluster)) {
+                handle(handler, call, request, response);
+            }
         } catch (IOException | ProblemException e) {
             problems.answer(request, response, e);
         } catch (RuntimeException e) {
@@ -107,32 +123,11 @@ final class KvRoutes {
                 throw e;
             }
         } finally {
-            String template = endpoint.map(Endpoint::template).orElse(UNKNOWN_TEMPLATE);
-            timers.record(request.getMethod(), template, response.getStatus(), System.nanoTime() - startNanos);
-        }
-    }
-
-    private void answer(Endpoint endpoint, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
-        String method = request.getMethod();
-        Endpoint.@Nullable Handler handler = endpoint.handlers().get(method.equals("HEAD") ? "GET" : method);
-        if (handler != null) {
-            Access access = Objects.requireNonNull(endpoint.access().get(method.equals("HEAD") ? "GET" : method));
-            Call call = gate.admit(request, access);
-            try {
-                if (Routing.takes(request, response, cluster)) {
-                    handle(handler, call, request, response);
-                }
-            } finally {
-                gate.answered(request, access, response.getStatus());
+            if (admitted != null) {
+                gate.answered(request, admitted, response.getStatus());
             }
-            return;
-        }
-        gate.admit(request, Access.KNOWN);
-        if (method.equals("OPTIONS")) {
-            response.setHeader("Allow", String.join(", ", allowed(endpoint)));
-        } else {
-            throw ContainerProblems.methodNotAllowed(method, List.copyOf(endpoint.handlers().keySet())).asException();
+            String template = uriTag(endpoint, request);
+            timers.record(request.getMethod(), template, response.getStatus(), System.nanoTime() - startNanos);
         }
     }
 
@@ -162,5 +157,42 @@ final class KvRoutes {
         return Problem.of(ProblemType.NOT_FOUND, "Nothing is served under this path. Only keys and names may be"
                 + " percent-encoded. Nothing was done. Keys are under " + KeyPath.TEXT_ROOT
                 + "{key}.").asException();
+    }
+
+    private Optional<Endpoint> find(String path, HttpServletRequest request) {
+        // The root exists only for health checks, so its other methods get 404 instead of 405.
+        return path.equals("/") && !request.getMethod().equals("OPTIONS") ? Optional.empty() : table.find(path);
+    }
+
+    /** Whether the request is for a data endpoint, or for an unknown path under the prefix of one. */
+    private boolean isData(Optional<Endpoint> endpoint, HttpServletRequest request) {
+        return endpoint.isPresent()
+                ? !endpoint.get().isControl()
+                : table.isUnderDataRoot(request.getServletPath() + Objects.requireNonNullElse(request.getPathInfo(), ""));
+    }
+
+    /** The route's name in metrics and spans. Outside the data API, unmatched requests get the same names as in Spring. */
+    private String uriTag(Optional<Endpoint> endpoint, HttpServletRequest request) {
+        if (endpoint.isEmpty()) {
+            return isData(endpoint, request) ? UNKNOWN_TEMPLATE : NOT_FOUND_TEMPLATE;
+        }
+        Endpoint found = endpoint.get();
+        return found.isControl() && !found.handlers().containsKey(handlerMethod(request)) ? UNKNOWN_TEMPLATE : found.template();
+    }
+
+    private static String handlerMethod(HttpServletRequest request) {
+        return request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+    }
+
+    /** Answers OPTIONS, and rejects any other method that has no handler. */
+    private void answerOtherMethod(Endpoint endpoint, HttpServletRequest request, HttpServletResponse response) {
+        boolean options = request.getMethod().equals("OPTIONS");
+        if (options || !endpoint.isControl()) {
+            gate.admit(request, Access.KNOWN);
+        }
+        if (!options) {
+            throw ContainerProblems.methodNotAllowed(request.getMethod(), List.copyOf(endpoint.handlers().keySet())).asException();
+        }
+        response.setHeader("Allow", String.join(", ", allowed(endpoint)));
     }
 }

@@ -1,18 +1,21 @@
 package io.canvass.kv.server;
 
-import io.canvass.kv.http.request.OpenToAll;
+import java.util.List;
+
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
+import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.health.actuate.endpoint.HealthDescriptor;
 import org.springframework.boot.health.actuate.endpoint.HealthEndpoint;
 import org.springframework.boot.health.contributor.Status;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.RequestMapping;
-import org.springframework.web.bind.annotation.RequestMethod;
+import org.springframework.stereotype.Component;
 
 /** Serves {@code OPTIONS /}, HAProxy's default health check. Like {@code /readyz}, it returns 200 or 503. */
-@Controller
-final class RootCheck {
+@Component
+final class RootCheck implements Endpoints {
     private static final String READINESS = "readiness";
 
     private final ObjectProvider<HealthEndpoint> health;
@@ -21,9 +24,12 @@ final class RootCheck {
         this.health = health;
     }
 
-    @OpenToAll
-    @RequestMapping(path = "/", method = RequestMethod.OPTIONS)
-    void check(HttpServletResponse response) {
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.control("/", "OPTIONS", Access.OPEN, this::check));
+    }
+
+    private void check(HttpServletRequest request, HttpServletResponse response) {
         HealthDescriptor readiness = health.getObject().healthForPath(READINESS);
         boolean ready = readiness != null && readiness.getStatus().equals(Status.UP);
         response.setStatus(ready ? HttpServletResponse.SC_OK : HttpServletResponse.SC_SERVICE_UNAVAILABLE);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code /v1/alarms} (KV-API.md, section 7). */
+/** {@code /v1/alarms}. */
 class AlarmsApiTest extends ApiTest {
     private static final byte[] NONE = new byte[0];
     private static final Alarm LOW = Alarm.newBuilder().setCode("DISK_LOW").setDetail("the disk has 3 bytes").build();
@@ -28,7 +28,7 @@ class AlarmsApiTest extends ApiTest {
     }
 
     @Test
-    void aCalmClusterHasNone() {
+    void aHealthyClusterHasNoAlarms() {
         Wire.Reply reply = http.get("/v1/alarms");
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.text().strip()).isEqualTo("{\"alarms\":[],\"silent\":[]}");
@@ -36,7 +36,7 @@ class AlarmsApiTest extends ApiTest {
     }
 
     @Test
-    void eachIsToldWithItsNodeAndWhoIsSilentIsNamed() {
+    void alarmsNameTheirNodeAndSilentMembersAreListed() {
         alarms.are(
                 new Member("kv-1", List.of(LOW, STRANGE), List.of(), ""),
                 new Member("kv-2", List.of(), List.of(), "it did not answer in time"));
@@ -47,7 +47,7 @@ class AlarmsApiTest extends ApiTest {
     }
 
     @Test
-    void whatIsOnlyRememberedIsDisarmedAndTheRestStays() {
+    void disarmingClearsOnlyRememberedAlarms() {
         alarms.are(new Member("kv-1", List.of(LOW, STRANGE), List.of(), ""));
         Wire.Reply reply = http.call("DELETE", "/v1/alarms", NONE);
         assertThat(reply.status()).isEqualTo(200);
@@ -59,7 +59,7 @@ class AlarmsApiTest extends ApiTest {
     }
 
     @Test
-    void whatIsNotKnownHereIsRefused() {
+    void invalidRequestsAreRejected() {
         alarms.are(new Member("kv-1", List.of(STRANGE), List.of(), ""));
         assertProblem(http.get("/v1/alarms?node=kv-1"), 400, "invalid-request");
         assertProblem(http.call("DELETE", "/v1/alarms?force=true", NONE), 400, "invalid-request");
@@ -73,7 +73,7 @@ class AlarmsApiTest extends ApiTest {
     }
 
     @Test
-    void asManyAskersAsMayBeAreTold() {
+    void tooManyConcurrentRequestsAreRejected() {
         alarms.overloaded();
         Wire.Reply reply = http.call("DELETE", "/v1/alarms", NONE);
         assertProblem(reply, 503, "overloaded");

@@ -22,7 +22,7 @@ import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 7: members, leadership, and whether a node may be stopped. */
+/** Members, leadership, and whether a node may be stopped. */
 class ClusterApiTest extends ApiTest {
     private static final String KV_4 = "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\"}";
     private final FakeAdmin admin = server.admin();
@@ -33,7 +33,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void theClusterIsShownAsTheLeaderSeesItAndWhatIsNotKnownIsLeftOut() {
+    void theLeadersViewOmitsUnknownFields() {
         JsonNode cluster = http.get("/v1/cluster").json();
         assertThat(cluster.toString()).startsWith("{\"clusterId\":\"" + FakeAdmin.CLUSTER
                 + "\",\"source\":{\"id\":\"kv-2\",\"leads\":true},\"leader\":{\"id\":\"kv-2\",\"url\":\"http://kv-2:8080\"},"
@@ -53,7 +53,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void whoAnsweredAndThatNoLeaderIsKnownIsSaid() {
+    void theResponseShowsItsSourceAndAMissingLeader() {
         admin.describes(FakeAdmin.described().setLeads(false).setNodeId("kv-1").setLeaderId("").build());
         JsonNode cluster = http.get("/v1/cluster").json();
         assertThat(cluster.path("leader").isNull()).isTrue();
@@ -62,7 +62,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void theFormatOfTheConfigurationIsLeftOutWhereAnOlderMemberDidNotTellIt() {
+    void theFormatIsOmittedIfAnOlderMemberDidNotReportIt() {
         admin.describes(FakeAdmin.described().clearConfigurationFormat().build());
         assertThat(http.get("/v1/cluster").json().path("configuration").toString())
                 .isEqualTo("{\"index\":40,\"committed\":true}");
@@ -81,7 +81,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void aMemberIsAddedWithAllThatIsToldOfIt() {
+    void addingAMemberPassesOnAllFields() {
         Wire.Reply reply = post("/v1/cluster/members", "{\"id\":\"kv-4\",\"address\":\"[::1]:9080\",\"url\":\"http://kv-4:8080/\","
                 + "\"directoryId\":\"" + FakeAdmin.DIRECTORY + "\",\"promote\":\"manual\"}");
         assertThat(reply.status()).isEqualTo(201);
@@ -97,7 +97,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void withoutAWordAboutItAnObserverIsPromotedByItsLeader() {
+    void promotionIsAutomaticByDefault() {
         post("/v1/cluster/members", KV_4);
         assertThat(admin.asked().getFirst().getAdd().getPromotion()).isEqualTo(MemberPromotion.MEMBER_PROMOTION_AUTO);
         assertThat(admin.asked().getFirst().getAdd().getDirectoryId().isEmpty()).isTrue();
@@ -128,7 +128,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void whatIsNotToldOfAMemberStaysAsItIs() {
+    void anUpdateKeepsOmittedFields() {
         Wire.Reply reply = call("PATCH", "/v1/cluster/members/kv-4", "{\"url\":\"\"}");
         assertThat(reply.status()).as(reply.text()).isEqualTo(200);
         AdminRequest asked = admin.asked().getFirst();
@@ -140,7 +140,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void aDiskIsReplacedByTheOneThatIsNamedOrTheOneThatWasSeen() {
+    void replaceUsesTheGivenOrLastSeenDirectory() {
         call("POST", "/v1/cluster/members/kv-4/replace", "{\"directoryId\":\"" + new UUID(7, 7) + "\"}");
         assertThat(Uuids.of(admin.asked().getFirst().getReplace().getDirectoryId())).contains(new UUID(7, 7));
         call("POST", "/v1/cluster/members/kv-4/replace", "{}");
@@ -148,7 +148,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void leadershipIsHandedToWhomIsNamedOrToTheBest() {
+    void leadershipGoesToTheGivenOrBestVoter() {
         Wire.Reply reply = post("/v1/cluster/leader", "{\"to\":\"kv-2\"}");
         assertThat(reply.text().strip())
                 .isEqualTo("{\"dryRun\":false,\"leader\":{\"id\":\"kv-2\",\"url\":\"http://kv-2:8080\"},\"epoch\":7}");
@@ -160,7 +160,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void whetherANodeMayBeStoppedIsAStatusAndASentence() {
+    void safeToStopReturnsAStatusAndAReason() {
         Wire.Reply yes = http.get("/v1/cluster/members/kv-4/safe-to-stop");
         assertThat(yes.status()).isEqualTo(200);
         assertThat(yes.text().strip()).isEqualTo("{\"id\":\"kv-4\",\"safe\":true,\"reason\":\"All is well.\"}");
@@ -206,7 +206,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void whatMayHaveHappenedIs504WhoeverSaysSo() {
+    void everyUnknownOutcomeIs504() {
         admin.refuses(Refusal.OUTCOME_UNKNOWN, "The leader stopped");
         Wire.Reply byLeader = http.delete("/v1/cluster/members/kv-4");
         assertProblem(byLeader, 504, "outcome-unknown");
@@ -243,12 +243,41 @@ class ClusterApiTest extends ApiTest {
         "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\",\"promote\":\"yes\"}|'promote'",
         "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\"} {}|nothing after it", "[]|an object", "{\"id\":|not JSON", "kv-4|not JSON"
     })
-    void aBodyThatIsNotRightIsRefusedByTheNameOfWhatIsWrong(String body, String named) {
+    void theErrorForAnInvalidBodyNamesTheFault(String body, String named) {
         Wire.Reply reply = post("/v1/cluster/members", body);
         assertProblem(reply, 400, "invalid-request");
         assertOutcome(reply, "not-applied");
         assertThat(reply.json().path("detail").asString()).contains(named);
         assertThat(admin.asked()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"0.0.0.0:9080", "[::]:9080"})
+    void aWildcardAddressIsRejected(String address) {
+        String member = "\"address\":\"" + address + "\"}";
+        assertProblem(post("/v1/cluster/members", "{\"id\":\"kv-4\"," + member), 400, "invalid-request");
+        assertProblem(call("PATCH", "/v1/cluster/members/kv-4", "{" + member), 400, "invalid-request");
+        assertProblem(post("/v1/cluster/members/kv-4/replace", "{" + member), 400, "invalid-request");
+        assertThat(admin.asked()).isEmpty();
+    }
+
+    @Test
+    void controlEndpointsIgnoreKvRouting() {
+        assertThat(http.delete("/v1/cluster/members/kv-4", "Kv-Routing: nonsense").status()).isEqualTo(200);
+    }
+
+    @Test
+    void aMemberIdIsOneDecodedSegment() {
+        assertProblem(http.delete("/v1/cluster/members/kv-4/other"), 404, "not-found");
+        assertProblem(http.delete("/v1/cluster/members/"), 404, "not-found");
+        http.delete("/v1/cluster/members/kv%2D4");
+        assertThat(admin.asked()).extracting(request -> request.getRemove().getId()).containsExactly("kv-4");
+    }
+
+    @Test
+    void aBodyMayBeUtf16() {
+        byte[] body = KV_4.getBytes(StandardCharsets.UTF_16);
+        assertThat(http.call("POST", "/v1/cluster/members", body, "Content-Type: application/json").status()).isEqualTo(201);
     }
 
     @Test
@@ -266,13 +295,13 @@ class ClusterApiTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"?dryrun=true", "?dry-run=yes", "?dry-run", "?force=true&force=true", "?x="})
-    void aParameterThatIsNotRightIsRefused(String query) {
+    void anInvalidParameterIsRejected(String query) {
         assertProblem(http.delete("/v1/cluster/members/kv-4" + query), 400, "invalid-request");
         assertThat(admin.asked()).isEmpty();
     }
 
     @Test
-    void whatCannotBeKeptIsRefused() {
+    void unsupportedHeadersAndParametersAreRejected() {
         assertProblem(http.delete("/v1/cluster/members/kv-4", "Idempotency-Key: \"a\""), 400, "invalid-request");
         assertProblem(http.delete("/v1/cluster/members/kv-4", "If-Match: \"40\""), 400, "invalid-request");
         assertProblem(http.get("/v1/cluster?dry-run=true"), 400, "invalid-request");
@@ -281,7 +310,7 @@ class ClusterApiTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/v1/cluster/members/kv-4;x", "/v1/cluster/members/kv-4;x/promote"})
-    void noPartOfAPathIsCutOff(String path) {
+    void aSemicolonInAMemberPathIsRejected(String path) {
         String method = path.endsWith("promote") ? "POST" : "DELETE";
         assertProblem(http.call(method, path, new byte[0]), 400, "invalid-request");
         assertThat(admin.asked()).isEmpty();
@@ -289,7 +318,7 @@ class ClusterApiTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/v1/cluster/members/kv%2F4", "/v1/cluster/members/%20"})
-    void whatCannotBeANodeIsNoMember(String path) {
+    void aMalformedMemberIdIs404(String path) {
         assertProblem(http.delete(path), 404, "member-not-found");
         assertThat(admin.asked()).isEmpty();
     }
@@ -301,7 +330,7 @@ class ClusterApiTest extends ApiTest {
         "GET, /v1/cluster/members/kv-4/promote, 'POST, OPTIONS'", "GET, /v1/cluster/leader, 'POST, OPTIONS'",
         "POST, /v1/cluster/members/kv-4/safe-to-stop, 'GET, HEAD, OPTIONS'", "POST, /v1/version, 'GET, HEAD, OPTIONS'"
     })
-    void aMethodThatIsNotThereIs405(String method, String path, String allowed) {
+    void anUnsupportedMethodIs405(String method, String path, String allowed) {
         Wire.Reply reply = http.call(method, path, new byte[0]);
         assertProblem(reply, 405, "method-not-allowed");
         assertThat(reply.header("Allow")).contains(allowed);
@@ -320,7 +349,7 @@ class ClusterApiTest extends ApiTest {
     }
 
     @Test
-    void theVersionIsThatOfTheNode() {
+    void theNodeReportsItsVersion() {
         JsonNode version = http.get("/v1/version").json();
         assertThat(version.path("version").asString()).isNotBlank();
         assertThat(version.path("java").asString()).startsWith(String.valueOf(Runtime.version().feature()));

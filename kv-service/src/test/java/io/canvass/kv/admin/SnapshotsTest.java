@@ -61,7 +61,7 @@ class SnapshotsTest extends ApiTest {
     }
 
     @Test
-    void headSaysTheSameAndSendsNothing() {
+    void headReturnsTheSameHeadersWithoutABody() {
         Wire.Reply head = http.call("HEAD", GET, new byte[0]);
         Wire.Reply get = http.get(GET);
         assertThat(head.status()).isEqualTo(200);
@@ -70,7 +70,7 @@ class SnapshotsTest extends ApiTest {
     }
 
     @Test
-    void whatCameIsSoundAndTheAnswerSaysWhatItHolds() throws Exception {
+    void aDownloadedSnapshotPassesVerification() throws Exception {
         byte[] snapshot = snapshot();
         for (String[] headers : new String[][] {
             {},
@@ -93,7 +93,7 @@ class SnapshotsTest extends ApiTest {
     }
 
     @Test
-    void whatIsBrokenIsToldAndWhere() {
+    void verificationReportsTheLocationOfDamage() {
         byte[] snapshot = snapshot();
         snapshot[snapshot.length - 1] ^= 1;
         Wire.Reply reply = verify(snapshot);
@@ -107,16 +107,16 @@ class SnapshotsTest extends ApiTest {
     }
 
     @Test
-    void anotherSnapshotThanTheOneAnnouncedIsToldToo() throws Exception {
+    void aDigestMismatchIsReported() throws Exception {
         byte[] snapshot = snapshot();
         Wire.Reply reply = verify(snapshot, "Repr-Digest: " + digest(new byte[0]));
         assertProblem(reply, 400, "invalid-snapshot");
-        assertThat(reply.json().path("detail").asString()).contains("it is another one");
+        assertThat(reply.json().path("detail").asString()).contains("it is a different one");
         assertProblem(verify(snapshot, "Repr-Digest: sha-256=abc"), 400, "invalid-request");
     }
 
     @Test
-    void oneThatIsTooLargeIsRefusedByItsHeader() {
+    void anOversizedSnapshotIsRejectedFromItsHeader() {
         Wire.Reply reply = verify(Copies.announcing(1L << 40));
         assertProblem(reply, 413, "snapshot-too-large");
         assertThat(reply.json().path("limit").asLong()).isEqualTo(Copies.LIMITS.maxCheckedBytes());
@@ -125,7 +125,7 @@ class SnapshotsTest extends ApiTest {
     }
 
     @Test
-    void aSecondOneAtTheSameTimeIs409AndTheNextIsNot() throws Exception {
+    void aConcurrentSnapshotIs409() throws Exception {
         Backups.Backup running = SnapshotServer.backups().begin();
         try {
             Wire.Reply reply = http.get(GET);
@@ -138,7 +138,7 @@ class SnapshotsTest extends ApiTest {
     }
 
     @Test
-    void withoutAQuorumThereIsNoneButALocalOne() {
+    void onlyLocalSnapshotsWorkWithoutAQuorum() {
         store.answerReadsBy(() -> CompletableFuture.failedFuture(
                 new ReplicationException(ReplicationException.Reason.NO_QUORUM, "No leader is known")));
         assertProblem(http.get(GET), 503, "no-quorum");
@@ -152,7 +152,7 @@ class SnapshotsTest extends ApiTest {
         "GET, /v1/snapshot?consistency=some, 400, invalid-request",
         "POST, /v1/snapshot/verify?deep=true, 400, invalid-request", "PUT, /v1/snapshot, 405, method-not-allowed",
         "GET, /v1/snapshot/verify, 405, method-not-allowed"})
-    void whatIsNotThereIsRefused(String method, String target, int status, String problem) {
+    void invalidRequestsAreRejected(String method, String target, int status, String problem) {
         assertProblem(http.call(method, target, new byte[0]), status, problem);
     }
 
@@ -163,7 +163,7 @@ class SnapshotsTest extends ApiTest {
     }
 
     @Test
-    void anUploadThatIsBrokenOffIsNoSnapshot() throws IOException {
+    void aTruncatedUploadIsRejected() throws IOException {
         byte[] snapshot = snapshot();
         try (Socket socket = http.connect()) {
             String head = "POST " + VERIFY + " HTTP/1.1\r\nHost: test\r\nConnection: close\r\nContent-Length: "
@@ -178,13 +178,13 @@ class SnapshotsTest extends ApiTest {
     }
 
     @Test
-    void oneThatTheNodeBreaksOffEndsTheConnectionSoThatNobodyTakesItForWhole() throws Exception {
+    void anAbortedDownloadClosesTheConnection() throws Exception {
         Wire.Reply head = http.call("HEAD", GET, new byte[0]);
         long length = Long.parseLong(head.header("Content-Length").orElseThrow());
         Backups slow = SnapshotServer.backups(length / 2);
         TestServer server = TestServer.start(TestServer.SMALL, slow);
         try (Socket socket = new Wire(server.port()).connect()) {
-            // Kept alive: else the end of the connection would say nothing.
+            // Use keep-alive, so that only the failure can close the connection.
             String request = "GET " + GET + " HTTP/1.1\r\nHost: test\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             InputStream in = socket.getInputStream();

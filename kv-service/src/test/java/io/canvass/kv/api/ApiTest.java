@@ -8,9 +8,9 @@ import org.junit.jupiter.api.BeforeEach;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the tests of the API share: one server, and what every problem must look like. */
+/** The base of the API tests: a shared server and assertions for problems. */
 public abstract class ApiTest {
-    /** Beside 503, what passes by itself. */
+    /** The types that have a Retry-After header although their status is not 503. */
     private static final Set<String> TELL_WHEN = Set.of("idempotency-in-flight", "rate-limited");
 
     protected final TestServer server = TestServer.shared();
@@ -22,7 +22,7 @@ public abstract class ApiTest {
         store.reset();
     }
 
-    /** RFC 9457 and KV-API.md, section 8: what a problem of this type says in every case. */
+    /** Checks the headers and members that every problem must have (RFC 9457). */
     public static void assertProblem(Wire.Reply reply, int status, String type) {
         assertThat(reply.status()).as(reply.text()).isEqualTo(status);
         assertThat(reply.header("Content-Type")).contains("application/problem+json");

@@ -1,6 +1,7 @@
 package io.canvass.kv.api;
 
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.Command;
@@ -11,10 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * The ways around the rights that others had to close, tried here: etcd's of 2026 (CVE-2026-33413, CVE-2026-33343,
- * CVE-2026-44283, GHSA-xg4h-6gfc-h4m8), and Consul's (CVE-2019-12291, CVE-2020-7955, CVE-2020-12797).
- */
+/** Checks for the authorization bypasses that were found in etcd and Consul. */
 class BypassesTest {
     private static TestServer server;
     private static Wire http;
@@ -49,9 +47,9 @@ class BypassesTest {
         assertThat(reply.text()).doesNotContain("secret");
     }
 
-    /** GHSA-xg4h-6gfc-h4m8: a watch without an end told all keys behind the one that was allowed. */
+    /** GHSA-xg4h-6gfc-h4m8: an unbounded watch revealed all keys after the permitted one. */
     @Test
-    void aWatchOrARangeWithoutAnEndNeedsTheRightOnAllKeysBehindItsStart() {
+    void anUnboundedWatchOrRangeNeedsTheRightOnAllLaterKeys() {
         for (String path : List.of("/v1/watch?start=a", "/v1/kv?start=a", "/v1/export?prefix=", "/v1/kv?start=a&count-only=true")) {
             assertForbidden(http.get(path, reader));
         }
@@ -60,9 +58,9 @@ class BypassesTest {
         assertThat(http.call("HEAD", "/v1/watch?start=a&end=b", new byte[0], reader).status()).isEqualTo(200);
     }
 
-    /** CVE-2026-33343: what stood inside of a transaction was not judged. */
+    /** CVE-2026-33343: operations inside a transaction were not authorized. */
     @Test
-    void eachOperationOfATransactionIsJudgedInBothOfItsLists() {
+    void bothBranchesOfATransactionAreAuthorized() {
         for (String list : List.of("then", "else")) {
             assertForbidden(txn("{\"" + list + "\":[{\"get\":{\"key\":\"b\"}}]}", reader));
             assertForbidden(txn("{\"" + list + "\":[{\"put\":{\"key\":\"b\",\"value\":\"x\"}}]}", writer));
@@ -74,16 +72,16 @@ class BypassesTest {
         assertThat(server.store().contents()).containsEntry("a", "own").containsEntry("b", "secret");
     }
 
-    /** The same, by its comparisons: whether they hold tells what is there. */
+    /** The result of a comparison reveals the key's state. */
     @Test
     void aComparisonIsARead() {
         assertForbidden(txn("{\"if\":[{\"key\":\"b\",\"value\":{\"eq\":\"secret\"}}]}", reader));
         assertForbidden(txn("{\"if\":[{\"key\":\"a\",\"exists\":true}],\"then\":[{\"delete\":{\"key\":\"a\"}}]}", writer));
     }
 
-    /** CVE-2026-44283: the value before told who could only write, in a transaction; and a lease was attached unasked. */
+    /** CVE-2026-44283: a transaction returned previous values to write-only callers, and attached leases without a check. */
     @Test
-    void theValueBeforeIsARead() {
+    void thePreviousValueNeedsTheReadRight() {
         assertForbidden(http.put("/v1/kv/a?prev=true", "x", writer));
         assertForbidden(http.delete("/v1/kv/a?prev=true", writer));
         assertForbidden(txn("{\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"x\",\"prev\":true}}]}", writer));
@@ -96,7 +94,7 @@ class BypassesTest {
     }
 
     @Test
-    void aLeaseOfSomebodyElseIsAsIfItDidNotExist() {
+    void theLeaseOfAnotherPrincipalIsInvisible() {
         String other = rights.token("other", Rights.grant(Right.WRITE, "b"), Rights.grant(Right.LOCK, "b"));
         String id = http.json("/v1/leases", "{\"ttl\":\"1h\"}", other).json().path("id").asString();
         assertThat(http.put("/v1/kv/b?lease=" + id, "leased", other).status()).isEqualTo(200);
@@ -114,9 +112,9 @@ class BypassesTest {
         assertThat(server.store().contents()).containsEntry("b", "leased");
     }
 
-    /** CVE-2026-33413: members, leases, compaction and alarms asked nobody. */
+    /** CVE-2026-33413: members, leases, compaction and alarms had no authorization. */
     @Test
-    void whatIsOnNoKeyAsksForARightOfItsOwn() {
+    void endpointsWithoutKeysNeedTheirOwnRights() {
         for (String path : List.of("/v1/cluster", "/v1/cluster/members", "/v1/leases", "/v1/audit", "/v1/snapshot")) {
             assertThat(http.get(path).status()).as(path).isEqualTo(401);
             assertForbidden(http.get(path, writer));
@@ -137,9 +135,9 @@ class BypassesTest {
         assertThat(server.store().contents()).containsOnlyKeys("b");
     }
 
-    /** CVE-2020-12797: a change of rights did not reach who had to judge by it. */
+    /** CVE-2020-12797: a change of rights did not reach the nodes that enforced them. */
     @Test
-    void aWriteThatWasJudgedBeforeTheRightWasTakenIsNotApplied() {
+    void aWriteIsNotAppliedIfItsRightWasRevokedInFlight() {
         http.put("/v1/kv/a", "first", writer);
         Command judged = server.store().commands().getLast();
         rights.role("writer", Rights.grant(Right.WRITE, "elsewhere/"));
@@ -149,13 +147,25 @@ class BypassesTest {
         assertThat(server.store().apply(judged).hasWritten()).isTrue();
         rights.revoke("writer");
         assertThat(server.store().apply(judged).hasRefused()).isTrue();
-        // Another one of the same name is somebody else.
+        // A new token with the same name is a different principal.
         rights.token("writer", Rights.grant(Right.WRITE, "a"));
         assertThat(server.store().apply(judged).hasRefused()).isTrue();
     }
 
     @Test
-    void anAnswerThatIsKeptIsToldToNobodyWhoMayNotAskForIt() {
+    void aMembershipChangeChecksTheLatestRights() {
+        String operator = rights.token("operator", Rights.grant(Right.ADMIN, ""));
+        // The revocation reaches this node while it catches up with the leader.
+        server.store().answerReadsBy(() -> {
+            rights.revoke("operator");
+            return CompletableFuture.allOf();
+        });
+        assertThat(http.delete("/v1/cluster/members/kv-4", operator).status()).isEqualTo(401);
+        assertThat(server.admin().asked()).isEmpty();
+    }
+
+    @Test
+    void aStoredResultIsNotReplayedToAnUnauthorizedCaller() {
         String both = rights.token("both", Rights.grant(Right.WRITE, "b"), Rights.grant(Right.READ, "b"));
         Wire.Reply first = http.put("/v1/kv/b?prev=true", "new", both, "Idempotency-Key: k1");
         assertThat(first.text()).contains("secret");

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Certificates of clients in place of tokens, over real TLS: where they may be shown, and where they must. */
+/** Authentication with optional and required client certificates, over real TLS. */
 class ClientCertificatesTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("clients");
     private static final Issued WEB = AUTHORITY.issue("web.example.net");
@@ -72,7 +72,7 @@ class ClientCertificatesTest {
     }
 
     @Test
-    void aCertificateThatIsRegisteredIsItsPrincipalWithItsRolesAndNoMore() {
+    void aRegisteredCertificateGetsExactlyItsRoles() {
         register(silent(wanting), "web", "dns:web.example.net");
         Wire web = showing(wanting, WEB);
         assertThat(web.get("/v1/auth/whoami").json().path("principal").asString()).isEqualTo("certificate:web");
@@ -81,7 +81,7 @@ class ClientCertificatesTest {
         assertThat(web.put("/v1/kv/other", "green").status()).isEqualTo(403);
         assertThat(wanting.store().contents()).containsOnlyKeys("app/color");
 
-        // By its subject as well; and taken away, at once.
+        // A certificate can also match by subject. Deleting it takes effect at once.
         assertThat(silent(wanting).delete("/v1/auth/certificates/web", Rights.ADMIN).status()).isEqualTo(200);
         assertNobody(web.get("/v1/kv/app/color"), "names no principal of this cluster");
         register(silent(wanting), "node", "subject:CN=node");
@@ -89,7 +89,7 @@ class ClientCertificatesTest {
     }
 
     @Test
-    void whoShowsNoneOrOneThatNobodyRegisteredIsNobody() {
+    void aMissingOrUnregisteredCertificateIsUnauthenticated() {
         register(silent(wanting), "web", "dns:web.example.net");
         assertNobody(showing(wanting, AUTHORITY.issue("api.example.net")).get("/v1/kv/app/color"),
                 "names no principal of this cluster");
@@ -98,22 +98,22 @@ class ClientCertificatesTest {
     }
 
     @Test
-    void oneOfAnotherAuthorityOrThatIsOverIsRefusedInTheHandshakeWhateverItNames() {
+    void anUntrustedOrExpiredCertificateFailsTheHandshake() {
         register(silent(wanting), "web", "dns:web.example.net");
         assertRefused(showing(wanting, new TestAuthority("others").issue("web.example.net")));
         assertRefused(showing(wanting, AUTHORITY.issue(Duration.ofHours(-1), "web.example.net")));
         assertRefused(showing(needing, new TestAuthority("others").issue("web.example.net")));
-        // The name alone was no reason.
+        // A valid certificate with the same name is accepted.
         assertThat(showing(wanting, AUTHORITY.issue("web.example.net")).get("/v1/auth/whoami").status()).isEqualTo(200);
     }
 
-    /** With TLS 1.3, a client hears of it with the first that it reads. */
+    /** With TLS 1.3, the client sees the rejection on its first read. */
     private static void assertRefused(Wire http) {
         assertThatExceptionOfType(UncheckedIOException.class).isThrownBy(() -> http.get("/livez"));
     }
 
     @Test
-    void aTokenCountsBeforeACertificateAndAWrongTokenIsNobodyWhateverElseIsShown() {
+    void aTokenOverridesACertificateEvenIfItIsInvalid() {
         register(silent(wanting), "web", "dns:web.example.net");
         String reader = new Rights(wanting.store()).token("reader", Rights.grant(Right.READ, "other"));
         Wire web = showing(wanting, WEB);
@@ -124,7 +124,7 @@ class ClientCertificatesTest {
     }
 
     @Test
-    void aCertificateThatIsThatOfTwoPrincipalsIsNobodys() {
+    void aCertificateThatMatchesTwoPrincipalsIsRejected() {
         register(silent(wanting), "web", "dns:web.example.net");
         register(silent(wanting), "node", "subject:CN=node");
         assertNobody(showing(wanting, WEB).get("/v1/kv/app/color"), "is that of several principals: node, web");
@@ -133,7 +133,7 @@ class ClientCertificatesTest {
     }
 
     @Test
-    void whereOneIsNeededNobodyWithoutOneIsAnsweredAndARegisteredOneIsItsPrincipal() {
+    void requiredClientAuthenticationAdmitsOnlyClientsWithCertificates() {
         assertRefused(silent(needing));
         register(showing(needing, AUTHORITY.issue("admin.example.net")), "web", "dns:web.example.net");
         assertThat(showing(needing, WEB).put("/v1/kv/app/color", "green").status()).isEqualTo(201);

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 9: the lines of the README, by the real curl. */
+/** Runs common commands with the real curl. */
 class CurlTest extends ApiTest {
     @TempDir
     Path directory;
@@ -29,7 +29,7 @@ class CurlTest extends ApiTest {
     }
 
     @Test
-    void aFormIsNotTakenApart() throws Exception {
+    void aFormEncodedBodyIsStoredUnchanged() throws Exception {
         curl("-X", "PUT", base + "/v1/kv/form", "-d", "a=b&c=%20d");
         assertThat(curl(base + "/v1/kv/form")).isEqualTo("a=b&c=%20d");
         curl("-X", "DELETE", base + "/v1/kv/form", "-d", "a=b");
@@ -56,7 +56,7 @@ class CurlTest extends ApiTest {
     }
 
     @Test
-    void aTagComparesAndSwaps() throws Exception {
+    void anEtagAllowsCompareAndSwap() throws Exception {
         curl("-X", "PUT", base + "/v1/kv/app/color", "-d", "green");
         assertThat(curl("-i", base + "/v1/kv/app/color")).contains("ETag: \"1\"");
         String[] swap = {"-X", "PUT", base + "/v1/kv/app/color", "-d", "blue", "-H", "If-Match: \"1\""};
@@ -87,17 +87,17 @@ class CurlTest extends ApiTest {
     }
 
     @Test
-    void aBackupThatCurlTookTheLineEndsFromIsNotCalledBroken() throws Exception {
+    void aBackupWithoutLineEndsIsNotReportedAsDamaged() throws Exception {
         Path backup = directory.resolve("backup");
         curl("-fsS", "-o", backup.toString(), base + "/v1/snapshot");
         assertThat(curl(base + "/v1/snapshot/verify", "--data-binary", "@" + backup)).contains("\"valid\":true");
         assertThat(curl(base + "/v1/snapshot/verify", "-d", "@" + backup))
                 .contains("the file itself may be valid", "--data-binary @FILE")
-                .doesNotContain("make another one");
+                .doesNotContain("take a new snapshot");
     }
 
     @Test
-    void aCompressedBackupIsNotCalledBroken() throws Exception {
+    void aCompressedBackupIsNotReportedAsDamaged() throws Exception {
         Path backup = directory.resolve("backup");
         Path compressed = directory.resolve("backup.gz");
         curl("-fsS", "-o", backup.toString(), base + "/v1/snapshot");
@@ -106,11 +106,11 @@ class CurlTest extends ApiTest {
         }
         assertThat(curl(base + "/v1/snapshot/verify", "--data-binary", "@" + compressed))
                 .contains("Decompress it")
-                .doesNotContain("make another one");
+                .doesNotContain("take a new snapshot");
     }
 
     @Test
-    void anImportThatCurlTookTheLineEndsFromIsRefusedWithTheOptionThatKeepsThem() throws Exception {
+    void anImportWithoutLineEndsSuggestsDataBinary() throws Exception {
         Path lines = Files.writeString(directory.resolve("lines"), "{\"key\":\"a\",\"value\":\"1\"}\n".repeat(2));
         for (String target : List.of("/v1/import", "/v1/batch")) {
             assertThat(curl(base + target, "-H", "Content-Type: application/x-ndjson", "-d", "@" + lines))
@@ -130,7 +130,7 @@ class CurlTest extends ApiTest {
     }
 
     @Test
-    void whatCurlWouldResolveIsRefusedWhenItIsSentAsIs() throws Exception {
+    void dotSegmentsAreRejectedWhenCurlSendsThemUnchanged() throws Exception {
         assertThat(status("--path-as-is", base + "/v1/kv/a/../b")).isEqualTo("400");
         assertThat(status("--path-as-is", "--globoff", base + "/v1/kv/a{b")).isEqualTo("400");
         assertThat(status("-I", base + "/v1/kv/none")).isEqualTo("404");

@@ -22,8 +22,8 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * All that is served, found as the servers themselves find it, tried as nobody, with a wrong token, and with each right inside
- * and outside of its prefix. A new endpoint that is not in {@link #RULES} fails here, whatever it asks for.
+ * Calls every endpoint without a token, with an invalid token, and with each right inside and outside its prefix. A new
+ * endpoint fails this test until it is added to {@link #RULES}.
  */
 class EveryEndpointTest {
     private static final String INSIDE = "in/x";
@@ -35,10 +35,10 @@ class EveryEndpointTest {
     private static final Map<Right, String> HOLDERS = new EnumMap<>(Right.class);
 
     /**
-     * One request, with {@code KEY} for a key or a name.
+     * One request. {@code KEY} stands for a key or a name.
      *
-     * @param rights each of which is enough; empty: everybody who is known; with ANY also nobody
-     * @param onKey whether the right must be on the key
+     * @param rights any one of these is sufficient
+     * @param onKey whether the right must cover the key
      */
     private record Rule(String method, String template, String target, String body, boolean onKey, Set<Right> rights) {
         boolean isOpen() {
@@ -72,7 +72,7 @@ class EveryEndpointTest {
             rule("POST /v1/import", "/v1/import", "{\"key\":\"KEY\",\"value\":\"1\"}\n", true, Right.WRITE),
             rule("GET /v1/counters/{name}", "/v1/counters/KEY", "", true, Right.READ),
             rule("DELETE /v1/counters/{name}", "/v1/counters/KEY", "", true, Right.WRITE),
-            // A sum tells what was there: it needs both, which no holder of one right has.
+            // The sum reveals the old value, so adding needs both read and write. Here only the admin has both.
             rule("POST /v1/counters/{name}", "/v1/counters/KEY?add=1", "", true, Right.ADMIN),
             rule("GET /v1/leases", "/v1/leases", "", false, Right.ADMIN),
             rule("POST /v1/leases", "/v1/leases", "{\"ttl\":\"30s\"}", false, Right.WRITE, Right.LOCK),
@@ -86,7 +86,7 @@ class EveryEndpointTest {
             rule("PUT /v1/elections/{name}", "/v1/elections/KEY",
                     "{\"candidate\":\"o\",\"ttl\":\"30s\"}", true, Right.LOCK),
             rule("DELETE /v1/elections/{name}", "/v1/elections/KEY", "", true, Right.LOCK),
-            // HEAD is GET without the stream that would not end.
+            // Streams are requested with HEAD, because a GET would never end.
             rule("GET /v1/locks/{name}/watch", "/v1/locks/KEY/watch", "", true, Right.LOCK),
             rule("GET /v1/elections/{name}/watch", "/v1/elections/KEY/watch", "", true, Right.LOCK),
             rule("GET /v1/watch", "/v1/watch?prefix=KEY", "", true, Right.READ),
@@ -154,7 +154,7 @@ class EveryEndpointTest {
         server.stop();
     }
 
-    /** {@code METHOD template}, as the table of the own servlet and the mappings of Spring's have them. */
+    /** Returns {@code METHOD template} for every route of the API and of Spring. */
     private static Set<String> served() {
         Set<String> found = new TreeSet<>();
         server.beans(Endpoints.class).stream()
@@ -180,13 +180,13 @@ class EveryEndpointTest {
     void eachEndpointHasARuleAndEachRuleAnEndpoint() {
         Set<String> ruled = new TreeSet<>();
         RULES.forEach(rule -> ruled.add(rule.method() + " " + rule.template()));
-        // The page of errors, which the container asks for; asked by a client, it is one.
+        // The target of Tomcat's error dispatch. A direct request gets 404.
         ruled.add("ANY /error");
         assertThat(served()).isEqualTo(ruled);
     }
 
     @Test
-    void nobodyGetsAnythingThatIsNotOpen() {
+    void unauthenticatedCallersReachOnlyOpenEndpoints() {
         int before = server.store().commands().size();
         for (Rule rule : RULES) {
             Wire.Reply reply = send(rule, INSIDE);
@@ -200,7 +200,7 @@ class EveryEndpointTest {
     }
 
     @Test
-    void aWrongTokenIsAsGoodAsNone() {
+    void anInvalidTokenIsUnauthenticated() {
         int before = server.store().commands().size();
         List<String> wrong = List.of(
                 "Authorization: Bearer cvt_read.AAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
@@ -223,7 +223,7 @@ class EveryEndpointTest {
     }
 
     @Test
-    void eachRightOpensWhatItIsForInsideOfItsPrefixAndNothingElse() {
+    void eachRightAllowsOnlyItsEndpointsWithinItsPrefix() {
         List<String> wrong = new ArrayList<>();
         for (Rule rule : RULES.stream().filter(rule -> !rule.isOpen()).toList()) {
             for (Right right : Right.values()) {

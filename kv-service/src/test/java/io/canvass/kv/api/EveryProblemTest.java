@@ -32,11 +32,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * KV-API.md, section 8: each type of problem is produced by a request, with its status and its outcome. The switch has a line for
- * each, or this does not compile. What else is to be said of a type is with the tests of what produces it.
+ * Produces each problem type with a request, and checks its status and outcome. The switch is exhaustive, so a new type does
+ * not compile until it has a case.
  */
 class EveryProblemTest extends ApiTest {
-    /** The types and statuses of KV-API.md's table, but for those of access, which {@code docs/api.md} speaks of. */
+    /** Types and statuses that clients depend on. Authorization problems are not listed. */
     private static final List<String> TABLE = List.of(
             "400 invalid-key", "400 invalid-request", "400 revision-in-future", "404 key-not-found", "404 lease-not-found",
             "404 member-not-found", "409 lock-held", "409 idempotency-in-flight", "409 would-lose-quorum",
@@ -56,21 +56,21 @@ class EveryProblemTest extends ApiTest {
     }
 
     @Test
-    void theTableOfTheSpecificationIsThere() {
+    void theCoreTypesKeepTheirNamesAndStatuses() {
         List<String> types = Arrays.stream(ProblemType.values()).map(type -> type.status() + " " + type.slug()).toList();
         assertThat(types).containsAll(TABLE);
     }
 
     @ParameterizedTest
     @EnumSource(ProblemType.class)
-    void isProducedByARequest(ProblemType type) throws Exception {
+    void everyTypeIsProducedByARequest(ProblemType type) throws Exception {
         Wire.Reply reply = produced(type);
         assertThat(reply.status()).as(reply.text()).isEqualTo(type.status());
         assertThat(reply.header("Content-Type")).contains("application/problem+json");
         assertThat(reply.json().path("type").asString()).isEqualTo(type.reference());
         assertThat(reply.json().path("title").asString()).isEqualTo(type.title());
         assertThat(reply.json().path("detail").asString()).isNotBlank();
-        // A read that fails has no outcome, whatever its type would say of a write.
+        // A failed read never has an outcome.
         Optional<String> outcome = Optional.of(reply.json().path("outcome").asString("")).filter(word -> !word.isEmpty());
         assertThat(outcome).satisfiesAnyOf(
                 word -> assertThat(word).isEmpty(), word -> assertThat(word).contains(type.outcome().word()));
@@ -78,7 +78,7 @@ class EveryProblemTest extends ApiTest {
     }
 
     @Test
-    void whatMeetsALimitIsCountedByItsName() throws Exception {
+    void refusalsAreCountedByTheNameOfTheirLimit() throws Exception {
         double before = refusals("kv.value.max-size");
         http.put(KEY, "x".repeat(TestServer.SMALL.value().maxBytes()));
         assertThat(refusals("kv.value.max-size")).as("the longest that is allowed").isEqualTo(before);
@@ -264,7 +264,7 @@ class EveryProblemTest extends ApiTest {
             for (Socket socket : open) {
                 socket.close();
             }
-            // A change that cannot be written is what tells the node.
+            // The node notices the disconnect when it fails to send a change.
             await().until(() -> {
                 http.put(KEY, "1");
                 return server.hub().openCount() == 0;

@@ -14,7 +14,7 @@ import io.canvass.proto.kv.v1.ClusterDescription;
 import io.canvass.proto.kv.v1.MemberDescription;
 import io.canvass.proto.kv.v1.MemberPromotion;
 
-/** A leader that answers what it was told to answer, and remembers what it was asked. */
+/** A leader that returns preset replies and records its requests. */
 public final class FakeAdmin implements ClusterAdmin {
     public static final UUID CLUSTER = new UUID(0x0c2f, 1);
     public static final UUID DIRECTORY = new UUID(0x7d1a, 2);
@@ -61,7 +61,7 @@ public final class FakeAdmin implements ClusterAdmin {
         return AdminReply.newBuilder().setIndex(42).setDetail("All is well").setCluster(described()).build();
     }
 
-    /** kv-2 leads kv-1, which nobody has connected to, and kv-4, an observer. */
+    /** kv-2 is the leader, kv-1 is disconnected, and kv-4 is an observer. */
     public static ClusterDescription.Builder described() {
         return ClusterDescription.newBuilder()
                 .setNodeId("kv-2")

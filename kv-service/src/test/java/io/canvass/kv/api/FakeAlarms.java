@@ -7,7 +7,7 @@ import io.canvass.kv.admin.ClusterAlarms;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.proto.kv.v1.Alarm;
 
-/** Members that have the alarms that they were given, and forget those that are only remembered. */
+/** Members with preset alarms. Disarming clears the remembered ones. */
 public final class FakeAlarms implements ClusterAlarms {
     private List<Member> members = List.of();
     private boolean overloaded;

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.canvass.kv.replica.LeaseDeadlines;
 
-/** A leader's clock that says what it was told; this node does not lead. */
+/** Preset lease deadlines, as a follower would get them from the leader. */
 public final class FakeDeadlines implements LeaseDeadlines {
     private final Map<Long, Long> known = new ConcurrentHashMap<>();
 

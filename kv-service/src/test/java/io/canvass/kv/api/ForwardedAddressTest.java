@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class ForwardedAddressTest {
-    /** Spring Boot believes these headers on Kubernetes unless it is told otherwise. */
+    /** By default, Spring Boot trusts forwarding headers on Kubernetes. */
     @Test
     void aClientCannotChooseItsAddressOnKubernetes() {
         TestServer server = TestServer.guarded("--spring.main.cloud-platform=kubernetes");

@@ -25,7 +25,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The certificate of the HTTP port is replaced while clients are connected. For the peers' port, {@code TlsIT} shows it. */
+/** Replaces the HTTP certificate while clients are connected. {@code TlsIT} covers the peer port. */
 @ExtendWith(OutputCaptureExtension.class)
 class HttpCertificateRenewalTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -52,7 +52,7 @@ class HttpCertificateRenewalTest {
         server.stop();
     }
 
-    /** What a new connection is shown. */
+    /** The certificate that a new connection receives. */
     private X509Certificate shown() throws IOException {
         try (SSLSocket socket = (SSLSocket) http.connect()) {
             socket.startHandshake();
@@ -74,7 +74,7 @@ class HttpCertificateRenewalTest {
     }
 
     @Test
-    void newConnectionsAreShownTheNewCertificateAndThoseThatAreOpenGoOnWithTheirStreams(CapturedOutput output)
+    void newConnectionsGetTheNewCertificateAndOpenStreamsContinue(CapturedOutput output)
             throws Exception {
         try (Socket kept = http.connect(); Socket watching = http.connect()) {
             InputStream answers = kept.getInputStream();
@@ -83,7 +83,7 @@ class HttpCertificateRenewalTest {
             ask(watching, "/v1/watch?prefix=");
             BufferedReader events =
                     new BufferedReader(new InputStreamReader(watching.getInputStream(), StandardCharsets.UTF_8));
-            // The stream tells what is written from here on.
+            // The stream is open, so it will report the following writes.
             assertThat(events.readLine()).contains(" 200 ");
             assertThat(http.put("/v1/kv/before", "x").status()).isEqualTo(201);
             awaitLine(events, "\"before\"");
@@ -101,7 +101,7 @@ class HttpCertificateRenewalTest {
     }
 
     @Test
-    void aFileThatIsNoCertificateIsNotTakenAndIsLoggedAndOneThatIsPutRightIs(CapturedOutput output) throws Exception {
+    void anInvalidFileIsLoggedAndIgnoredUntilItIsFixed(CapturedOutput output) throws Exception {
         files.writeBrokenCertificate();
         await().atMost(PATIENCE).until(() -> output.getAll().contains(NOT_TAKEN));
         assertThat(output).contains("it cannot be read").contains(GOES_ON);
@@ -112,9 +112,9 @@ class HttpCertificateRenewalTest {
         await().atMost(PATIENCE).until(() -> shown().equals(second.certificate()));
     }
 
-    /** Every client would hang up. */
+    /** Every client would reject it. */
     @Test
-    void aCertificateThatIsOverDoesNotReplaceAValidOne(CapturedOutput output) throws Exception {
+    void anExpiredCertificateDoesNotReplaceAValidOne(CapturedOutput output) throws Exception {
         files.write(authority.issue(Duration.ofHours(-1), "localhost"));
         await().atMost(PATIENCE).until(() -> output.getAll().contains(NOT_TAKEN + "its certificate (CN=node) ended "));
         assertThat(output).contains("; the one in use is valid until ").contains(GOES_ON);
@@ -133,7 +133,7 @@ class HttpCertificateRenewalTest {
     }
 
     @Test
-    void aKeyOfAnotherCertificateIsNotTakenAndIsLogged(CapturedOutput output) throws Exception {
+    void aMismatchedKeyIsLoggedAndIgnored(CapturedOutput output) throws Exception {
         files.writeKey(second);
         await().atMost(PATIENCE).until(() -> output.getAll().contains(NOT_TAKEN));
         assertThat(output).contains("its private key is not the one of its certificate").contains(GOES_ON);

@@ -21,7 +21,7 @@ import io.canvass.raft.transport.TestAuthority;
 import io.canvass.raft.transport.TestAuthority.Issued;
 import org.jspecify.annotations.Nullable;
 
-/** Files of a server's certificate that a bundle {@code http} reads, and sockets for clients that show certificates of their own. */
+/** The server's certificate files for the {@code http} bundle, and TLS socket factories for clients. */
 public final class HttpCertificates {
     private static final String CERTIFICATE = "http.crt";
     private static final String KEY = "http.key";
@@ -29,36 +29,36 @@ public final class HttpCertificates {
 
     private final Path folder;
 
-    /** @param ofClients whose certificates count */
+    /** @param ofClients the authority whose client certificates the server trusts */
     public HttpCertificates(Path folder, TestAuthority ofClients, Issued own) throws IOException {
         this.folder = folder;
         write(TRUSTED, ofClients.pem());
         write(own);
     }
 
-    /** What a server shows from now on. */
+    /** Replaces the server's certificate and key. */
     public void write(Issued own) throws IOException {
         writeKey(own);
         write(CERTIFICATE, own.certificatePem());
     }
 
-    /** The key alone, as one that replaces two files does for a moment. */
+    /** Replaces only the key, as happens briefly during a renewal. */
     void writeKey(Issued own) throws IOException {
         write(KEY, own.keyPem());
     }
 
-    /** As a whole, and not before it is. */
+    /** Replaces a file atomically. */
     private void write(String name, String text) throws IOException {
         Path next = Files.writeString(folder.resolve(name + ".next"), text);
         Files.move(next, folder.resolve(name), StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
     }
 
-    /** A certificate file that is none. */
+    /** Writes an invalid certificate file. */
     void writeBrokenCertificate() throws IOException {
         write(CERTIFICATE, "-----BEGIN CERTIFICATE-----\nnone\n-----END CERTIFICATE-----\n");
     }
 
-    /** Settings of a server that shows these, and reads them anew when they change. */
+    /** Settings that make a server use these files and reload them when they change. */
     public String[] settings(String... more) {
         String bundle = "--spring.ssl.bundle.pem.http.";
         return Stream.concat(
@@ -73,12 +73,12 @@ public final class HttpCertificates {
                 .toArray(String[]::new);
     }
 
-    /** Of clients without a certificate. */
+    /** Sockets without a client certificate. */
     static SocketFactory sockets(TestAuthority... trusted) {
         return sockets(new KeyManager[0], trusted);
     }
 
-    /** Of clients that show this one, also to a server that did not name its authority. */
+    /** Sockets that present this certificate, even if the server did not ask for its authority. */
     static SocketFactory showing(Issued own, TestAuthority... trusted) {
         return sockets(new KeyManager[] {new Showing(own)}, trusted);
     }
@@ -93,7 +93,7 @@ public final class HttpCertificates {
         }
     }
 
-    /** The one of the JDK keeps back what the server has not asked for. */
+    /** The JDK's key manager would withhold a certificate from an authority that the server did not list. */
     private static final class Showing extends X509ExtendedKeyManager {
         private static final String ALIAS = "own";
 

@@ -14,9 +14,9 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Random requests to the API on a real Tomcat: documented answers only, and nothing done where the answer says so.
- * {@code -Dcanvass.fuzz.requests=N} sends more, {@code -Dcanvass.fuzz.seed=S} others, {@code -Dcanvass.fuzz.only=K} those of
- * one connection alone.
+ * Sends random requests to a real Tomcat. Every response must be a documented one, and {@code not-applied} must be true.
+ * {@code -Dcanvass.fuzz.requests=N} sets the count, {@code -Dcanvass.fuzz.seed=S} the seed, and {@code -Dcanvass.fuzz.only=K}
+ * replays one connection.
  */
 @ExtendWith(OutputCaptureExtension.class)
 class HttpFuzzTest extends ApiTest {
@@ -24,7 +24,7 @@ class HttpFuzzTest extends ApiTest {
     private static final long SEED = Long.getLong("canvass.fuzz.seed", 1);
 
     @Test
-    void whateverIsAskedTheAnswerIsADocumentedOne(CapturedOutput output) throws IOException {
+    void everyResponseIsADocumentedOne(CapturedOutput output) throws IOException {
         HttpFuzz fuzz = new HttpFuzz(server.port());
         Long only = Long.getLong("canvass.fuzz.only");
         if (only != null) {

@@ -15,8 +15,8 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Random writes, conditions and reads by HTTP, each answer compared with what a map says. {@code -Dcanvass.model.steps=N} goes
- * further, {@code -Dcanvass.model.seed=S} elsewhere.
+ * Compares random HTTP reads and conditional writes with a map. {@code -Dcanvass.model.steps=N} sets the length, and
+ * {@code -Dcanvass.model.seed=S} the seed.
  */
 class HttpModelTest extends ApiTest {
     private static final int STEPS = Integer.getInteger("canvass.model.steps", 600);
@@ -36,11 +36,11 @@ class HttpModelTest extends ApiTest {
         }
     }
 
-    /** A header, and whether it lets a request through. */
+    /** Conditional headers, and whether the condition should hold. */
     private record Asked(List<String> headers, boolean holds) {}
 
     @Test
-    void eachAnswerIsWhatAMapSays() {
+    void everyResponseMatchesTheModel() {
         revision = store.revision();
         for (int step = 0; step < STEPS; step++) {
             int key = random.nextInt(KEYS.size());

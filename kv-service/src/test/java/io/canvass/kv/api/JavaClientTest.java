@@ -105,7 +105,7 @@ class JavaClientTest extends ApiTest {
     }
 
     @Test
-    void aTransactionDoesAllOrTheAlternative() {
+    void aTransactionRunsExactlyOneBranch() {
         String a = folder + "a";
         TransactionResult first = client.transaction()
                 .when(Condition.absent(a))
@@ -153,7 +153,7 @@ class JavaClientTest extends ApiTest {
     }
 
     @Test
-    void theKeysOfALeaseGoWithIt() {
+    void keysAreDeletedWithTheirLease() {
         String key = folder + "worker";
         try (Lease lease = client.lease(Duration.ofHours(1))) {
             client.put(key, "here", WriteOption.lease(lease));
@@ -164,7 +164,7 @@ class JavaClientTest extends ApiTest {
     }
 
     @Test
-    void oneHoldsALockAndTheNextOneWaits() {
+    void aSecondClientWaitsForAHeldLock() {
         HeldLock first = client.lock(folder + "nightly").tryAcquire().orElseThrow();
         assertThat(client.lock(folder + "nightly").tryAcquire()).isEmpty();
         assertThat(client.lock(folder + "nightly").acquire(Duration.ofMillis(100))).isEmpty();
@@ -180,7 +180,7 @@ class JavaClientTest extends ApiTest {
     }
 
     @Test
-    void whatAClosedClientHeldIsFree() {
+    void closingAClientReleasesItsLocks() {
         CanvassClient other = CanvassClient.of("http://localhost:" + server.port());
         assertThat(other.lock(folder + "l").ttl(Duration.ofHours(1)).tryAcquire()).isPresent();
         other.close();
@@ -188,7 +188,7 @@ class JavaClientTest extends ApiTest {
     }
 
     @Test
-    void aWatchReportsWhatIsThereAndEachChange() throws InterruptedException {
+    void aWatchReportsExistingKeysAndThenChanges() throws InterruptedException {
         BlockingQueue<String> seen = new LinkedBlockingQueue<>();
         client.put(folder + "a", "1");
         try (Watch watch = client.watchWithInitial(folder, new WatchListener() {

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Whose a lease is, and what its owner may do with what is attached to it. */
+/** Lease ownership, and the owner's rights over attached keys and locks. */
 class LeaseOwnersTest {
     private static final String JSON = "Content-Type: application/json";
 
@@ -45,7 +45,7 @@ class LeaseOwnersTest {
         return http.call(method, target, body.getBytes(StandardCharsets.UTF_8), all);
     }
 
-    /** By the API, as a header. */
+    /** Creates a token through the API and returns its header. */
     private static String token(String name) {
         return header(call("POST", "/v1/auth/tokens", "{\"name\":\"" + name + "\",\"roles\":[\"team\"]}", Rights.ADMIN), 201);
     }
@@ -78,7 +78,7 @@ class LeaseOwnersTest {
     }
 
     @Test
-    void aLeaseNamesAndDeletesOnlyKeysAndLocksThatItsOwnerHasTheRightTo() {
+    void aLeaseListsAndDeletesOnlyWhatItsOwnerMayAccess() {
         String owner = token("ci");
         String keys = lease(owner);
         String locks = lease(owner);
@@ -115,7 +115,7 @@ class LeaseOwnersTest {
     }
 
     @Test
-    void onlyATokenIsRotated() {
+    void onlyTokensCanBeRotated() {
         ApiTest.assertProblem(call("POST", "/v1/auth/tokens/none/rotate", "", Rights.ADMIN), 404, "principal-not-found");
         call("PUT", "/v1/auth/certificates/web", "{\"certificate\":\"dns:web\",\"roles\":[\"team\"]}", Rights.ADMIN);
         ApiTest.assertProblem(call("POST", "/v1/auth/tokens/web/rotate", "", Rights.ADMIN), 404, "principal-not-found");
@@ -123,9 +123,9 @@ class LeaseOwnersTest {
                 call("POST", "/v1/auth/tokens/web/rotate", "{\"overlap\":\"soon\"}", Rights.ADMIN), 400, "invalid-request");
     }
 
-    /** Of the time before authentication was on. */
+    /** Such leases were created while authentication was off. */
     @Test
-    void leasesWithoutAnOwnerGoOnWhenAuthenticationIsTurnedOn() {
+    void leasesWithoutAnOwnerSurviveEnablingAuthentication() {
         long id = server.store()
                 .apply(Command.newBuilder()
                         .setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(60_000))

@@ -40,10 +40,7 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 import org.springframework.util.FileSystemUtils;
 
-/**
- * The real store on a disk, with a log of its own in place of a cluster: what is written is applied at once. With hooks for
- * whatever may go wrong.
- */
+/** A real on-disk store without a cluster. Writes are applied at once, and hooks inject failures. */
 public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     public static final ClusterView HEALTHY = new ClusterView("kv-1", "kv-2", "http://kv-2.kv-headless:8080", 7);
     public static final ClusterView ALONE = new ClusterView("kv-1", "", "", 8);
@@ -72,7 +69,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         queries = store.queries();
     }
 
-    /** An empty store in place of this one; also where something was applied in between. */
+    /** Replaces the store with an empty one. */
     public synchronized void reset() {
         commands.clear();
         view = HEALTHY;
@@ -93,7 +90,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         }
     }
 
-    /** Is told what is applied, also after each {@link #reset}. */
+    /** Adds an observer, which survives {@link #reset}. */
     synchronized LocalStore observedBy(StoreObserver observer) {
         observers.add(observer);
         store.observe(observer);
@@ -112,22 +109,22 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         reads = Optional.of(answer);
     }
 
-    /** What was asked to be written, applied or not. */
+    /** All submitted commands, whether or not they were applied. */
     public synchronized List<Command> commands() {
         return List.copyOf(commands);
     }
 
-    /** Entries bear the time of the leader: it has gone on by so much for those that come. */
+    /** Advances the leader's timestamp for later entries. */
     public synchronized void passTime(Duration time) {
         clockMillis += time.toMillis();
     }
 
-    /** Puts an entry there without HTTP. */
+    /** Writes an entry without HTTP. */
     public synchronized StoredValue seed(Bytes key, byte[] value) {
         return seed(Put.newBuilder().setKey(ByteString.copyFrom(key.array())).setValue(ByteString.copyFrom(value)));
     }
 
-    /** The same, attached to a new lease. */
+    /** Like {@link #seed}, with a new lease. */
     public synchronized StoredValue seedLeased(Bytes key, byte[] value) {
         Result granted = apply(Command.newBuilder()
                 .setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(30_000))
@@ -150,7 +147,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
                 .build());
     }
 
-    /** What is below this revision is gone. */
+    /** Deletes the history below this revision. */
     public void compact(long revision) {
         apply(Command.newBuilder()
                 .setCompact(Compact.newBuilder().setRevision(revision))
@@ -162,7 +159,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         return queries.get(Bytes.wrap(put.getKey().toByteArray())).value().orElseThrow();
     }
 
-    /** What apply makes of a command, which {@link #commands} does not show. */
+    /** Applies a command without recording it in {@link #commands}. */
     public synchronized Result apply(Command command) {
         index++;
         Entry entry = new Entry(
@@ -172,7 +169,6 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         return result;
     }
 
-    /** For what is told of applied entries. */
     public synchronized KvStore store() {
         return store;
     }
@@ -225,7 +221,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         return offersLeases;
     }
 
-    /** From now on lease reads are on, and this node leads and holds a lease, or does not. */
+    /** Enables lease reads, and sets whether this node holds the leader's lease. */
     public synchronized void offersLeases(boolean holdsOne) {
         offersLeases = true;
         leased = holdsOne;
@@ -233,7 +229,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
 
     @Override
     public void requireMember() {
-        // It always is one.
+        // This node is always a member.
     }
 
     @Override
@@ -246,12 +242,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         return new VotersSeen(3, view.equals(ALONE) ? 1 : 3, 2);
     }
 
-    /** What the last request that asked for replication gave it. */
+    /** The timeout of the last replication call. */
     public synchronized Duration lastTimeout() {
         return lastTimeout;
     }
 
-    /** What is stored, by key. */
     public synchronized Map<String, String> contents() {
         Map<String, String> contents = new TreeMap<>();
         queries.range(Bytes.EMPTY, 10_000, Long.MAX_VALUE).items()

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The actuator on a port of its own: guarded as on the main port, and nothing there changes or tells what it should not. */
+/** The actuator on a separate port has the same protection as on the main port. */
 @Timeout(120)
 class ManagementPortTest {
     private static final SlowHeads HEADS = new SlowHeads(Duration.ofSeconds(2), new SimpleMeterRegistry());
@@ -43,14 +43,14 @@ class ManagementPortTest {
     }
 
     @Test
-    void probesAnswerEverybodyOnTheMainPort() {
+    void probesOnTheMainPortNeedNoToken() {
         assertThat(server.managementPort()).isNotEqualTo(server.port());
         assertThat(main.get("/livez").status()).isEqualTo(200);
         assertThat(main.get("/readyz").status()).isNotIn(401, 403, 404);
     }
 
     @Test
-    void theActuatorAsksThereWhoCallsAsOnTheMainPort() {
+    void theActuatorPortRequiresAuthentication() {
         Rights rights = new Rights(server.store());
         String monitor = rights.token("ops", Rights.grant(Right.MONITOR, ""));
         String reader = rights.token("app", Rights.grant(Right.READ, ""));
@@ -59,15 +59,15 @@ class ManagementPortTest {
             assertThat(management.get(path, reader).status()).as(path).isEqualTo(403);
             assertThat(management.get(path, monitor).status()).as(path).isIn(200, 503);
         }
-        // It has left the main port.
+        // The main port does not serve the actuator.
         assertThat(main.get("/actuator/health", monitor).status()).isEqualTo(404);
-        // And the API is not at the other one, for an admin neither.
+        // The actuator port does not serve the API, even to an admin.
         assertThat(management.put("/v1/kv/a", "x", Rights.ADMIN).status()).isIn(403, 404);
         assertThat(server.store().contents()).doesNotContainKey("a");
     }
 
     @Test
-    void whatWouldChangeTheNodeOrTellItsMemoryIsThereForNobody() {
+    void endpointsThatChangeTheNodeOrDumpMemoryAreNotExposed() {
         for (String endpoint : List.of("heapdump", "threaddump", "shutdown", "loggers", "loggers/ROOT", "env", "configprops",
                 "restart", "refresh", "sbom", "mappings", "beans")) {
             for (String method : List.of("GET", "POST")) {
@@ -79,7 +79,7 @@ class ManagementPortTest {
     }
 
     @Test
-    void whatTomcatItselfRefusesThereIsAProblemAsOnTheMainPort() throws IOException {
+    void tomcatErrorsOnTheActuatorPortAreProblems() throws IOException {
         for (Wire wire : List.of(main, management)) {
             String request = "GET /actuator/health HTTP/1.1\r\nHost: a b\r\n";
             ApiTest.assertProblem(wire.raw(request + Rights.ADMIN + "\r\n\r\n"), 400, "invalid-request");
@@ -89,7 +89,7 @@ class ManagementPortTest {
     }
 
     @Test
-    void aHeadThatComesByteByByteIsHungUpOnThereToo() throws Exception {
+    void theActuatorPortHasAHeaderTimeout() throws Exception {
         try (Socket slow = management.connect()) {
             OutputStream out = slow.getOutputStream();
             out.write("GET /actuator/health HTTP/1.1\r\nHost: t\r\nX-Slow: ".getBytes(StandardCharsets.US_ASCII));
@@ -100,7 +100,7 @@ class ManagementPortTest {
                     out.write('x');
                     read = slow.getInputStream().read();
                 } catch (SocketTimeoutException _) {
-                    // Not yet.
+                    // The connection is still open.
                 } catch (SocketException _) {
                     read = -1;
                 }

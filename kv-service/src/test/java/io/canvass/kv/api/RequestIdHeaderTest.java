@@ -11,13 +11,13 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The id that a client, or a proxy before it, gives its request. */
+/** Request IDs supplied by a client or proxy. */
 class RequestIdHeaderTest extends ApiTest {
     private static final String ULID = "[0-9A-HJKMNP-TV-Z]{26}";
     private static final String ERRORS = "io.canvass.kv.http.error.ProblemResolver";
 
     @Test
-    void theClientsIdIsTheRequests() {
+    void theIdFromTheClientIsUsed() {
         Wire.Reply reply = http.put("/v1/kv/app/color", "blue", "X-Request-Id: shop-42/7");
         assertThat(reply.status()).isEqualTo(201);
         assertThat(reply.header("Kv-Request-Id")).contains("shop-42/7");
@@ -26,7 +26,7 @@ class RequestIdHeaderTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/v1/kv/app/none", "/v1/cluster/nothing", "/problems/nothing", "/v1/kv/a%zz"})
-    void aProblemHasIt(String path) {
+    void aProblemContainsTheId(String path) {
         Wire.Reply reply = http.get(path, "X-Request-Id: shop-43");
         assertThat(reply.status()).isGreaterThanOrEqualTo(400);
         assertThat(reply.json().path("requestId").asString()).isEqualTo("shop-43");
@@ -35,12 +35,12 @@ class RequestIdHeaderTest extends ApiTest {
     }
 
     @Test
-    void whatIsAnsweredBySpringHasItAsWell() {
+    void otherEndpointsReturnTheIdToo() {
         assertThat(http.get("/v3/api-docs", "X-Request-Id: shop-44").header("X-Request-Id")).contains("shop-44");
     }
 
     @Test
-    void whoSendsNoneIsAnsweredAFreshOneInOurOwnHeaderAlone() {
+    void aGeneratedIdAppearsOnlyInKvRequestId() {
         Wire.Reply reply = http.put("/v1/kv/app/color", "blue");
         assertThat(reply.header("Kv-Request-Id").orElse("")).matches(ULID);
         assertThat(reply.header("X-Request-Id")).isEmpty();
@@ -48,18 +48,18 @@ class RequestIdHeaderTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a b", "a\"b", "<script>", "a,b", "${jndi:x}", "%0a"})
-    void anIdThatIsNotSoundGivesWayToAFreshOne(String id) {
+    void anInvalidIdIsReplaced(String id) {
         assertFresh(http.get("/v1/kv/app/none", "X-Request-Id: " + id));
     }
 
     @Test
-    void anIdThatIsTooLongOrGivenTwiceGivesWayToAFreshOne() {
+    void anOverlongOrRepeatedIdIsReplaced() {
         assertFresh(http.get("/v1/kv/app/none", "X-Request-Id: " + "x".repeat(129)));
         assertFresh(http.get("/v1/kv/app/none", "X-Request-Id: a", "X-Request-Id: b"));
     }
 
     @Test
-    void theLinesOfARequestHaveItsIdAndTheNextRequestHasItsOwn() {
+    void logLinesContainTheIdOfTheirOwnRequest() {
         try (LogLines lines = LogLines.of(ERRORS)) {
             store.answerWritesBy(() -> CompletableFuture.failedFuture(new IllegalStateException("a planted fault")));
             assertThat(http.put("/v1/kv/a", "1", "X-Request-Id: shop-45").status()).isEqualTo(500);
@@ -69,7 +69,7 @@ class RequestIdHeaderTest extends ApiTest {
     }
 
     @Test
-    void theAuditHasIt() {
+    void theAuditLogContainsTheId() {
         TestServer guarded = TestServer.guarded();
         try (LogLines lines = LogLines.of(AuditLog.LOGGER)) {
             assertThat(new Wire(guarded.port()).get("/v1/kv/a", "X-Request-Id: shop-46").status()).isEqualTo(401);

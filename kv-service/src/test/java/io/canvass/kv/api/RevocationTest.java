@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What becomes of streams and waits when the right to them is taken. */
+/** Revoking a right ends the streams and waits that need it. */
 class RevocationTest {
     private static TestServer server;
 
@@ -56,7 +56,7 @@ class RevocationTest {
             return stream;
         }
 
-        /** All up to the line that holds {@code word}. */
+        /** Reads up to the line that contains {@code word}. */
         String until(String word) throws IOException {
             StringBuilder seen = new StringBuilder();
             for (String line = in.readLine(); line != null; line = in.readLine()) {
@@ -75,7 +75,7 @@ class RevocationTest {
     }
 
     @Test
-    void aWatchEndsWhenItsTokenIsRevokedAndTellsNothingThatCameAfter() throws IOException {
+    void revokingATokenEndsItsWatchBeforeAnyLaterChange() throws IOException {
         try (Stream stream = Stream.open("/v1/watch?prefix=a/", reader)) {
             server.store().seed(Bytes.ofUtf8("a/1"), new byte[] {'1'});
             stream.until("a/1");
@@ -94,7 +94,7 @@ class RevocationTest {
     }
 
     @Test
-    void aWatchGoesOnWhenOtherRightsChange() throws IOException {
+    void aWatchContinuesWhenOtherRightsChange() throws IOException {
         try (Stream stream = Stream.open("/v1/watch?prefix=a/", reader)) {
             rights.role("reader", Rights.grant(Right.READ, ""));
             rights.token("another", Rights.grant(Right.READ, "b/"));
@@ -113,8 +113,8 @@ class RevocationTest {
     }
 
     @Test
-    void aLongPollThatWaitedWhileTheRightWasTakenIsRefused() throws IOException {
-        // Those of the tests before may just be ending.
+    void aLongPollFailsIfItsRightIsRevokedWhileItWaits() throws IOException {
+        // Watches from earlier tests may still be closing.
         await().until(() -> server.hub().openCount() == 0);
         try (Socket socket = new Wire(server.port()).connect()) {
             socket.getOutputStream().write(("GET /v1/kv/a/1?wait=5m HTTP/1.1\r\nHost: h\r\nIf-None-Match: \"0\"\r\n" + reader
@@ -132,7 +132,7 @@ class RevocationTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void whoLosesTheRightToALockWhileItWaitsDoesNotGetIt(boolean withItsToken) throws IOException {
+    void aWaiterThatLosesItsRightDoesNotGetTheLock(boolean withItsToken) throws IOException {
         Wire http = new Wire(server.port());
         String json = "Content-Type: application/json";
         Wire.Reply held = http.put("/v1/locks/a/l", "{\"owner\":\"holder\",\"ttl\":\"1m\"}", json, Rights.ADMIN);
@@ -158,7 +158,7 @@ class RevocationTest {
     }
 
     @Test
-    void aTokenThatHasExpiredIsNoToken() {
+    void anExpiredTokenIsRejected() {
         Wire http = new Wire(server.port());
         String past = rights.token("past", List.of("reader"), 1);
         String future = rights.token("future", List.of("reader"), Long.MAX_VALUE);

@@ -22,9 +22,9 @@ import io.canvass.proto.kv.v1.PrincipalDelete;
 import io.canvass.proto.kv.v1.PrincipalPut;
 import io.canvass.proto.kv.v1.RolePut;
 
-/** Roles and tokens for tests, put straight into the store, and the headers that show them. */
+/** Creates roles and tokens directly in the store, and returns their Authorization headers. */
 public final class Rights {
-    /** That of the file. */
+    /** The token in the admin token file. */
     public static final String ADMIN = "Authorization: Bearer the-first-admin-of-this-test-is-0123456789";
 
     private static final String FILE = ADMIN.substring("Authorization: Bearer ".length());
@@ -51,14 +51,14 @@ public final class Rights {
         return Grant.newBuilder().setRight(right.wire()).setPrefix(ByteString.copyFromUtf8(prefix)).build();
     }
 
-    /** Makes a role of this name, or changes what it grants. */
+    /** Creates or replaces a role. */
     public void role(String name, Grant... grants) {
         requireApplied(Command.newBuilder()
                 .setRolePut(RolePut.newBuilder().setName(name).addAllGrant(Arrays.asList(grants)))
                 .build());
     }
 
-    /** A new token with a role of its own name, as a header. */
+    /** Creates a token and a role with this name, and returns the token's header. */
     public String token(String name, Grant... grants) {
         role(name, grants);
         return token(name, List.of(name), 0);

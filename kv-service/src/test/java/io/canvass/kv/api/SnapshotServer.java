@@ -10,7 +10,7 @@ import io.canvass.kv.backup.Copies;
 import io.canvass.kv.store.KvStore;
 import org.springframework.util.FileSystemUtils;
 
-/** A real store of a few keys for the servers of these tests to make snapshots of; open until the JVM ends. */
+/** A small real store that test servers take snapshots of. It stays open until the JVM exits. */
 public final class SnapshotServer {
     public static final int KEYS = 40;
 
@@ -20,7 +20,7 @@ public final class SnapshotServer {
         return Shared.BACKUPS;
     }
 
-    /** Of the same store, but slow. */
+    /** Returns rate-limited backups of the same store. */
     public static Backups backups(long bytesPerSecond) throws IOException {
         Backups.Limits limits = new Backups.Limits(bytesPerSecond, Copies.LIMITS.maxDuration(), 1);
         Path scratch = Shared.ROOT.resolve("slow");

@@ -25,13 +25,13 @@ import org.springframework.context.annotation.ComponentScan;
 import org.springframework.context.annotation.FilterType;
 import org.springframework.context.annotation.Import;
 
-/** The API on a real Tomcat, with the settings that ship, above a {@link LocalStore}. */
+/** Runs the API on a real Tomcat with the production {@code application.yaml}, backed by a {@link LocalStore}. */
 public final class TestServer {
     public static final KvProperties SMALL = settings();
 
     public static final int MAX_STREAMS = SMALL.stream().maxOpen();
 
-    /** Requests that may wait for locks. */
+    /** The maximum number of requests that wait for locks. */
     public static final int MAX_WAITING = 4;
 
     public static final KvProperties.Watch WATCHES = SMALL.watch();
@@ -64,12 +64,12 @@ public final class TestServer {
         return Shared.SERVER;
     }
 
-    /** @param settings of Boot, such as {@code --a.b=c}, beside those that ship */
+    /** @param settings additional Spring Boot arguments, such as {@code --a.b=c} */
     public static TestServer start(KvProperties limits, String... settings) {
         return start(limits, SnapshotServer.backups(), List.of(), settings);
     }
 
-    /** @param beans further ones */
+    /** @param beans additional beans */
     public static TestServer start(KvProperties limits, List<Object> beans, String... settings) {
         return start(limits, SnapshotServer.backups(), beans, settings);
     }
@@ -78,12 +78,12 @@ public final class TestServer {
         return start(limits, backups, List.of(), settings);
     }
 
-    /** One that asks who you are; the admin's token is that of {@link Rights#ADMIN}. */
+    /** Starts a server with authentication on. The admin's token is {@link Rights#ADMIN}. */
     public static TestServer guarded(String... settings) {
         return guarded(List.of(), settings);
     }
 
-    /** @param beans further ones */
+    /** @param beans additional beans */
     static TestServer guarded(List<Object> beans, String... settings) {
         return start(SMALL, SnapshotServer.backups(), beans, Rights::guarding, settings);
     }
@@ -128,14 +128,14 @@ public final class TestServer {
                                 Stream.of("--server.port=0", "--management.server.port=-1",
                                         "--spring.main.banner-mode=off", "--logging.level.root=WARN",
                                         "--server.shutdown=immediate",
-                                        // The groups of application.yaml are made of beans that are not here.
+                                        // The health groups in application.yaml need beans that this server lacks.
                                         "--management.endpoint.health.validate-group-membership=false")
                                         .filter(setting -> !isGiven(setting.split("=", 2)[0], settings)),
                                 Arrays.stream(settings))
                         .toArray(String[]::new)));
     }
 
-    /** Given twice, a setting would be a list. */
+    /** Spring would join a repeated setting into a list. */
     private static boolean isGiven(String name, String... settings) {
         return Arrays.stream(settings).anyMatch(setting -> setting.startsWith(name + "="));
     }
@@ -144,7 +144,7 @@ public final class TestServer {
         return context.getEnvironment().getRequiredProperty("local.server.port", Integer.class);
     }
 
-    /** Where the actuator has a port of its own. */
+    /** Available only if the actuator has a separate port. */
     int managementPort() {
         return context.getEnvironment().getRequiredProperty("local.management.port", Integer.class);
     }
@@ -191,7 +191,7 @@ public final class TestServer {
         static final TestServer SERVER = start(SMALL);
     }
 
-    /** Without a stereotype, so that no component scan of another test finds it. */
+    /** Has no stereotype annotation, so that other tests' component scans skip it. */
     @EnableAutoConfiguration
     @ComponentScan(
             basePackages = {

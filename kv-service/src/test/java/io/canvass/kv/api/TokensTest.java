@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** {@code /v1/auth} and {@code /v1/audit}: from the first admin to a token that is revoked. */
+/** Tests {@code /v1/auth} and {@code /v1/audit}. */
 class TokensTest {
     private static TestServer server;
     private static Wire http;
@@ -79,14 +79,14 @@ class TokensTest {
     }
 
     @Test
-    void nothingOfATokenIsStoredButItsHash() {
+    void onlyTheHashOfATokenIsStored() {
         String secret = makeToken().substring("cvt_ci.".length());
         assertThat(server.store().commands().toString()).doesNotContain(secret);
         assertThat(server.store().store().auth().principals().toString()).doesNotContain(secret);
     }
 
     @Test
-    void aNameIsGivenOnceAndARoleMustExist() {
+    void namesMustBeUniqueAndRolesMustExist() {
         makeToken();
         assertThat(admin("POST", "/v1/auth/tokens", "{\"name\":\"ci\",\"roles\":[\"app\"]}").status()).isEqualTo(409);
         assertThat(admin("POST", "/v1/auth/tokens", "{\"name\":\"x\",\"roles\":[\"none\"]}").status()).isEqualTo(404);
@@ -95,7 +95,7 @@ class TokensTest {
     }
 
     @Test
-    void whatIsMalformedIsRefusedAndChangesNothing() {
+    void malformedRequestsChangeNothing() {
         for (String body : new String[] {
             "{\"rights\":[]}", "{\"rights\":[{\"right\":\"rule\"}]}", "{\"rights\":[{\"right\":\"read\"}]}",
             "{\"rights\":[{\"right\":\"backup\",\"prefix\":\"a\"}]}",
@@ -108,14 +108,14 @@ class TokensTest {
     }
 
     @Test
-    void theAuditTellsWhoChangedWhatAndWhoWasRefusedWhat() {
+    void theAuditLogRecordsChangesAndDenials() {
         String reader = new Rights(server.store()).token("reader", Rights.grant(Right.READ, "a"));
         long before = admin("GET", "/v1/audit", "").json().path("newest").asLong();
         http.get("/v1/kv/b", reader);
         http.get("/v1/kv/b");
         admin("PUT", "/v1/auth/roles/r", "{\"rights\":[{\"right\":\"admin\"}]}");
         http.put("/v1/kv/b", "not told: it is a write of keys", Rights.ADMIN);
-        // An entry may come a moment after the answer that it is about.
+        // An audit entry may be written just after its response.
         JsonNode items = await().until(
                 () -> admin("GET", "/v1/audit?after=" + before, "").json().path("items"), found -> found.size() >= 3);
         assertThat(items.size()).isEqualTo(3);
@@ -130,7 +130,7 @@ class TokensTest {
     }
 
     @Test
-    void whoIsNotKnownLearnsNothingOfTheCluster() {
+    void anUnauthenticatedCallerLearnsNothingAboutTheCluster() {
         for (Wire.Reply reply : new Wire.Reply[] {http.get("/v1/kv/a"), http.get("/v1/cluster"), http.put("/v1/kv/a", "1")}) {
             assertThat(reply.status()).isEqualTo(401);
             assertThat(reply.text()).doesNotContain("kv-1", "kv-2", "epoch", "leader");
@@ -152,7 +152,7 @@ class TokensTest {
     }
 
     @Test
-    void whoeverTakesTheLastAdminAwayIsWarned() {
+    void removingTheLastAdminReturnsAWarning() {
         Rights rights = new Rights(server.store());
         String root = rights.token("root", Rights.grant(Right.ADMIN, ""));
         String second = rights.token("second", Rights.grant(Right.ADMIN, ""));
@@ -171,7 +171,7 @@ class TokensTest {
     }
 
     @Test
-    void whoMayWriteMayAskHowManyKeysADeletionWouldTake() {
+    void theWriteRightAllowsADryRunOfARangeDelete() {
         Rights rights = new Rights(server.store());
         String writer = rights.token("writer", Rights.grant(Right.WRITE, "app/"));
         http.put("/v1/kv/app/a", "1", writer);

@@ -22,7 +22,7 @@ import io.canvass.raft.core.Bytes;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Speaks HTTP/1.1 by hand, so that nothing between the test and Tomcat repairs a request. */
+/** A raw HTTP/1.1 client, which sends malformed requests unchanged. */
 public final class Wire {
     private static final int PATIENCE_MILLIS = 60_000;
 
@@ -33,7 +33,7 @@ public final class Wire {
         this(port, SocketFactory.getDefault());
     }
 
-    /** @param sockets plain ones, or of TLS */
+    /** @param sockets plain or TLS sockets */
     public Wire(int port, SocketFactory sockets) {
         this.port = port;
         this.sockets = sockets;
@@ -51,7 +51,7 @@ public final class Wire {
         return call("DELETE", target, new byte[0], headers);
     }
 
-    /** As {@code curl --json} sends it. */
+    /** Sends a request like {@code curl --json}. */
     public Reply json(String target, String body, String... headers) {
         return post(target, "application/json", body, headers);
     }
@@ -74,7 +74,7 @@ public final class Wire {
         ByteArrayOutputStream request = new ByteArrayOutputStream();
         request.writeBytes(head.append("\r\n").toString().getBytes(StandardCharsets.UTF_8));
         request.writeBytes(body);
-        // As real clients do, it keeps its side of the connection open: a request that waits takes its end for the client's.
+        // Keep the sending side open, as real clients do. A waiting request treats a half-close as a disconnect.
         try (Socket socket = connect()) {
             socket.getOutputStream().write(request.toByteArray());
             return Reply.read(socket.getInputStream(), method);
@@ -83,7 +83,7 @@ public final class Wire {
         }
     }
 
-    /** Sends the text as UTF-8, then says that nothing more comes. */
+    /** Sends the text as UTF-8, then closes the sending side. */
     public Reply raw(String request) {
         return raw(request.getBytes(StandardCharsets.UTF_8), request.split(" ", 2)[0]);
     }
@@ -145,7 +145,7 @@ public final class Wire {
             return body.toUtf8();
         }
 
-        /** Of an answer of one object per line. */
+        /** Parses an NDJSON body. */
         public List<JsonNode> lines() {
             return text().lines().map(line -> JsonMapper.shared().readTree(line)).toList();
         }
@@ -160,7 +160,7 @@ public final class Wire {
                 body.writeBytes(in.readNBytes(size));
                 line(in);
             }
-            // What ends the last one: another answer may follow on this connection.
+            // Consume the end of the last chunk, because another response may follow.
             line(in);
             return body.toByteArray();
         }

@@ -47,13 +47,13 @@ class FreshReadsIT {
         cluster.others(left).forEach(LocalNode::pause);
         await("a contact that is older than two seconds").atMost(LIMIT).untilAsserted(() -> assertThat(
                         get(left, "consistency=local&max-staleness=2s").body())
-                .contains("/problems/too-stale", "heard its leader"));
+                .contains("/problems/too-stale", "last heard from the leader"));
         assertThat(get(left, "consistency=local&max-staleness=1h").body()).isEqualTo("seen");
         assertThat(get(left, "consistency=local").body()).isEqualTo("seen");
         assertThat(get(left, "timeout=500ms").body()).contains("/problems/no-quorum");
         Http.Reply later = get(left, "consistency=local&timeout=100ms&min-revision=" + (revision + 1));
         assertThat(later.status()).isEqualTo(503);
-        assertThat(later.body()).contains("/problems/too-stale", "has not come to revision " + (revision + 1));
+        assertThat(later.body()).contains("/problems/too-stale", "did not reach revision " + (revision + 1));
 
         cluster.others(left).forEach(LocalNode::resume);
         await("contact").atMost(LIMIT).untilAsserted(() -> assertThat(

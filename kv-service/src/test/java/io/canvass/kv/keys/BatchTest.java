@@ -27,7 +27,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** KV-API.md, section 6: batch and import. */
+/** Batch and import. */
 class BatchTest extends ApiTest {
     private static final String TYPE = NdjsonLines.MEDIA_TYPE;
 
@@ -64,7 +64,7 @@ class BatchTest extends ApiTest {
     }
 
     @Test
-    void aBatchMayBeLongAndTheLastOfManyWritesOfAKeyStays() {
+    void theLastWriteOfAKeyWinsInALongBatch() {
         int lines = 20 * BatchRun.MAX_IN_FLIGHT;
         List<JsonNode> answers = batch(IntStream.range(0, lines)
                 .mapToObj(i -> "{\"put\":{\"key\":\"k" + i % 7 + "\",\"value\":\"" + i + "\"}}")
@@ -78,7 +78,7 @@ class BatchTest extends ApiTest {
     }
 
     @Test
-    void noMoreLinesAreUnderWayThanMayBe() throws Exception {
+    void theNumberOfLinesInFlightIsLimited() throws Exception {
         CompletableFuture<Result> held = new CompletableFuture<>();
         store.answerWritesBy(() -> held);
         String body = IntStream.range(0, 2 * BatchRun.MAX_IN_FLIGHT)
@@ -115,7 +115,7 @@ class BatchTest extends ApiTest {
     }
 
     @Test
-    void aKeyedBatchSentAgainIsAnsweredLineByLineAsTheFirst() {
+    void aRetriedBatchReturnsTheFirstResultOfEachLine() {
         String body = "{\"put\":{\"key\":\"a\",\"value\":\"1\"}}\n{\"delete\":{\"key\":\"b\"}}\n";
         List<JsonNode> first = batch(body, "Idempotency-Key: \"k\"");
         http.put("/v1/kv/a", "2");
@@ -129,7 +129,7 @@ class BatchTest extends ApiTest {
     }
 
     @Test
-    void aLineIsBoundedAndTheTypeIsAskedFor() {
+    void lineLengthAndContentTypeAreChecked() {
         long most = 6L * (TestServer.SMALL.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + 4096;
         String line = "{\"put\":{\"key\":\"a\",\"value\":\"\"}}";
         String blanks = " ".repeat((int) most - line.length());
@@ -143,9 +143,9 @@ class BatchTest extends ApiTest {
         assertProblem(http.post("/v1/batch", TYPE, line, "If-Match: *"), 400, "invalid-request");
     }
 
-    /** Tomcat throws the answer away when the body was cut, and would say that nothing was done. */
+    /** For a truncated body, Tomcat discards the response and would report that nothing was done. */
     @Test
-    void anImportWhoseBodyIsCutTellsWhatWasWritten() {
+    void aTruncatedImportReportsWhatWasWritten() {
         String lines = "{\"key\":\"a\",\"value\":\"1\"}\n".repeat(3);
         Wire.Reply reply = http.raw("POST /v1/import HTTP/1.1\r\nHost: x\r\nContent-Type: application/x-ndjson\r\n"
                 + "Connection: close\r\nContent-Length: " + (lines.length() + 10) + "\r\n\r\n" + lines + "{\"key\"");
@@ -156,7 +156,7 @@ class BatchTest extends ApiTest {
     }
 
     @Test
-    void anExportIsImportedAsItWasWithoutLeases() {
+    void anImportRestoresAnExportWithoutItsLeases() {
         Wire.Reply reply = imported("""
                 {"export":1,"revision":99,"prefix":"a"}
                 {"key":"a","value":"1","revision":7,"createRevision":3,"version":2,"lease":"7f3a"}
@@ -185,10 +185,10 @@ class BatchTest extends ApiTest {
         assertThat(store.contents()).isEqualTo(Map.of("k0", "1", "k1", "2", "k2", "2"));
     }
 
-    /** Tomcat would answer 400 for it, and that nothing was done. */
+    /** Tomcat alone would return 400 and report that nothing was done. */
     @ParameterizedTest
     @ValueSource(strings = {"Content-Length: 500\r\n\r\n", "Transfer-Encoding: chunked\r\n\r\n"})
-    void aBatchWhoseBodyBreaksOffAnswersTheLinesThatCame(String framing) throws IOException {
+    void aTruncatedBatchReturnsResultsForItsCompleteLines(String framing) throws IOException {
         String body = "{\"put\":{\"key\":\"a\",\"value\":\"1\"}}\n{\"put\":{\"key\":\"b\",";
         boolean chunked = framing.startsWith("Transfer");
         String sent = chunked ? Integer.toHexString(body.length()) + "\r\n" + body + "\r\nno size\r\n" : body;
@@ -201,14 +201,14 @@ class BatchTest extends ApiTest {
         }
         assertThat(answer)
                 .startsWith("HTTP/1.1 200 ")
-                .contains("{\"line\":1,\"status\":201,", "{\"line\":2,\"status\":400,", "should have followed it was not done.")
+                .contains("{\"line\":1,\"status\":201,", "{\"line\":2,\"status\":400,", "the following lines were not processed.")
                 .doesNotContain("Nothing was done");
         assertThat(answer).as("the end of an answer that is whole").doesNotEndWith("\r\n0\r\n\r\n");
         assertThat(store.contents()).isEqualTo(Map.of("a", "1"));
     }
 
     @Test
-    void anImportThatBreaksOffSaysHowMuchWasWritten() {
+    void aFailedImportReportsHowMuchWasWritten() {
         Wire.Reply cut = imported("{\"export\":1,\"revision\":9,\"prefix\":null}\n" + entries(0, 600, ""));
         assertProblem(cut, 400, "invalid-request");
         assertOutcome(cut, "unknown");
@@ -225,7 +225,7 @@ class BatchTest extends ApiTest {
     }
 
     @Test
-    void anExportIsCheckedForBeingWhole() {
+    void anIncompleteExportIsRejected() {
         String entry = "{\"key\":\"a\",\"value\":\"\"}\n";
         String header = "{\"export\":1,\"revision\":9}\n";
         for (String body : List.of(
@@ -262,7 +262,7 @@ class BatchTest extends ApiTest {
     }
 
     @Test
-    void aByteOrderMarkBeforeTheFirstLineIsNoPartOfIt() {
+    void aByteOrderMarkIsIgnored() {
         assertThat(imported("\uFEFF{\"key\":\"a\",\"value\":\"1\"}\n").json().path("imported").asInt()).isEqualTo(1);
         assertThat(batch("\uFEFF{\"put\":{\"key\":\"b\",\"value\":\"2\"}}").getFirst().path("status").asInt()).isEqualTo(201);
         assertThat(http.json("/v1/txn", "\uFEFF{\"then\":[{\"delete\":{\"key\":\"b\"}}]}").status()).isEqualTo(200);
@@ -271,13 +271,13 @@ class BatchTest extends ApiTest {
     }
 
     @Test
-    void whatAParserSaysIsNotCutOff() {
+    void parserMessagesAreNotTruncated() {
         String detail = imported("x{\"key\":\"a\",\"value\":\"1\"}\n").json().path("detail").asString();
         assertThat(detail).contains("is not JSON at line 1, column").doesNotContain("…");
     }
 
     @Test
-    void aTransactionOfAnImportThatIsNotWrittenIsNamedByItsLines() {
+    void aFailedImportTransactionReportsItsLineNumbers() {
         store.answerWritesBy(() -> CompletableFuture.failedFuture(new ReplicationException(Reason.NO_QUORUM, "It rains.")));
         Wire.Reply reply = imported(entries(0, 4, ""));
         assertProblem(reply, 503, "no-quorum");

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 6: counters; section 7: compaction. */
+/** Counters and compaction. */
 class CountersTest extends ApiTest {
     @Test
     void aCounterIsAKeyThatBeginsAtZero() {
@@ -34,7 +34,7 @@ class CountersTest extends ApiTest {
     @CsvSource(delimiter = '|', quoteCharacter = '`', value = {
         "{'add':1,'max':10}|out-of-range", "{'add':-1,'min':10}|out-of-range", "{'add':9223372036854775807}|out-of-range"
     })
-    void aSumOutOfItsRangeIs409WithHowItStands(String body, String type) {
+    void aSumOutOfRangeIs409WithTheCurrentValue(String body, String type) {
         http.put("/v1/kv/c", "10");
         Wire.Reply reply = http.json("/v1/counters/c", body.replace('\'', '"'));
         assertProblem(reply, 409, type);
@@ -55,7 +55,7 @@ class CountersTest extends ApiTest {
     }
 
     @Test
-    void whatIsNoNumberIs409() {
+    void aNonNumericValueIs409() {
         http.put("/v1/kv/c", "green");
         Wire.Reply reply = http.json("/v1/counters/c", "{\"add\":1}");
         assertProblem(reply, 409, "not-a-number");
@@ -67,14 +67,14 @@ class CountersTest extends ApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"{}", "{'add':'1'}", "{'add':1.5}", "{'add':1e3}", "{'add':9223372036854775808}", "{'by':1}",
             "{'add':1,'add':2}", "{'add':1,'min':2,'max':1}", "[1]", "{'add':1}x", "{'add':null}"})
-    void whatIsNoAdditionIsRefused(String body) {
+    void anInvalidBodyIsRejected(String body) {
         assertProblem(http.json("/v1/counters/c", body.replace('\'', '"')), 400, "invalid-request");
         assertThat(store.commands()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "?add=", "?add=+1", "?add=1.0", "?add=9223372036854775808", "?add=1&add=2", "?by=1"})
-    void whatIsNoAdditionInTheQueryIsRefused(String query) {
+    void anInvalidQueryIsRejected(String query) {
         assertProblem(http.call("POST", "/v1/counters/c" + query, new byte[0]), 400, "invalid-request");
         assertProblem(http.json("/v1/counters/c?add=1", "{\"add\":1}"), 400, "invalid-request");
         assertProblem(http.json("/v1/counters/c?add=1", "", "If-Match: *"), 400, "invalid-request");
@@ -83,7 +83,7 @@ class CountersTest extends ApiTest {
     }
 
     @Test
-    void historyBelowARevisionGoesAndTheFutureIsRefused() {
+    void compactionDeletesHistoryAndRejectsFutureRevisions() {
         http.put("/v1/kv/a", "1");
         http.put("/v1/kv/a", "2");
         Wire.Reply reply = http.json("/v1/compact", "{\"revision\":2}");
@@ -100,7 +100,7 @@ class CountersTest extends ApiTest {
     }
 
     @Test
-    void aCounterThatAnAdditionCreatesMayEndByItselfAndTheTimeCountsFromThere() {
+    void theTtlOfACounterStartsAtItsCreation() {
         Wire.Reply first = http.call("POST", "/v1/counters/rate?add=1&ttl=2m", new byte[0]);
         assertThat(first.status()).as(first.text()).isEqualTo(200);
         String lease = first.header("Kv-Lease").orElseThrow();
@@ -117,7 +117,7 @@ class CountersTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"30", "0s", "4000d", "1.5s", ""})
-    void aTtlOfACounterIsWrittenAsThatOfAKey(String ttl) {
+    void aCounterTtlHasTheSameFormatAsAKeyTtl(String ttl) {
         Wire.Reply query = http.call("POST", "/v1/counters/c?add=1&ttl=" + ttl, new byte[0]);
         assertProblem(query, 400, "invalid-request");
         assertThat(query.json().path("detail").asString()).contains("'ttl'", "such as 500ms or 30s");

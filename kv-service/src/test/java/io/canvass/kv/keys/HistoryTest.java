@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 3: GET of a key with history=true. */
+/** GET of a key with history=true. */
 class HistoryTest extends ApiTest {
     private static final Bytes A = Bytes.ofUtf8("a");
 
@@ -22,7 +22,7 @@ class HistoryTest extends ApiTest {
     }
 
     @Test
-    void allVersionsAreToldNewestFirstAndDeletionsAreVersions() {
+    void historyListsVersionsAndDeletionsNewestFirst() {
         seed();
         Wire.Reply reply = http.get("/v1/kv/a?history=true");
         assertThat(reply.text()).isEqualToIgnoringNewLines("{\"key\":\"a\",\"revision\":5,\"compactRevision\":0,\"items\":["
@@ -36,7 +36,7 @@ class HistoryTest extends ApiTest {
     }
 
     @Test
-    void pagesFollowEachOtherByTheLastRevision() {
+    void theNextPageStartsBeforeTheLastRevision() {
         seed();
         Wire.Reply first = http.get("/v1/kv/a?history=true&limit=3");
         assertThat(first.json().path("items").size()).isEqualTo(3);
@@ -63,7 +63,7 @@ class HistoryTest extends ApiTest {
     }
 
     @Test
-    void aKeyOfWhichNothingIsKeptIs404() {
+    void aKeyWithoutHistoryIs404() {
         seed();
         assertProblem(http.get("/v1/kv/none?history=true"), 404, "key-not-found");
         assertProblem(http.get("/v1/kv/b?history=true&before=2"), 404, "key-not-found");
@@ -74,7 +74,7 @@ class HistoryTest extends ApiTest {
     }
 
     @Test
-    void bytesOfAPageAreBoundedButNeverBelowOneVersion() {
+    void aPageHasASizeLimitButAtLeastOneVersion() {
         byte[] large = new byte[600_000];
         store.seed(A, large);
         store.seed(A, large);
@@ -89,7 +89,7 @@ class HistoryTest extends ApiTest {
                 "history=yes", "history=true&limit=0", "history=true&limit=1001", "history=true&before=0",
                 "history=true&revision=3", "history=true&format=json", "history=false&limit=3", "before=3"
             })
-    void whatMakesNoSenseIsRefused(String query) {
+    void invalidParametersAreRejected(String query) {
         seed();
         assertProblem(http.get("/v1/kv/a?" + query), 400, "invalid-request");
     }

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 3: GET /v1/kv. */
+/** GET /v1/kv. */
 class PagesTest extends ApiTest {
     private void seed(String... keys) {
         for (String key : keys) {
@@ -47,7 +47,7 @@ class PagesTest extends ApiTest {
     }
 
     @Test
-    void aLimitIsKeptAndMoreSaysThatThereIsMore() {
+    void aLimitedPageReportsThatThereAreMoreKeys() {
         seed("a", "b", "c");
         Wire.Reply reply = http.get("/v1/kv?limit=2");
         assertThat(reply.json().path("count").asInt()).isEqualTo(2);
@@ -75,7 +75,7 @@ class PagesTest extends ApiTest {
                 "prefix=a&start=b", "prefix=a&end64=Yg", "prefix=a&prefix64=YQ", "start=b&end=a", "end=", "start64=Y",
                 "prefix64=YR", "count-only=true&limit=3", "max-lag=1", "min-revision=x", "prefix=a&prefix=b", "prefix", "Prefix=a", "prefix=%FF", "prefix=%", "consistency=strong"
             })
-    void whatCannotBeHadIsRefused(String query) {
+    void invalidParametersAreRejected(String query) {
         Wire.Reply reply = http.get("/v1/kv?" + query.replace("١", "%D9%A1"));
         assertProblem(reply, 400, "invalid-request");
         assertNoOutcome(reply);
@@ -111,14 +111,14 @@ class PagesTest extends ApiTest {
     }
 
     @Test
-    void aPrefixMayHoldWhatAPathMayNot() {
+    void aPrefixMayContainCharactersThatAPathMayNot() {
         seed("a//b", "a/../c");
         assertThat(http.get("/v1/kv?prefix=a//").json().at("/items/0/key").asString()).isEqualTo("a//b");
         assertThat(http.get("/v1/kv?prefix=a%2F..%2F").json().at("/items/0/key").asString()).isEqualTo("a/../c");
     }
 
     @Test
-    void aKeyThatIsNotTextIsKey64AsItsPathHasIt() {
+    void aBinaryKeyIsReturnedAsKey64() {
         byte[] key = {(byte) 0xFF, (byte) 0xFE, 0};
         store.seed(Bytes.wrap(key), new byte[] {'1'});
         String key64 = http.get("/v1/kv").json().at("/items/0/key64").asString();

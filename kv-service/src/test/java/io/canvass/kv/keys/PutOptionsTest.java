@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, sections 1 and 3: what a write may ask for beside its value. */
+/** The options of a write: TTL, lease and routing, and the operator's restrictions. */
 class PutOptionsTest extends ApiTest {
     @Test
     void aTtlGrantsALeaseInTheSameEntry() {
@@ -33,7 +33,7 @@ class PutOptionsTest extends ApiTest {
     }
 
     @Test
-    void aKeyIsAttachedToALeaseAsKvLeaseShowsIt() {
+    void aKeyIsAttachedByTheLeaseIdFromTheHeader() {
         String lease = KvJson.lease(store.seedLeased(Bytes.ofUtf8("a"), new byte[0]).lease());
         Wire.Reply reply = http.put("/v1/kv/b?lease=" + lease, "1");
         assertThat(reply.status()).isEqualTo(201);
@@ -55,7 +55,7 @@ class PutOptionsTest extends ApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"ttl=30s&lease=7f3a", "ttl=", "ttl=0s", "ttl=-1s", "ttl=30", "ttl=1.5s", "ttl=3651d", "lease=",
             "lease=7F3A", "lease=007f", "lease=x", "lease=10000000000000000", "ttl=1s&ttl=1s"})
-    void whatIsNoLifetimeIsRefusedBeforeAnythingIsWritten(String query) {
+    void anInvalidTtlOrLeaseIsRejectedBeforeWriting(String query) {
         Wire.Reply reply = http.put("/v1/kv/a?" + query, "1");
         assertProblem(reply, 400, "invalid-request");
         assertOutcome(reply, "not-applied");
@@ -72,7 +72,7 @@ class PutOptionsTest extends ApiTest {
     }
 
     @Test
-    void routingIsForwardUnlessAskedFor() {
+    void writesAreForwardedByDefault() {
         for (String header : List.of("Kv-Routing: forward", "X: y")) {
             assertThat(http.put("/v1/kv/a", "1", header).status()).isLessThan(300);
         }
@@ -81,7 +81,7 @@ class PutOptionsTest extends ApiTest {
     }
 
     @Test
-    void localIs421WithTheLeaderWhereAnotherOneLeads() {
+    void localRoutingOnAFollowerIs421AndNamesTheLeader() {
         Wire.Reply reply = http.put("/v1/kv/a", "1", "Kv-Routing: local");
         assertProblem(reply, 421, "not-leader");
         assertOutcome(reply, "not-applied");
@@ -139,7 +139,7 @@ class PutOptionsTest extends ApiTest {
     }
 
     @Test
-    void aClientAddressHasAsManyRequestsAsTheOperatorAllows() {
+    void theRateLimitAppliesOnlyToDataEndpoints() {
         int rate = 1;
         TestServer bounded = TestServer.start(TestServer.settings("request.max-rate=" + rate));
         try {
@@ -154,6 +154,10 @@ class PutOptionsTest extends ApiTest {
             assertThat(refused.json().path("property").asString()).isEqualTo("kv.request.max-rate");
             long writes = replies.stream().filter(reply -> reply.json().has("version")).count();
             assertThat((long) bounded.store().commands().size()).isEqualTo(writes);
+            for (String path : List.of("/v1/cluster", "/v1/alarms", "/v1/version", "/problems")) {
+                assertThat(wire.get(path).status()).as(path).isEqualTo(200);
+            }
+            assertProblem(wire.get("/v1/unknown"), 404, "not-found");
         } finally {
             bounded.stop();
         }

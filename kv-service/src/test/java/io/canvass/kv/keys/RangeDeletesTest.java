@@ -17,14 +17,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 3: DELETE of a range. */
+/** DELETE of a range. */
 class RangeDeletesTest extends ApiTest {
     @ParameterizedTest
     @CsvSource({
         "prefix=a/, 2", "prefix64=YS8, 2", "start=a/2, 3", "start64=YS8y, 3", "end=a/2, 1", "start=a/1&end=b, 2",
         "start=a/1&end64=Yg, 2", "all=true, 4", "prefix=x, 0", "start=&end=c, 3", "prefix=a/&all=false, 2"
     })
-    void aRangeGoesInOneRevision(String query, int deleted) {
+    void aRangeIsDeletedInOneRevision(String query, int deleted) {
         fill();
         Wire.Reply dry = http.delete("/v1/kv?dry-run=true&" + query);
         assertThat(dry.text()).isEqualToIgnoringNewLines(
@@ -42,7 +42,7 @@ class RangeDeletesTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "?prefix=", "?start=", "?prefix=&all=false", "?dry-run=true", "?partial=true"})
-    void everythingGoesOnlyWhereThatIsSaid(String query) {
+    void deletingEverythingRequiresTheAllParameter(String query) {
         fill();
         Wire.Reply reply = http.delete("/v1/kv" + query);
         assertProblem(reply, 400, "refusing-to-delete-everything");
@@ -53,20 +53,20 @@ class RangeDeletesTest extends ApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"prefix=a&start=b", "prefix=a&end=b", "prefix=a&prefix64=YQ", "prefix64=%25", "start=b&end=a",
             "start=a&end=a", "start=a&end=", "prefix=a&all=true", "all=yes", "limit=1", "prefix=a&prev=true"})
-    void aRangeThatIsNoneIsRefused(String query) {
+    void anInvalidRangeIsRejected(String query) {
         assertProblem(http.delete("/v1/kv?" + query), 400, "invalid-request");
         assertThat(store.commands()).isEmpty();
     }
 
     @Test
-    void aRangeHasNoPreconditionAndNoBoundLongerThanAKey() {
+    void preconditionsAndOverlongBoundsAreRejected() {
         assertProblem(http.delete("/v1/kv?prefix=a", "If-Match: \"1\""), 400, "invalid-request");
         assertProblem(http.delete("/v1/kv?prefix=" + "a".repeat(1025)), 400, "invalid-request");
         assertThat(http.delete("/v1/kv?prefix=" + "a".repeat(1024)).status()).isEqualTo(200);
     }
 
     @Test
-    void moreThanOneEntryMayDeleteAre413OrGoInParts() {
+    void anOversizedDeleteIs413UnlessItIsPartial() {
         int most = ApplyLimits.MAX_DELETED_KEYS;
         seed(0, most + 1);
         Wire.Reply refused = http.delete("/v1/kv?prefix=k");

@@ -21,10 +21,10 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** KV-API.md, sections 3 and 6: whole ranges, one object per line. */
+/** Whole ranges, one object per line. */
 class RangeStreamsTest extends ApiTest {
     private static final String NDJSON = "Accept: application/x-ndjson";
-    /** More than the buffers of two sockets hold. */
+    /** Enough data to fill the buffers of both sockets. */
     private static final int LARGE_KEYS = 40;
     private static final int LARGE_BYTES = 600_000;
 
@@ -40,7 +40,7 @@ class RangeStreamsTest extends ApiTest {
         }
     }
 
-    /** A client that has asked and read the beginning, and reads on only when it is told to. */
+    /** Opens a stream and reads only its beginning. */
     private Socket slow(String target) throws IOException {
         Socket socket = http.connect();
         socket.getOutputStream().write(("GET " + target + " HTTP/1.1\r\nHost: test\r\nConnection: close\r\n" + NDJSON
@@ -56,7 +56,7 @@ class RangeStreamsTest extends ApiTest {
     }
 
     @Test
-    void aRangeOfManyPagesIsOneSnapshotWithAnEnd() {
+    void aLongRangeIsOneSnapshotWithATrailer() {
         seed(2500);
         Wire.Reply reply = http.get("/v1/kv?prefix=k", NDJSON);
         assertThat(reply.status()).isEqualTo(200);
@@ -75,7 +75,7 @@ class RangeStreamsTest extends ApiTest {
     }
 
     @Test
-    void aStreamKeepsItsRevisionWhileTheStoreGoesOn() throws IOException {
+    void aStreamKeepsItsRevisionDuringWrites() throws IOException {
         seedLarge();
         try (Socket socket = slow("/v1/kv")) {
             store.seed(Bytes.ofUtf8("zzz"), new byte[0]);
@@ -88,7 +88,7 @@ class RangeStreamsTest extends ApiTest {
     }
 
     @Test
-    void aStreamWhoseHistoryGoesEndsWithTheProblem() throws IOException {
+    void compactionEndsAStreamWithAProblem() throws IOException {
         seedLarge();
         try (Socket socket = slow("/v1/kv")) {
             store.seed(Bytes.ofUtf8("zzz"), new byte[0]);
@@ -101,7 +101,7 @@ class RangeStreamsTest extends ApiTest {
     }
 
     @Test
-    void whoHangsUpEndsTheWalkAndSoManyMayBeOpenAtOnce() throws IOException {
+    void openStreamsAreLimitedAndADisconnectFreesASlot() throws IOException {
         seedLarge();
         Socket first = slow("/v1/kv");
         try (Socket second = slow("/v1/export")) {
@@ -124,7 +124,7 @@ class RangeStreamsTest extends ApiTest {
     }
 
     @Test
-    void aStopEndsStreamsAndSaysSo() throws Exception {
+    void shutdownEndsStreamsWithAProblem() throws Exception {
         TestServer own = TestServer.start(TestServer.SMALL);
         for (int i = 0; i < LARGE_KEYS; i++) {
             own.store().seed(Bytes.ofUtf8("k" + i), new byte[LARGE_BYTES]);
@@ -174,7 +174,7 @@ class RangeStreamsTest extends ApiTest {
     }
 
     @Test
-    void aStreamComesOnlyToWhoWouldRatherHaveIt() {
+    void aStreamIsSentOnlyIfAcceptPrefersIt() {
         seed(1);
         for (String accept : new String[] {"*/*", "application/json, application/x-ndjson", "application/*", "",
                 "application/x-ndjson;q=0.5, */*"}) {
@@ -192,12 +192,12 @@ class RangeStreamsTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"limit=3", "max-bytes=3", "cursor=x", "count-only=true", "separator=/"})
-    void whatIsForPagesIsRefused(String query) {
+    void pagingParametersAreRejected(String query) {
         assertProblem(http.get("/v1/kv?" + query, NDJSON), 400, "invalid-request");
     }
 
     @Test
-    void whatGoesWrongBeforeTheFirstLineIsAProblem() {
+    void anErrorBeforeTheFirstLineIsAnOrdinaryProblem() {
         seed(3);
         store.compact(2);
         assertProblem(http.get("/v1/kv?revision=1", NDJSON), 410, "revision-compacted");
@@ -209,7 +209,7 @@ class RangeStreamsTest extends ApiTest {
     }
 
     @Test
-    void anExportHasABeginningAndAnEndAndKeepsTextAndBytes() {
+    void anExportHasAHeaderAndTrailerAndPreservesBinaryData() {
         store.seed(Bytes.ofUtf8("app/a"), "grün".getBytes(StandardCharsets.UTF_8));
         store.seed(Bytes.wrap(new byte[] {'a', 'p', 'p', '/', (byte) 0xFF}), new byte[] {(byte) 0xFF});
         long lease = store.seedLeased(Bytes.ofUtf8("app/c"), new byte[0]).lease();

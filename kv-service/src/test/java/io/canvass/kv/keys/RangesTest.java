@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 3: which part of GET /v1/kv is asked for, and how it goes on. */
+/** Range selection and cursors in {@code GET /v1/kv}. */
 class RangesTest extends ApiTest {
     private void seed(String... keys) {
         for (String key : keys) {
@@ -36,7 +36,7 @@ class RangesTest extends ApiTest {
         return keys;
     }
 
-    /** From page to page, by the header. */
+    /** Fetches all pages by following the Link header. */
     private List<Wire.Reply> follow(String query) {
         List<Wire.Reply> pages = new ArrayList<>();
         String target = "/v1/kv?" + query;
@@ -67,7 +67,7 @@ class RangesTest extends ApiTest {
     }
 
     @Test
-    void aPrefixOfTheHighestBytesEndsWhereAllKeysEnd() {
+    void aPrefixOfFfBytesHasNoUpperBound() {
         byte[][] keys = {{(byte) 0xFE}, {(byte) 0xFF}, {(byte) 0xFF, 0}, {(byte) 0xFF, (byte) 0xFF, 1}};
         for (byte[] key : keys) {
             store.seed(Bytes.wrap(key), new byte[] {'1'});
@@ -106,7 +106,7 @@ class RangesTest extends ApiTest {
     }
 
     @Test
-    void theSeparatorMakesFoldersOfWhatLiesBelow() {
+    void theSeparatorGroupsKeysIntoFolders() {
         seed("app/a", "app/eu/x", "app/eu/y", "app/us/x", "app/z", "b");
         assertThat(http.get("/v1/kv?prefix=app/&separator=/&keys-only=true").json().path("folders"))
                 .map(JsonNode::asString)
@@ -121,7 +121,7 @@ class RangesTest extends ApiTest {
     }
 
     @Test
-    void aFolderThatIsNotTextIsBytes() {
+    void aBinaryFolderIsReturnedAsBase64() {
         store.seed(Bytes.wrap(new byte[] {(byte) 0xFF, '/', 'a'}), new byte[0]);
         JsonNode page = http.get("/v1/kv?separator=/").json();
         assertThat(page.path("folders")).isEmpty();
@@ -145,7 +145,7 @@ class RangesTest extends ApiTest {
     }
 
     @Test
-    void aCursorMayGoOnWithOtherSizesAndWithItsOwnRevision() {
+    void aCursorAcceptsOtherPageSizesAndItsOwnRevision() {
         seed("a", "b", "c", "d");
         String cursor = http.get("/v1/kv?limit=1").json().path("next").asString();
         assertThat(keys("limit=1&cursor=" + cursor)).containsExactly("b");
@@ -162,7 +162,7 @@ class RangesTest extends ApiTest {
         String cursor = http.get("/v1/kv?limit=1").json().path("next").asString();
         Wire.Reply reply = http.get("/v1/kv?" + other + "&cursor=" + cursor);
         assertProblem(reply, 400, "invalid-request");
-        assertThat(reply.json().path("detail").asString()).contains("'cursor'", "of this range");
+        assertThat(reply.json().path("detail").asString()).contains("'cursor'", "a different prefix");
     }
 
     @Test
@@ -179,7 +179,7 @@ class RangesTest extends ApiTest {
     }
 
     @Test
-    void aCursorWhoseRevisionWasCompactedIs410AndOneAtTheCompactRevisionIsNot() {
+    void aCursorIs410OnlyBelowTheCompactRevision() {
         seed("a", "b", "c");
         String cursor = http.get("/v1/kv?limit=1").json().path("next").asString();
         seed("d");
@@ -204,7 +204,7 @@ class RangesTest extends ApiTest {
     }
 
     @Test
-    void theLinkRepeatsWhatWasAskedForHoweverItWasSpelt() {
+    void theLinkPreservesTheQueryInAnyEncoding() {
         seed("a b/ä&1", "a b/ä&2", "a b/ä&3");
         List<Wire.Reply> pages = follow("%70refix=a%20b%2F%C3%A4%26&limit=1&consistency=local&timeout=1s");
         assertThat(pages).hasSize(3);
@@ -214,7 +214,7 @@ class RangesTest extends ApiTest {
     }
 
     @Test
-    void bytesBoundAPageOnBothSides() {
+    void maxBytesLimitsAPage() {
         store.seed(Bytes.ofUtf8("a"), new byte[9]);
         store.seed(Bytes.ofUtf8("b"), new byte[9]);
         store.seed(Bytes.ofUtf8("c"), new byte[9]);
@@ -238,7 +238,7 @@ class RangesTest extends ApiTest {
     }
 
     @Test
-    void readsOfOneRevisionAreRightOrGoneWhileItIsCompacted() throws Exception {
+    void readsDuringCompactionAreCorrectOr410() throws Exception {
         for (int round = 1; round <= 300; round++) {
             byte[] value = Integer.toString(round).getBytes(US_ASCII);
             store.seed(Bytes.ofUtf8("k" + round % 3), value);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 3: GET and HEAD of one key. */
+/** GET and HEAD of one key. */
 class ReadsTest extends ApiTest {
     private static final Bytes COLOR = Bytes.ofUtf8("app/color");
 
@@ -31,7 +31,7 @@ class ReadsTest extends ApiTest {
     }
 
     @Test
-    void theBodyIsTheValueAndTheHeadersSayHowItStands() {
+    void theBodyIsTheValueAndTheHeadersDescribeIt() {
         seedColor();
         Wire.Reply reply = http.get("/v1/kv/app/color");
         assertThat(reply.status()).isEqualTo(200);
@@ -53,7 +53,7 @@ class ReadsTest extends ApiTest {
     }
 
     @Test
-    void aRawValueCannotRunAsAPageAndIsNotKeptUnasked() {
+    void aRawValueIsSandboxedAndMustBeRevalidated() {
         seedColor();
         Wire.Reply reply = http.get("/v1/kv/app/color");
         assertThat(reply.header("Content-Type")).contains("application/octet-stream");
@@ -65,7 +65,7 @@ class ReadsTest extends ApiTest {
     }
 
     @Test
-    void aLeaseIsNamedWhereThereIsOne() {
+    void theHeadersIncludeTheLease() {
         long lease = store.seedLeased(COLOR, new byte[0]).lease();
         Wire.Reply reply = http.get("/v1/kv/app/color");
         assertThat(reply.header("Kv-Lease")).contains(Long.toHexString(lease));
@@ -129,7 +129,7 @@ class ReadsTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"3\"", "\"1\", \"3\"", "W/\"3\"", "*", "\"x\",,\"3\"", "\"a,b\" , W/\"3\""})
-    void aTagThatStillHoldsIsAnswered304(String tags) {
+    void aMatchingTagIs304(String tags) {
         seedColor();
         Wire.Reply reply = http.get("/v1/kv/app/color", "If-None-Match: " + tags);
         assertThat(reply.status()).isEqualTo(304);
@@ -143,7 +143,7 @@ class ReadsTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"\"2\"", "\"03\"", "\"x\"", "\"99999999999999999999\"", "\"0\""})
-    void anotherTagIsAnswered200(String tags) {
+    void aDifferentTagIs200(String tags) {
         seedColor();
         assertThat(http.get("/v1/kv/app/color", "If-None-Match: " + tags).text()).isEqualTo("green");
     }
@@ -155,7 +155,7 @@ class ReadsTest extends ApiTest {
     }
 
     @Test
-    void ifMatchHoldsForReadsToo() {
+    void ifMatchAppliesToReadsToo() {
         seedColor();
         assertThat(http.get("/v1/kv/app/color", "If-Match: \"3\"").status()).isEqualTo(200);
         Wire.Reply reply = http.get("/v1/kv/app/color", "If-Match: \"2\"");
@@ -204,13 +204,13 @@ class ReadsTest extends ApiTest {
     }
 
     @Test
-    void replicationIsGivenTheRequestsWholeTime() {
+    void replicationGetsTheFullRequestTimeout() {
         http.get("/v1/kv/a");
         assertThat(store.lastTimeout()).isEqualTo(TestServer.SMALL.request().timeout());
     }
 
     @Test
-    void aLeaseReadWhereTheyAreOffIsRefusedAndNamesTheSetting() {
+    void disabledLeaseReadsAreRejectedAndNameTheSetting() {
         seedColor();
         Wire.Reply reply = http.get("/v1/kv/app/color?consistency=lease");
         assertProblem(reply, 400, "invalid-request");
@@ -219,7 +219,7 @@ class ReadsTest extends ApiTest {
     }
 
     @Test
-    void aLeaseReadSaysWhetherItWasOne() {
+    void aLeaseReadReportsTheConsistencyAchieved() {
         seedColor();
         store.offersLeases(true);
         Wire.Reply byLease = http.get("/v1/kv/app/color?consistency=lease");
@@ -249,7 +249,7 @@ class ReadsTest extends ApiTest {
     }
 
     @Test
-    void anUnknownParameterIsToldWithThoseThatAreKnown() {
+    void theErrorForAnUnknownParameterListsTheKnownOnes() {
         assertThat(http.get("/v1/kv/a?wiat=30s").json().path("detail").asString())
                 .contains("'wiat'", "consistency", "format", "wait");
         assertThat(http.get("/v1/kv/a?").status()).isEqualTo(404);
@@ -262,7 +262,7 @@ class ReadsTest extends ApiTest {
     }
 
     @Test
-    void acceptIsHeard() {
+    void theAcceptHeaderIsHonoured() {
         seedColor();
         for (String fine : new String[] {"*/*", "application/*", "application/octet-stream;q=0.1",
                 "text/html, */*;q=0.1", ""}) {
@@ -277,7 +277,7 @@ class ReadsTest extends ApiTest {
     }
 
     @Test
-    void requestsAreTellableApart() {
+    void eachRequestHasItsOwnId() {
         seedColor();
         assertThat(http.get("/v1/kv/app/color").header("Kv-Request-Id"))
                 .isNotEqualTo(http.get("/v1/kv/app/color").header("Kv-Request-Id"));

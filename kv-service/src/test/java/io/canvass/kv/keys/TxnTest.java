@@ -15,10 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 6: transactions. */
+/** Transactions. */
 class TxnTest extends ApiTest {
     @Test
-    void whatHoldsIsDoneInOneRevisionAndEachOperationHasItsResult() {
+    void aSuccessfulTransactionHasOneRevisionAndAResultPerOperation() {
         http.put("/v1/kv/a", "0");
         http.put("/v1/kv/c", "x");
         http.put("/v1/kv/tmp/1", "");
@@ -42,7 +42,7 @@ class TxnTest extends ApiTest {
     }
 
     @Test
-    void whatDoesNotHoldIsElseOr412() {
+    void aFailedComparisonRunsElseOrReturns412() {
         http.put("/v1/kv/a", "1");
         String guarded = "{\"if\":[{\"key\":\"a\",\"exists\":false}],\"then\":[{\"put\":{\"key\":\"b\",\"value\":\"\"}}],"
                 + "\"else\":[{\"get\":{\"key\":\"a\"}}]}";
@@ -68,7 +68,7 @@ class TxnTest extends ApiTest {
         "'value':{'eq':'m'}|true", "'value':{'gt':'l'}|true", "'value64':{'lt':'bQ=='}|false", "'value':{'ne':'m'}|false",
         "'exists':true|true", "'exists':false|false", "'lease':{'eq':'0'}|true", "'lease':{'eq':'7f3a'}|false"
     })
-    void everyTargetAndRelation(String comparison, boolean holds) {
+    void everyComparisonTargetAndRelationWorks(String comparison, boolean holds) {
         http.put("/v1/kv/k", "x");
         http.put("/v1/kv/k", "m");
         Wire.Reply reply = http.json(
@@ -78,7 +78,7 @@ class TxnTest extends ApiTest {
     }
 
     @Test
-    void textAndBytesAndLifetimes() {
+    void operationsAcceptTextBinaryDataAndTtls() {
         Wire.Reply reply = http.json("/v1/txn", "{\"then\":[{\"put\":{\"key64\":\"_w\",\"value64\":\"AP8=\"}},"
                 + "{\"put\":{\"key\":\"//\\u0000é\\uD83D\\uDE00\",\"value\":\"\",\"ttl\":\"30s\"}}]}");
         assertThat(reply.status()).as(reply.text()).isEqualTo(200);
@@ -120,7 +120,7 @@ class TxnTest extends ApiTest {
         "{'then':[{'put':{'key':'a/1','value':''}},{'delete':{'prefix':'a'}}]}|at most once",
         "{'then':[{'delete':{'prefix':'a'}},{'delete':{'start':'aa','end':'b'}}]}|at most once"
     })
-    void whatIsWrongIsToldByItsPlaceAndNothingIsDone(String body, String place) {
+    void anErrorNamesItsLocationAndChangesNothing(String body, String place) {
         http.put("/v1/kv/a", "1");
         Wire.Reply reply = http.json("/v1/txn", body.replace('\'', '"'));
         assertProblem(reply, 400, "invalid-request");
@@ -130,7 +130,7 @@ class TxnTest extends ApiTest {
     }
 
     @Test
-    void everythingIsDeletedOnlyWhereThatIsSaid() {
+    void deletingEverythingRequiresTheAllMember() {
         http.put("/v1/kv/a", "1");
         for (String range : List.of("\"prefix\":\"\"", "", "\"start\":\"\"")) {
             assertProblem(http.json("/v1/txn", "{\"then\":[{\"delete\":{" + range + "}}]}"), 400,
@@ -153,7 +153,7 @@ class TxnTest extends ApiTest {
     }
 
     @Test
-    void decodedBytesAreBoundedHoweverTheyAreSpelt() {
+    void theSizeLimitCountsDecodedBytes() {
         int value = 64 * 1024;
         int values = (2 << 20) / (value + 4);
         int rest = (2 << 20) - values * (value + 4);
@@ -184,7 +184,7 @@ class TxnTest extends ApiTest {
     }
 
     @Test
-    void blanksDoNotGoOnForEver() {
+    void whitespaceIsLimited() {
         int most = 8 * (2 << 20) + (1 << 20);
         Wire.Reply reply = http.raw("POST /v1/txn HTTP/1.1\r\nHost: test\r\nConnection: close\r\n"
                 + "Content-Type: application/json\r\nContent-Length: " + (most + 1) + "\r\n\r\n");
@@ -193,7 +193,7 @@ class TxnTest extends ApiTest {
     }
 
     @Test
-    void theBodyIsJsonInUtf8OfThatType() {
+    void theBodyMustBeUtf8Json() {
         String sound = "{\"then\":[{\"get\":{\"key\":\"a\"}}]}";
         Wire.Reply form = http.post("/v1/txn", "application/x-www-form-urlencoded", sound);
         assertProblem(form, 415, "unsupported-media-type");
@@ -218,7 +218,7 @@ class TxnTest extends ApiTest {
         return IntStream.range(0, count).mapToObj(i -> "{\"get\":{\"key\":\"a\"}}").collect(Collectors.joining(","));
     }
 
-    /** Keys of four bytes. */
+    /** Each key has four bytes. */
     private static String puts(int count, String value, String last) {
         return "{\"then\":[" + IntStream.rangeClosed(0, count)
                 .mapToObj(i -> "{\"put\":{\"key\":\"k" + (100 + i) + "\",\"value\":\"" + (i == count ? last : value) + "\"}}")

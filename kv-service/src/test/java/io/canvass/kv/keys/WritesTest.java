@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 3: PUT and DELETE of one key. */
+/** PUT and DELETE of one key. */
 class WritesTest extends ApiTest {
     @Test
-    void aCreatedKeyIs201WithItsReceipt() {
+    void aCreatedKeyIs201WithItsMetadata() {
         Wire.Reply reply = http.put("/v1/kv/app/color", "green");
         assertThat(reply.status()).isEqualTo(201);
         assertThat(reply.text()).isEqualToIgnoringNewLines(
@@ -54,7 +54,7 @@ class WritesTest extends ApiTest {
     }
 
     @Test
-    void prevShowsWhatWasThereAndNullWhereNothingWas() {
+    void prevReturnsThePreviousEntryOrNull() {
         Wire.Reply first = http.put("/v1/kv/a?prev=true", "1");
         assertThat(first.json().has("prev")).isTrue();
         assertThat(first.json().path("prev").isNull()).isTrue();
@@ -75,7 +75,7 @@ class WritesTest extends ApiTest {
     }
 
     @Test
-    void aDeletedKeyIs200WithItsReceipt() {
+    void aDeletedKeyIs200WithItsRevision() {
         http.put("/v1/kv/a", "1");
         Wire.Reply reply = http.delete("/v1/kv/a");
         assertThat(reply.status()).isEqualTo(200);
@@ -86,7 +86,7 @@ class WritesTest extends ApiTest {
     }
 
     @Test
-    void deletingNothingIsNoError() {
+    void deletingAMissingKeySucceeds() {
         Wire.Reply reply = http.delete("/v1/kv/a");
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.text()).isEqualToIgnoringNewLines("{\"deleted\":0,\"revision\":0}");
@@ -107,7 +107,7 @@ class WritesTest extends ApiTest {
     }
 
     @Test
-    void aPreferenceIsPassedOverWhereTheUrlAsksForMore() {
+    void prevOverridesReturnMinimal() {
         Wire.Reply reply = http.put("/v1/kv/a?prev=true", "1", "Prefer: return=minimal");
         assertThat(reply.status()).isEqualTo(201);
         assertThat(reply.header("Preference-Applied")).isEmpty();
@@ -115,7 +115,7 @@ class WritesTest extends ApiTest {
     }
 
     @Test
-    void conditionsTravelIntoTheCommandAndAreNotJudgedHere() {
+    void conditionsArePassedToTheStateMachine() {
         http.put("/v1/kv/a", "1");
         http.put("/v1/kv/a", "2", "If-Match: *");
         http.put("/v1/kv/a", "3", "If-Match: \"1\", W/\"9\", \"x\"", "If-Match: \"2\"");
@@ -137,7 +137,7 @@ class WritesTest extends ApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"If-Match: \"1\"", "If-Match: W/\"2\"", "If-Match: \"x\"", "If-Match: \"02\"",
             "If-None-Match: *", "If-None-Match: \"2\"", "If-None-Match: W/\"2\""})
-    void aConditionThatDoesNotHoldIs412WithWhatHolds(String condition) {
+    void aFailedConditionIs412WithTheCurrentState(String condition) {
         http.put("/v1/kv/a", "1");
         http.put("/v1/kv/a", "2");
         for (String method : new String[] {"PUT", "DELETE"}) {
@@ -168,7 +168,7 @@ class WritesTest extends ApiTest {
     @ValueSource(strings = {"If-Match: 42", "If-Match: \"42", "If-Match: 42\"", "If-Match: w/\"42\"",
             "If-Match: \"1\" \"2\"", "If-Match: *, \"1\"", "If-Match: \"a b\"", "If-Match:", "If-Match: ,",
             "If-Match: W/", "If-None-Match: yes", "If-None-Match: '1'", "If-Match: \"1\"x"})
-    void aMalformedConditionIsNotTakenForNone(String condition) {
+    void aMalformedConditionIsRejected(String condition) {
         for (String method : new String[] {"PUT", "DELETE", "GET"}) {
             assertProblem(http.call(method, "/v1/kv/a", new byte[0], condition), 400, "invalid-request");
         }
@@ -176,7 +176,7 @@ class WritesTest extends ApiTest {
     }
 
     @Test
-    void bothConditionsAtOnceAreRefusedAndSoIsAnEndlessList() {
+    void twoConditionsOrTooManyTagsAreRejected() {
         Wire.Reply reply = http.put("/v1/kv/a", "1", "If-Match: *", "If-None-Match: \"1\"");
         assertProblem(reply, 400, "invalid-request");
         assertOutcome(reply, "not-applied");
@@ -190,7 +190,7 @@ class WritesTest extends ApiTest {
         "STARTING, 503, starting, not-applied", "DRAINING, 503, draining, not-applied",
         "UNSUPPORTED, 501, not-implemented, not-applied", "OUTCOME_UNKNOWN, 504, outcome-unknown, unknown"
     })
-    void whyReplicationFailedIsTold(Reason reason, int status, String type, String outcome) {
+    void eachReplicationFailureHasItsProblem(Reason reason, int status, String type, String outcome) {
         store.answerWritesBy(() -> CompletableFuture.failedFuture(new ReplicationException(reason, "It rains.")));
         for (String method : new String[] {"PUT", "DELETE"}) {
             Wire.Reply reply = http.call(method, "/v1/kv/a", new byte[0]);
@@ -203,7 +203,7 @@ class WritesTest extends ApiTest {
 
     @ParameterizedTest
     @EnumSource(Reason.class)
-    void aRefusalThatIsThrownIsToldLikeOneThatIsReturned(Reason reason) {
+    void thrownAndReturnedFailuresGiveTheSameResponse(Reason reason) {
         store.answerWritesBy(() -> {
             throw new ReplicationException(reason, "");
         });
@@ -228,13 +228,13 @@ class WritesTest extends ApiTest {
     }
 
     @Test
-    void replicationIsGivenTheRequestsWholeTime() {
+    void replicationGetsTheFullRequestTimeout() {
         http.put("/v1/kv/a", "1");
         assertThat(store.lastTimeout()).isEqualTo(TestServer.SMALL.request().timeout());
     }
 
     @Test
-    void aFaultOfTheServiceIs500AndTellsNothingOfItsCause() {
+    void anInternalErrorIs500AndHidesItsCause() {
         store.answerWritesBy(() -> CompletableFuture.failedFuture(new IllegalStateException("secret")));
         Wire.Reply failed = http.put("/v1/kv/a", "1");
         assertProblem(failed, 500, "internal-error");
@@ -263,7 +263,7 @@ class WritesTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = "Content-Range: bytes 0-1/10")
-    void aHeaderWhosePromiseCannotBeKeptIsRefusedByName(String header) {
+    void anUnsupportedHeaderIsRejectedByName(String header) {
         Wire.Reply reply = http.put("/v1/kv/a", "1", header);
         assertProblem(reply, 400, "invalid-request");
         assertThat(reply.json().path("detail").asString()).contains(header.split(":", 2)[0]);
@@ -272,7 +272,7 @@ class WritesTest extends ApiTest {
     }
 
     @Test
-    void anEncodedBodyIsRefusedAndAnyMediaTypeIsWelcome() {
+    void aValueMayHaveAnyMediaTypeButNoContentEncoding() {
         Wire.Reply reply = http.put("/v1/kv/a", "1", "Content-Encoding: gzip");
         assertProblem(reply, 415, "unsupported-media-type");
         assertThat(reply.header("Accept-Encoding")).contains("identity");
@@ -287,7 +287,7 @@ class WritesTest extends ApiTest {
     }
 
     @Test
-    void aWriteIsNotRefusedOverTheFormOfItsReceipt() {
+    void aWriteIgnoresTheAcceptHeader() {
         assertThat(http.put("/v1/kv/a", "1", "Accept: text/plain").status()).isEqualTo(201);
         assertThat(http.get("/v1/kv/a").header("Vary")).isEqualTo(Optional.empty());
     }
@@ -299,7 +299,7 @@ class WritesTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"W/\"1\"", "\"1-gzip\"", "\"1;br\"", "W/\"1-gzip\"", "\"7\", W/\"1\""})
-    void aTagThatAProxyChangedIsExplainedWithTheOneToSend(String tag) {
+    void theErrorForATagChangedByAProxyShowsTheOriginal(String tag) {
         http.put("/v1/kv/a", "1");
         for (Wire.Reply reply : List.of(
                 http.put("/v1/kv/a", "2", "If-Match: " + tag), http.delete("/v1/kv/a", "If-Match: " + tag),

@@ -10,16 +10,16 @@ import java.util.TreeSet;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.http.request.Endpoint;
 import io.swagger.v3.core.util.Json31;
+import io.swagger.v3.oas.models.OpenAPI;
 import io.swagger.v3.oas.models.PathItem;
 import org.junit.jupiter.api.Test;
-import org.springframework.web.servlet.mvc.method.RequestMappingInfo;
-import org.springframework.web.servlet.mvc.method.annotation.RequestMappingHandlerMapping;
+import org.springdoc.core.service.OpenAPIService;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code openapi.yaml} is what a node serves, and speaks of every endpoint that there is and of no other. */
+/** A node serves {@code openapi.yaml}, which describes exactly the endpoints that exist. */
 class ApiDescriptionTest extends ApiTest {
     private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -31,7 +31,15 @@ class ApiDescriptionTest extends ApiTest {
         assertThat(http.get("/v3/api-docs.yaml").status()).isEqualTo(200);
     }
 
-    /** Generators of clients make a method without a result of the first, and code that does not compile of the second. */
+    /** If springdoc cannot copy the document, it logs a warning and returns the original. */
+    @Test
+    void springdocCanCopyTheDocument() {
+        assertThat(server.bean(OpenAPIService.class).build(Locale.ROOT))
+                .withFailMessage("springdoc could not copy openapi.yaml")
+                .isNotSameAs(server.bean(OpenAPI.class));
+    }
+
+    /** Client generators produce a void method for a body without a schema, and invalid code for a schema with several types. */
     @Test
     void eachBodyHasASchemaAndEachSchemaOneType() throws Exception {
         JsonNode file = JSON.readTree(Json31.mapper().writeValueAsString(ApiDescription.read()));
@@ -47,27 +55,12 @@ class ApiDescriptionTest extends ApiTest {
         assertThat(described).isEqualTo(served());
     }
 
-    /** As curl would find them: the key-value API's own servlet, and Spring's controllers. */
     private Map<String, Set<String>> served() {
         Map<String, Set<String>> served = new TreeMap<>();
         for (Endpoint endpoint : server.bean(KvRoutes.class).endpoints()) {
             served.put(endpoint.template(), new TreeSet<>(endpoint.handlers().keySet()));
         }
-        server.bean("requestMappingHandlerMapping", RequestMappingHandlerMapping.class).getHandlerMethods()
-                .forEach((mapping, method) -> {
-                    if (method.getBeanType().getPackageName().startsWith("io.canvass.kv")) {
-                        add(served, mapping);
-                    }
-                });
-        served.remove("/error");
         return served;
-    }
-
-    private static void add(Map<String, Set<String>> served, RequestMappingInfo mapping) {
-        for (String path : mapping.getPatternValues()) {
-            Set<String> methods = served.computeIfAbsent(path, _ -> new TreeSet<>());
-            mapping.getMethodsCondition().getMethods().forEach(method -> methods.add(method.name()));
-        }
     }
 
     private static Set<String> methods(PathItem item) {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.condition.OS;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A native call keeps the carrier of its virtual thread, as a read of the state does while the disk hangs. */
+/** A native call pins its carrier thread, like a store read on a stalled disk. */
 @Timeout(60)
 @EnabledOnOs({OS.LINUX, OS.MAC})
 class CarrierThreadsTest {
@@ -26,7 +26,7 @@ class CarrierThreadsTest {
     private final AtomicBoolean hangs = new AtomicBoolean(true);
 
     @Test
-    void aRequestRunsWhileMoreOthersThanThereAreProcessorsAreInNativeCalls() throws InterruptedException {
+    void aRequestRunsWhileNativeCallsPinAllCarriers() throws InterruptedException {
         int stuck = 2 * Runtime.getRuntime().availableProcessors() + 2;
         List<Thread> threads = new ArrayList<>();
         try (CarrierThreads carriers = new CarrierThreads()) {

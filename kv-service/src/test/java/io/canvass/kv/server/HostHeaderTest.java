@@ -7,7 +7,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a client or a proxy names as the host does not matter, as long as it can be one. */
+/** Any plausible host name is accepted. */
 class HostHeaderTest extends ApiTest {
     private int status(String target, String host) {
         return new Wire(server.port())
@@ -19,19 +19,19 @@ class HostHeaderTest extends ApiTest {
     @ValueSource(strings = {
         "canvass_backend", "kv_1:8080", "_kv", "kv_", "project_kv_1.network_name:8080", "kv-", "-kv", "kv-.example:80", "kv-1.example.net.",
         "KV", "1", "", "[::1]", "[fd00::1]:8080", "10.0.0.1:", "xn--bcher-kva.example"})
-    void aHostIsTakenAsItIs(String host) {
+    void unusualHostNamesAreAccepted(String host) {
         assertThat(status("/v1/kv/none", host)).isEqualTo(404);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"canvass_backend", "kv_1:8080"})
-    void soIsThatOfARequestToAProxy(String host) {
+    void unusualHostNamesAreAcceptedInAnAbsoluteUrl(String host) {
         assertThat(status("http://" + host + "/v1/kv/none", host)).isEqualTo(404);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"a b", "a_b/c", "a_b@c", "kv_1:http", "kv_1:80:80", "a_b..c", "[::1", "a_b\u0001"})
-    void whatCannotBeAHostIsRefused(String host) {
+    void anInvalidHostIsRejected(String host) {
         assertThat(status("/v1/kv/none", host)).isEqualTo(400);
     }
 }

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** On a server that waits for its clients longer than this test for it, so that nothing ends by a timeout. */
+/** The server's timeout is longer than the test, so no connection times out. */
 class IdleConnectionsTest {
     private static final int MANY = 1000;
 
@@ -35,7 +35,7 @@ class IdleConnectionsTest {
     }
 
     @Test
-    void aThousandConnectionsThatSayNothingDoNotKeepOthersFromBeingServed() throws IOException {
+    void aThousandIdleConnectionsDoNotBlockOtherClients() throws IOException {
         Wire http = new Wire(server.port());
         for (int i = 0; i < MANY; i++) {
             idle.add(http.connect());

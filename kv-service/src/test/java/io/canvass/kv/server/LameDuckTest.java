@@ -17,13 +17,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 class LameDuckTest {
-    /** Long beside what the test does meanwhile. */
+    /** Much longer than the test's requests take. */
     private static final Duration PERIOD = Duration.ofSeconds(5);
 
     private final TestServer server = TestServer.start(TestServer.SMALL, List.of(new LameDuck(PERIOD)));
 
     @Test
-    void aServerThatLeavesAnswersOldAndNewConnectionsAndEndsThemUntilItRefusesNewOnes() throws IOException {
+    void aStoppingServerServesAndClosesConnectionsBeforeItRefusesNewOnes() throws IOException {
         Wire http = new Wire(server.port());
         try (Socket kept = http.connect()) {
             assertThat(ask(kept).header("connection")).isEmpty();

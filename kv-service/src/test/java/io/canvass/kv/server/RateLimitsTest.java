@@ -11,12 +11,12 @@ import org.springframework.mock.web.MockHttpServletRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code kv.request.max-rate}, by a clock of the test's own. */
+/** Tests {@code kv.request.max-rate} with a fake clock. */
 class RateLimitsTest {
     private final Clock clock = new Clock();
 
     @Test
-    void asManyAtOnceAsInASecondAndThenEvenly() {
+    void aBurstOfOneSecondIsFollowedByASteadyRate() {
         RateLimits rates = rates(4);
         assertThat(admitted(rates, "10.0.0.1", 10)).isEqualTo(4);
         clock.pass(250);
@@ -26,7 +26,7 @@ class RateLimitsTest {
     }
 
     @Test
-    void eachAddressHasItsOwnAndZeroIsNoBound() {
+    void theLimitIsPerAddressAndZeroDisablesIt() {
         RateLimits rates = rates(2);
         assertThat(admitted(rates, "10.0.0.1", 5)).isEqualTo(2);
         assertThat(admitted(rates, "10.0.0.2", 5)).isEqualTo(2);

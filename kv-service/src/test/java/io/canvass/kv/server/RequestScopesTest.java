@@ -17,7 +17,7 @@ import org.slf4j.MDC;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The valve alone, on the test's own thread: what is in the MDC before, while and after. */
+/** Runs the valve on the test's thread, and checks the MDC before, during and after a request. */
 class RequestScopesTest {
     private final RequestScopes scopes = new RequestScopes();
     private final List<String> seen = new ArrayList<>();
@@ -35,7 +35,7 @@ class RequestScopesTest {
     }
 
     @Test
-    void theScopeIsOpenForTheRequestAndGoneAfterIt() throws Exception {
+    void theScopeIsOpenOnlyDuringTheRequest() throws Exception {
         raw.getMimeHeaders().addValue("X-Request-Id").setString("shop-1");
         scopes.setNext(new Noting(false));
         scopes.invoke(request, response);
@@ -45,7 +45,7 @@ class RequestScopesTest {
     }
 
     @Test
-    void itIsGoneAfterARequestThatFailedAsWell() {
+    void theScopeIsClosedAfterAFailedRequest() {
         scopes.setNext(new Noting(true));
         assertThatExceptionOfType(ServletException.class).isThrownBy(() -> scopes.invoke(request, response));
         assertThat(seen).singleElement().asString().hasSize(26);

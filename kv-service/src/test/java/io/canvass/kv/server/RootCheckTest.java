@@ -9,10 +9,10 @@ import org.springframework.boot.availability.ReadinessState;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code OPTIONS /}, as HAProxy asks for a server's health by default. */
+/** {@code OPTIONS /}, HAProxy's default health check. */
 class RootCheckTest extends ApiTest {
     @Test
-    void theRootAnswersAsTheReadinessProbe() {
+    void theRootMirrorsTheReadinessProbe() {
         Wire.Reply ready = http.raw("OPTIONS / HTTP/1.0\r\n\r\n");
         assertThat(ready.status()).isEqualTo(200);
         assertThat(ready.header("Allow")).contains("OPTIONS");

@@ -35,7 +35,7 @@ class RouteTableTest {
     }
 
     @Test
-    void whatNobodyServesIsNotFound() {
+    void anUnknownPathHasNoEndpoint() {
         assertThat(table.find("/v1/kv64")).isEmpty();
         assertThat(table.find("/v1/%6Bv/a")).isEmpty();
     }

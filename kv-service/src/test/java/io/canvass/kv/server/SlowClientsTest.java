@@ -30,14 +30,14 @@ import org.springframework.boot.web.servlet.ServletContextInitializer;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Clients that send for ever, and never so slowly that a pause would end it, or that say nothing at all. */
+/** Clients that send nothing, or that send endlessly with pauses too short to time out. */
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
 class SlowClientsTest {
     private static final int BETWEEN_BYTES_MILLIS = 50;
     private static final int PATIENCE_MILLIS = 60_000;
 
-    /** The head of one. */
+    /** The request line and headers of a batch. */
     private static final String BATCH = """
             POST /v1/batch HTTP/1.1
             Host: t
@@ -76,7 +76,7 @@ class SlowClientsTest {
         socket.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 
-    /** Whether the server has hung up. Waits a moment for it. */
+    /** Waits briefly, and returns whether the server has closed the connection. */
     private static boolean isOver(Socket socket) throws IOException {
         socket.setSoTimeout(BETWEEN_BYTES_MILLIS);
         try {
@@ -108,7 +108,7 @@ class SlowClientsTest {
         return meters.counter("kv.limit.refusals", "limit", "kv.request.body-timeout").count();
     }
 
-    /** What the server answers to a body that comes in pieces until the connection is over. */
+    /** Sends pieces of a body until the connection closes, and returns the response. */
     private static Wire.Reply answerTo(Socket socket, String head, String piece) throws IOException {
         send(socket, head);
         Thread.ofVirtual().start(() -> {
@@ -118,7 +118,7 @@ class SlowClientsTest {
                     LockSupport.parkNanos(Duration.ofMillis(BETWEEN_BYTES_MILLIS).toNanos());
                 }
             } catch (IOException _) {
-                // Hung up on, or the answer was read.
+                // The server closed the connection, or the response has been read.
             }
         });
         socket.setSoTimeout(PATIENCE_MILLIS);
@@ -126,7 +126,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void aBodyThatComesByteByByteForEverIs408AndNamesTheSetting() throws IOException {
+    void aTricklingBodyIs408AndNamesTheSetting() throws IOException {
         serveBodiesWithin(Duration.ofSeconds(1));
         try (Socket slow = http.connect()) {
             Wire.Reply reply =
@@ -140,9 +140,9 @@ class SlowClientsTest {
         assertThat(refused()).isEqualTo(1);
     }
 
-    /** Tomcat alone would read it to its end, as long as it comes. */
+    /** Tomcat alone would keep reading for as long as bytes arrive. */
     @Test
-    void whatIsLeftOfTheBodyOfARefusedRequestIsReadForAWhileAndNoLonger() throws IOException {
+    void theBodyOfARejectedRequestIsDrainedForALimitedTime() throws IOException {
         serveBodiesWithin(Duration.ofSeconds(1));
         try (Socket slow = http.connect()) {
             Wire.Reply reply =
@@ -161,7 +161,7 @@ class SlowClientsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"PUT /../a HTTP/1.1", "PUT /v1/kv/a HTTP/3.1", "PUT /v1/kv/a%2 HTTP/1.1", "PUT a:b HTTP/1.1"})
-    void theBodyOfARequestThatTomcatRefusesByItsHeadIsDroppedToo(String first, CapturedOutput log) throws IOException {
+    void theBodyIsAlsoDrainedWhenTomcatRejectsTheHeaders(String first, CapturedOutput log) throws IOException {
         serveBodiesWithin(Duration.ofSeconds(1));
         for (String length : List.of("5", "60000")) {
             Wire.Reply reply = http.raw(first + "\r\nHost: t\r\nContent-Length: " + length + "\r\n\r\nabcde");
@@ -171,10 +171,10 @@ class SlowClientsTest {
         assertThat(log.getAll()).doesNotContain("Error processing request");
     }
 
-    /** Blank lines are no lines that arrive. */
+    /** Blank lines do not restart the timeout. */
     @ParameterizedTest
     @ValueSource(strings = {"1\r\nx\r\n", "1\r\n\n\r\n"})
-    void aLineOfABatchThatNeverEndsIs408AndWhatCameBeforeStands(String piece) throws IOException {
+    void anEndlessBatchLineIs408AndEarlierLinesStayApplied(String piece) throws IOException {
         serveBodiesWithin(Duration.ofSeconds(1));
         String line = """
                 {"put":{"key":"first","value":"1"}}
@@ -190,7 +190,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void aBatchMayGoOnForLongerThanAnyOfItsLines() throws IOException {
+    void theTimeoutOfABatchAppliesToEachLine() throws IOException {
         serveBodiesWithin(Duration.ofSeconds(2));
         long endNanos = System.nanoTime() + Duration.ofSeconds(5).toNanos();
         String line = """
@@ -215,7 +215,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void aHeadThatComesByteByByteForEverIsHungUpOnAndOthersAreAnsweredMeanwhile() throws IOException {
+    void tricklingHeadersCloseTheConnectionAndDoNotBlockOthers() throws IOException {
         serve("1h");
         try (Socket slow = http.connect()) {
             send(slow, "GET /livez HTTP/1.1\r\nHost: t\r\nX-Slow: ");
@@ -233,9 +233,9 @@ class SlowClientsTest {
         await().until(() -> ended() == 1);
     }
 
-    /** The same for the second request of a connection, whose time begins with its own first byte. */
+    /** The timeout of a connection's second request starts at that request's first byte. */
     @Test
-    void whatIsOpenForLongerWithoutAHeadUnderWayGoesOn() throws IOException {
+    void theHeaderTimeoutSparesConnectionsThatAreNotSendingHeaders() throws IOException {
         serve("1h");
         try (Socket watching = http.connect(); Socket kept = http.connect(); Socket slow = http.connect()) {
             send(watching, "GET /v1/watch?prefix= HTTP/1.1\r\nHost: t\r\n\r\n");
@@ -252,7 +252,7 @@ class SlowClientsTest {
                 assertThat(ended()).isLessThanOrEqualTo(1);
             }
 
-            // Both are older than the one that was hung up on.
+            // Both connections are older than the one that was closed.
             send(kept, "GET /v1/kv/none HTTP/1.1\r\nHost: t\r\n\r\n");
             assertThat(Wire.Reply.read(kept.getInputStream(), "GET").status()).isEqualTo(404);
             assertThat(http.put("/v1/kv/after", "x").status()).isEqualTo(201);
@@ -265,7 +265,7 @@ class SlowClientsTest {
     }
 
     @Test
-    void whoSaysNothingOrPausesInAHeadOrABodyIsHungUpOnAfterTheTimeoutOfAPause() throws IOException {
+    void aSilentClientIsDisconnectedAfterTheConnectionTimeout() throws IOException {
         serve("500ms");
         try (Socket silent = http.connect(); Socket body = http.connect()) {
             send(body, "PUT /v1/kv/slow HTTP/1.1\r\nHost: t\r\nContent-Length: 10\r\n\r\nabc");
@@ -280,9 +280,9 @@ class SlowClientsTest {
         assertThat(server.store().contents()).containsOnlyKeys("a");
     }
 
-    /** As Python's client sends it: the whole body, and then it looks for the answer. */
+    /** Python's client sends the whole body before it reads the response. */
     @Test
-    void whoSendsALongBodyToItsEndGetsTheRefusalOfIt() throws IOException {
+    void aClientThatFinishesALongUploadReceivesTheRejection() throws IOException {
         serveBodiesWithin(Duration.ofSeconds(30));
         byte[] body = new byte[32 << 20];
         try (Socket patient = http.connect()) {

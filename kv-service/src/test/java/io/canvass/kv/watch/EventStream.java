@@ -17,7 +17,7 @@ import io.canvass.kv.api.Wire;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A client of a stream of events, over a connection of its own. Its answer is chunked, or ends with the connection. */
+/** Reads an event stream over its own connection. */
 final class EventStream implements AutoCloseable {
     private static final int RECEIVE_BYTES = 16 << 10;
 
@@ -26,7 +26,7 @@ final class EventStream implements AutoCloseable {
     private final int status;
     private final Map<String, String> headers = new TreeMap<>();
 
-    /** @param id empty: it had none */
+    /** @param id empty if the event had no ID */
     record Event(String name, Optional<Long> id, JsonNode data) {
         String text() {
             return name + id.map(i -> " " + i).orElse("") + " " + data;
@@ -35,7 +35,7 @@ final class EventStream implements AutoCloseable {
 
     private EventStream(Socket socket) throws IOException {
         this.socket = socket;
-        // HTTP/1.0, so that no chunks are between the lines.
+        // The request uses HTTP/1.0 to avoid chunked encoding.
         this.in = new BufferedReader(new InputStreamReader(socket.getInputStream(), StandardCharsets.UTF_8));
         this.status = Integer.parseInt(in.readLine().split(" ", 3)[1]);
         for (String line = in.readLine(); !line.isEmpty(); line = in.readLine()) {
@@ -44,7 +44,7 @@ final class EventStream implements AutoCloseable {
         }
     }
 
-    /** @param more headers */
+    /** @param more additional headers */
     static EventStream open(Wire http, String target, String... more) {
         try {
             return new EventStream(request(http, target, more));
@@ -53,10 +53,10 @@ final class EventStream implements AutoCloseable {
         }
     }
 
-    /** Asks, and does not read. */
+    /** Sends the request without reading the response. */
     static Socket request(Wire http, String target, String... more) throws IOException {
         Socket socket = http.connect();
-        // Who does not read shall be found out soon.
+        // A small buffer fills quickly when the test stops reading.
         socket.setReceiveBufferSize(RECEIVE_BYTES);
         StringBuilder head = new StringBuilder("GET " + target + " HTTP/1.0\r\nHost: t\r\n");
         for (String header : more) {
@@ -92,7 +92,7 @@ final class EventStream implements AutoCloseable {
         return lines;
     }
 
-    /** The next of a stream of server-sent events, progress left out. */
+    /** Returns the next server-sent event, skipping progress events. */
     Event next() {
         Event event = any();
         while (event.name.equals("progress")) {

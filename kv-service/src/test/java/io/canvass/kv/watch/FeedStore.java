@@ -22,7 +22,7 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 import org.springframework.util.unit.DataSize;
 
-/** A real store, and short words for what is written to it. */
+/** A real store with helpers for writing to it. */
 final class FeedStore implements AutoCloseable {
     private static final long EPOCH = 3;
     private static final long TIME_MILLIS = 1_700_000_000_000L;
@@ -37,7 +37,7 @@ final class FeedStore implements AutoCloseable {
         return store;
     }
 
-    /** @return the store's revision after it */
+    /** Applies a command and returns the new revision. */
     long apply(Command command) {
         Entry entry = new Entry(
                 store.state().appliedIndex() + 1, EPOCH, EntryKind.COMMAND, TIME_MILLIS,
@@ -57,7 +57,7 @@ final class FeedStore implements AutoCloseable {
         return apply(Command.newBuilder().setDelete(Delete.newBuilder().setKey(ByteString.copyFromUtf8(key))).build());
     }
 
-    /** All in one revision. */
+    /** Writes all keys in one revision. */
     long putAll(Stream<String> keys, String value) {
         Txn.Builder txn = Txn.newBuilder();
         keys.forEach(key -> txn.addThen(Operation.newBuilder().setPut(putOf(key, value))));

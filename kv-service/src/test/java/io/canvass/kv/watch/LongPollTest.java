@@ -23,7 +23,7 @@ class LongPollTest extends ApiTest {
         return "If-None-Match: " + EntityTags.format(store.seed(Bytes.ofUtf8("x"), value.getBytes(StandardCharsets.UTF_8)).modRevision());
     }
 
-    /** Begun, and waiting. */
+    /** Starts a long poll, and returns when it is waiting. */
     private CompletableFuture<Wire.Reply> waiting(String target, String... headers) {
         int before = server.hub().openCount();
         CompletableFuture<Wire.Reply> reply = CompletableFuture.supplyAsync(
@@ -42,7 +42,7 @@ class LongPollTest extends ApiTest {
     }
 
     @Test
-    void whatTheClientDoesNotKnowIsAnsweredWithoutAWait() {
+    void anOutdatedTagReturnsWithoutWaiting() {
         put("1");
         assertThat(http.get("/v1/kv/x?wait=10m", "If-None-Match: \"77\"").text()).isEqualTo("1");
         assertThat(http.get("/v1/kv/x?wait=10m", "If-None-Match: \"0\"").text()).isEqualTo("1");
@@ -50,7 +50,7 @@ class LongPollTest extends ApiTest {
     }
 
     @Test
-    void afterTheWaitItIs304AndNotEarlier() {
+    void anUnchangedKeyIs304AfterTheFullWait() {
         String tag = put("1");
         long start = System.nanoTime();
         Wire.Reply reply = http.get("/v1/kv/x?wait=400ms", tag);
@@ -61,7 +61,7 @@ class LongPollTest extends ApiTest {
     }
 
     @Test
-    void aKeyThatIsNotThereIsWaitedForByTheTagZero() throws Exception {
+    void tagZeroWaitsForTheKeyToBeCreated() throws Exception {
         CompletableFuture<Wire.Reply> reply = waiting("/v1/kv/x?wait=10m", "If-None-Match: \"0\"");
         put("1");
         assertThat(reply.get().text()).isEqualTo("1");
@@ -76,7 +76,7 @@ class LongPollTest extends ApiTest {
     }
 
     @Test
-    void thePreferenceOfRfc7240DoesTheSame() throws Exception {
+    void preferWaitStartsALongPoll() throws Exception {
         CompletableFuture<Wire.Reply> reply = waiting("/v1/kv/x", put("1"), "Prefer: respond-async, wait=99999");
         put("2");
         assertThat(reply.get().text()).isEqualTo("2");
@@ -95,7 +95,7 @@ class LongPollTest extends ApiTest {
     }
 
     @Test
-    void aWaitThatDoesNotSayForWhatIs400() {
+    void aWaitWithoutIfNoneMatchIs400() {
         Wire.Reply reply = http.get("/v1/kv/x?wait=10s");
         assertProblem(reply, 400, "invalid-request");
         assertThat(reply.json().path("detail").asString()).contains("If-None-Match");
@@ -103,7 +103,7 @@ class LongPollTest extends ApiTest {
     }
 
     @Test
-    void aTagThatAProxyChangedIsWaitedWithToo() {
+    void aTagChangedByAProxyStillWaits() {
         String tag = put("1");
         String number = tag.substring(tag.indexOf('"') + 1, tag.length() - 1);
         for (String changed : new String[] {"W/\"" + number + "\"", "\"" + number + "-gzip\""}) {
@@ -114,7 +114,7 @@ class LongPollTest extends ApiTest {
     }
 
     @Test
-    void theAnswerForAMissingKeyHasTheTagThatWaitsForIt() throws Exception {
+    void aMissingKeyReturnsTagZero() throws Exception {
         String tag = http.get("/v1/kv/x").header("ETag").orElseThrow();
         CompletableFuture<Wire.Reply> reply = waiting("/v1/kv/x?wait=10m", "If-None-Match: " + tag);
         put("1");

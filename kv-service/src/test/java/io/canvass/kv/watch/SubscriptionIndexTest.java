@@ -37,7 +37,7 @@ class SubscriptionIndexTest {
         return found;
     }
 
-    /** Of few letters, so that many share prefixes and ends. */
+    /** Uses a small alphabet, so that many keys share prefixes and bounds. */
     private static Bytes randomKey(Random random, int least) {
         byte[] key = new byte[least + random.nextInt(4)];
         byte[] letters = {0, 1, 'a', (byte) 0xff};
@@ -58,7 +58,7 @@ class SubscriptionIndexTest {
     }
 
     @Test
-    void findsExactlyThoseWhoseInterestIncludesTheChange() {
+    void findsExactlyTheMatchingSubscriptions() {
         for (long seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             SubscriptionIndex mixed = new SubscriptionIndex();
@@ -87,7 +87,7 @@ class SubscriptionIndexTest {
     }
 
     @Test
-    void whatSomebodyIsRemovedFromIsNotFoundAgainAndTwiceIsTold() {
+    void aSubscriptionCanBeRemovedOnlyOnce() {
         Buffer one = buffer(new Interest.Prefix(Bytes.ofUtf8("a")));
         index.add(one);
         assertThat(index.remove(one)).isTrue();
@@ -96,7 +96,7 @@ class SubscriptionIndexTest {
     }
 
     @Test
-    void theCostOfAChangeDoesNotGrowWithThoseWhomItDoesNotConcern() {
+    void unrelatedSubscriptionsDoNotSlowALookup() {
         IntStream.range(0, 10_000).forEach(n -> {
             String tenant = String.format("tenant-%05d", n);
             index.add(buffer(new Interest.Key(Bytes.ofUtf8(tenant + "/one"))));
@@ -108,7 +108,7 @@ class SubscriptionIndexTest {
 
         long before = index.visited();
         assertThat(found(deletionOf(Bytes.ofUtf8("tenant-00500/b")))).hasSize(2);
-        // The key's row and that of one length of prefixes, two subscriptions, and a way down a tree of 10,000.
+        // One key lookup, one prefix lookup, two subscriptions, and one descent through a tree of 10,000 spans.
         assertThat(index.visited() - before).isLessThan(60);
 
         before = index.visited();

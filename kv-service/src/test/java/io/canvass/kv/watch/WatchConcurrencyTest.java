@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Streams of random ranges begin at random places of history while it is written, are ended for being slow, or by
- * themselves, and go on where they ended: each must see each revision of its range once, whole and in order.
+ * Watches random ranges from random revisions during writes. Streams that lag or close are resumed. Each must see every
+ * revision of its range exactly once, complete and in order.
  */
 @Timeout(300)
 class WatchConcurrencyTest {
@@ -82,7 +82,7 @@ class WatchConcurrencyTest {
         private final Random random;
         private final Interest interest;
         private final List<String> seen = new ArrayList<>();
-        /** Everything up to it is accounted for. */
+        /** The last revision that has been checked. */
         private long through;
 
         Reader(FeedStore feed, WatchHub hub, AtomicBoolean written, Random random) {

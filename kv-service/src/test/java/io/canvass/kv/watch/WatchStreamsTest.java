@@ -36,10 +36,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** {@code GET /v1/watch}, on a server of its own whose store is not replaced while streams are open. */
+/** Tests {@code GET /v1/watch} on a separate server, so that the store is not reset while streams are open. */
 @Timeout(120)
 class WatchStreamsTest {
-    /** The common pool may have but one thread. */
+    /** The common pool may have only one thread. */
     private static final Executor OWN_THREAD = task -> Thread.ofVirtual().start(task);
 
     private static final TestServer SERVER = TestServer.start(TestServer.SMALL);
@@ -54,7 +54,7 @@ class WatchStreamsTest {
             stream.close();
         }
         store.seeCluster(LocalStore.HEALTHY);
-        // Their threads find out when they next write.
+        // Streams notice a disconnect at their next write.
         await().atMost(Duration.ofMinutes(1)).until(() -> SERVER.hub().openCount() == 0);
     }
 
@@ -70,7 +70,7 @@ class WatchStreamsTest {
         return stream;
     }
 
-    /** What begins each stream of server-sent events was read. */
+    /** Opens a stream of server-sent events and skips its preamble. */
     private EventStream events(String query, String... headers) {
         EventStream stream = watch(query, headers);
         stream.block();
@@ -91,7 +91,7 @@ class WatchStreamsTest {
     }
 
     @Test
-    void aStreamSaysWhereItBeginsAndThenEachChangeWithItsIdAsTheSpecificationShows() {
+    void aStreamSendsItsStartRevisionAndThenEachChangeWithAnId() {
         long before = put("sse/color", "green");
         EventStream stream = watch("prefix=sse/");
         assertThat(stream.header("Content-Type")).startsWith("text/event-stream");
@@ -108,7 +108,7 @@ class WatchStreamsTest {
     }
 
     @Test
-    void linesOfJsonSayTheSame() {
+    void ndjsonHasTheSameEvents() {
         EventStream stream = watch("key=line", "Accept: application/x-ndjson");
         assertThat(stream.header("Content-Type")).startsWith("application/x-ndjson");
         long before = store.revision();
@@ -124,7 +124,7 @@ class WatchStreamsTest {
                 + ",\"version\":1}]}");
     }
 
-    /** python-etcd3#729: with a message per key, no place to resume at is exact. */
+    /** python-etcd3#729: with one message per key, a client cannot resume at an exact position. */
     @Test
     void allChangesOfATransactionAreOneEvent() {
         EventStream stream = events("prefix=txn/&prev=true");
@@ -142,7 +142,7 @@ class WatchStreamsTest {
     }
 
     @Test
-    void oneResumesAfterTheLastEventOrAtARevisionWithoutAGapOrARepeat() {
+    void aStreamResumesWithoutGapsOrDuplicates() {
         long first = put("resume/a", "1");
         put("elsewhere", "x");
         long second = put("resume/a", "2");
@@ -155,7 +155,7 @@ class WatchStreamsTest {
         assertThat(resumed.next().id()).contains(fourth);
     }
 
-    /** etcd#12824: between a list and the watch after it, an event got lost. */
+    /** etcd#12824: an event was lost between a list and the following watch. */
     @Test
     void theInitialListAndTheEventsAfterItHaveNoGap() throws Exception {
         for (int i = 0; i < 1000; i++) {
@@ -191,9 +191,9 @@ class WatchStreamsTest {
         }
     }
 
-    /** etcd #15220: progress before the events that it speaks of; #15271: ids that went back. */
+    /** etcd#15220: progress overtook its events. etcd#15271: IDs decreased. */
     @Test
-    void progressMovesTheIdOnAndNeverAheadOfWhatWasSent() {
+    void progressAdvancesTheIdButNeverPastUnsentEvents() {
         EventStream stream = events("prefix=quiet/");
         for (int round = 0; round < 5; round++) {
             long own = put("quiet/a", "" + round);
@@ -212,7 +212,7 @@ class WatchStreamsTest {
     }
 
     @Test
-    void whatIsCompactedIs410BeforeTheStreamBegins() {
+    void aCompactedRevisionIs410BeforeTheStreamBegins() {
         put("gone", "1");
         long kept = put("gone", "2");
         store.apply(Command.newBuilder().setCompact(Compact.newBuilder().setRevision(kept)).build());
@@ -224,7 +224,7 @@ class WatchStreamsTest {
     }
 
     @Test
-    void aPlaceThatNoNodeHasComeToIsRefusedAndOneThatOnlyOthersHaveIsWaitedFor() {
+    void aFutureRevisionIsRejectedUnlessTheLeaderHasIt() {
         long next = store.revision() + 1;
         assertThat(http.get(url("prefix=&from-revision=" + (next + 1))).status()).isEqualTo(400);
         ApiTest.assertProblem(
@@ -243,12 +243,12 @@ class WatchStreamsTest {
     }
 
     @Test
-    void aStreamBeginsAsFreshAsItIsAskedToAndSaysSo() {
+    void aStreamStartsWithTheRequestedConsistency() {
         EventStream plain = watch("prefix=fresh/");
         assertThat(plain.header("Kv-Consistency")).isEqualTo("local");
         assertThat(plain.header("Kv-Staleness")).startsWith("contact=");
         store.answerReadsBy(() -> {
-            // What this node lacked comes while the leader is asked.
+            // The missing write arrives while the node checks with the leader.
             put("fresh/a", "1");
             return CompletableFuture.completedFuture(null);
         });
@@ -288,21 +288,21 @@ class WatchStreamsTest {
 
     @ParameterizedTest
     @CsvSource({
-        "'', named in no way", "key=a&prefix=b, in several ways", "key=, is empty", "prefix=a&prefix64=YQ, Both 'prefix'",
+        "'', not specified", "key=a&prefix=b, in several ways", "key=, is empty", "prefix=a&prefix64=YQ, Both 'prefix'",
         "start=b&end=b, not after the start", "prefix64=*, not base64url", "prefix=&events=gone, It can be put",
         "prefix=&from-revision=0, from 1", "prefix=&from-revision=3&initial=true, Both initial",
         "prefix=&initial=maybe, true or false", "prefix=&revision=4, is not known",
         "prefix=&consistency=strong, 'linearizable, lease or local'", "prefix=&min-revision=0, from 1",
         "prefix=&consistency=linearizable&max-lag=3, bounds a read with consistency=local"
     })
-    void whatCannotBeMeantIs400AndSaysWhy(String query, String why) {
+    void invalidParametersAre400WithAReason(String query, String why) {
         Wire.Reply reply = http.get(query.isEmpty() ? "/v1/watch" : url(query));
         ApiTest.assertProblem(reply, 400, "invalid-request");
         assertThat(reply.json().path("detail").asString()).contains(why);
     }
 
     @Test
-    void keysOfAnyBytesAndRangesAreWatchedByTheirBase64Forms() {
+    void binaryKeysAndRangesCanBeWatched() {
         EventStream bytes = events("prefix64=_wA");
         EventStream range = events("start=m/2&end64=bS80");
         store.seed(Bytes.wrap(new byte[] {(byte) 0xff, 0, 1}), new byte[] {(byte) 0xfe});
@@ -314,7 +314,7 @@ class WatchStreamsTest {
     }
 
     @Test
-    void headSaysWhatAStreamWouldAndOpensNone() {
+    void headReturnsTheHeadersWithoutOpeningAStream() {
         Wire.Reply head = http.call("HEAD", url("prefix="), new byte[0]);
         assertThat(head.status()).isEqualTo(200);
         assertThat(head.header("Content-Type")).hasValueSatisfying(type -> assertThat(type).startsWith("text/event-stream"));
@@ -325,7 +325,7 @@ class WatchStreamsTest {
     }
 
     @Test
-    void soManyStreamsAndNotOneMore() {
+    void theNumberOfStreamsIsLimited() {
         int limit = TestServer.WATCHES.maxStreams();
         for (int i = 0; i < limit; i++) {
             watch("prefix=many/" + i);
@@ -340,7 +340,7 @@ class WatchStreamsTest {
     }
 
     @Test
-    void aStreamThatRequiresALeaderEndsWithoutOneAndOthersStay() {
+    void losingTheLeaderEndsOnlyStreamsThatRequireOne() {
         EventStream careless = events("key=led");
         EventStream careful = events("key=led&require-leader=true");
         store.seeCluster(LocalStore.ALONE);
@@ -350,9 +350,9 @@ class WatchStreamsTest {
         assertThat(careless.next().name()).isEqualTo("change");
     }
 
-    /** Their clients keep connections open and read nothing. */
+    /** The clients keep their connections open but read nothing. */
     @Test
-    void fiftyWhoDoNotReadKeepNoMemoryAndOthersAreServed() throws IOException {
+    void stalledClientsReleaseTheirMemoryAndDoNotBlockOthers() throws IOException {
         String value = "v".repeat(32_000);
         long lagging = SERVER.hub().counts().laggingEnds();
         for (int i = 0; i < 50; i++) {
@@ -361,7 +361,7 @@ class WatchStreamsTest {
         }
         await().until(() -> SERVER.hub().openCount() == 50);
         EventStream reading = events("prefix=fast/");
-        // Until sockets and buffers are full.
+        // Write until the sockets and buffers are full.
         for (int i = 0; i < 5000 && SERVER.hub().counts().laggingEnds() < lagging + 50; i++) {
             put("slow/a", value);
             assertThat(SERVER.hub().bufferedBytes())
@@ -435,7 +435,7 @@ class WatchStreamsTest {
     }
 
     @Test
-    void aStreamSaysHowOftenItWantsProgress() {
+    void aClientCanChooseTheProgressInterval() {
         for (String target : List.of("/v1/watch?prefix=&", "/v1/locks/l/watch?", "/v1/elections/l/watch?")) {
             assertThat(http.call("HEAD", target + "progress=1s", new byte[0]).status()).isEqualTo(200);
             for (String wrong : new String[] {"999ms", "61s", "5", "0s"}) {

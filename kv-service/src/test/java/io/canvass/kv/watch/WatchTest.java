@@ -65,7 +65,7 @@ class WatchTest {
         return new Interest.Prefix(Bytes.ofUtf8(prefix));
     }
 
-    /** The next that is not quiet. */
+    /** Returns the next result, skipping quiet ones. */
     private static Signal next(Watch watch) throws InterruptedException {
         Signal signal = watch.next(PATIENCE_NANOS);
         while (signal instanceof Signal.Quiet) {
@@ -102,13 +102,13 @@ class WatchTest {
         return words;
     }
 
-    /** Takes nothing: only what is proven without. */
+    /** Waits for the watch's progress without consuming a change. */
     private static void awaitThrough(Watch watch, long revision) {
         await().until(() -> watch.next(0) instanceof Signal.Quiet && watch.through() == revision);
     }
 
     @Test
-    void historyComesFirstThenWhatHappensThenNothingMore() throws Exception {
+    void historyIsFollowedByLiveChanges() throws Exception {
         feed.put("a", "1");
         feed.put("b", "1");
         feed.put("a", "2");
@@ -122,7 +122,7 @@ class WatchTest {
     }
 
     @Test
-    void everyKindOfInterestGetsWhatIsItsAndOneRevisionInOneSignal() throws Exception {
+    void eachFilterGetsItsChangesGroupedByRevision() throws Exception {
         try (Watch key = watch(new Interest.Key(Bytes.ofUtf8("b")), 1);
                 Watch prefix = watch(prefix("a/"), 1);
                 Watch span = watch(new Interest.Span(KeySpan.between(Bytes.ofUtf8("a/2"), Bytes.ofUtf8("c"))), 1);
@@ -139,7 +139,7 @@ class WatchTest {
     }
 
     @Test
-    void whatIsNotAskedForIsLeftOutAndWhatWasThereBeforeComesWhereItIs() throws Exception {
+    void eventKindsAndPreviousValuesFollowTheOptions() throws Exception {
         feed.put("a", "1");
         feed.delete("a");
         try (Watch puts = hub.watch(ALL, Set.of(Kind.PUT), Previous.WITHOUT, 1);
@@ -153,7 +153,7 @@ class WatchTest {
     }
 
     @Test
-    void aStreamFromARevisionThatIsNotThereYetWaitsForItAndSeesNothingEarlier() throws Exception {
+    void aWatchFromAFutureRevisionWaitsAndSkipsEarlierChanges() throws Exception {
         feed.put("a", "1");
         try (Watch watch = watch(ALL, 4)) {
             assertThat(watch.through()).isEqualTo(3);
@@ -165,7 +165,7 @@ class WatchTest {
     }
 
     @Test
-    void afterCompactionAStreamIsRefusedWhatIsGoneAndToldFromWhere() throws Exception {
+    void aCompactedStartIsRejectedWithTheCompactRevision() throws Exception {
         feed.put("a", "1");
         feed.put("a", "2");
         feed.put("a", "3");
@@ -179,7 +179,7 @@ class WatchTest {
         }
     }
 
-    /** etcd: a watcher below the compact revision went on and silently left out what was gone. */
+    /** In etcd, a watcher below the compact revision continued and silently skipped changes. */
     @Test
     void compactionBelowAWaitingStreamNeitherEndsItNorMakesItSkip() throws Exception {
         feed.put("a", "1");
@@ -196,7 +196,7 @@ class WatchTest {
     }
 
     @Test
-    void aStreamThatIsBehindInHistoryWhenThatIsCompactedEndsAndSaysSo() throws Exception {
+    void compactionEndsAWatchThatStillNeedsTheHistory() throws Exception {
         String value = "v".repeat(1000);
         for (int i = 0; i < 1000; i++) {
             feed.put("a", value);
@@ -215,9 +215,9 @@ class WatchTest {
         }
     }
 
-    /** The copy that a peer sends to who is far behind: what it holds of history is as good as what was applied. */
+    /** History from an installed snapshot serves watches just like history that was applied locally. */
     @Test
-    void anInstalledCopyThatHoldsTheGapContinuesStreamsAndOneThatDoesNotEndsThem() throws Exception {
+    void anInstalledSnapshotContinuesWatchesOnlyIfItCoversTheGap() throws Exception {
         feed.put("a", "1");
         try (FeedStore peer = new FeedStore(directory.resolve("peer"))) {
             peer.put("a", "1");
@@ -250,7 +250,7 @@ class WatchTest {
     }
 
     @Test
-    void whoReadsTooSlowlyIsToldSoAndKeepsNoMemory() throws Exception {
+    void aSlowWatchEndsAsLaggingAndFreesItsMemory() throws Exception {
         try (Watch slow = watch(ALL, 1); Watch other = watch(prefix("b"), 1)) {
             for (int i = 1; i <= 64; i++) {
                 feed.put("a", "x");
@@ -270,7 +270,7 @@ class WatchTest {
     }
 
     @Test
-    void aSingleRevisionHasRoomHoweverLargeAndTheNextHasNone() throws Exception {
+    void anEmptyBufferAcceptsOneRevisionOfAnySize() throws Exception {
         hub = hub(FeedStore.limits(4, 100, 64, 4 << 20));
         try (Watch slow = watch(ALL, 1)) {
             feed.put("a", "x".repeat(1000));
@@ -283,7 +283,7 @@ class WatchTest {
     }
 
     @Test
-    void whenAllTogetherKeepTooMuchTheSlowestEndsFirstAndWhatIsSharedCountsOnce() throws Exception {
+    void theTotalLimitCountsSharedRevisionsOnceAndEndsTheSlowestWatch() throws Exception {
         String value = "x".repeat(10_000);
         hub = hub(FeedStore.limits(10, 45_000, 64, 45_000));
         try (Watch slowest = watch(prefix("a"), 1);
@@ -306,9 +306,9 @@ class WatchTest {
         await().untilAsserted(() -> assertThat(hub.bufferedBytes()).isZero());
     }
 
-    /** etcd #15220 is progress that was told before the events that it spoke of. */
+    /** In etcd#15220, progress was reported before the events that it covered. */
     @Test
-    void progressIsNeverBeforeWhatWaitsToBeTaken() throws Exception {
+    void progressNeverOvertakesBufferedChanges() throws Exception {
         try (Watch watch = watch(prefix("a"), 1)) {
             awaitThrough(watch, 0);
             for (int i = 0; i < 20; i++) {
@@ -328,7 +328,7 @@ class WatchTest {
     }
 
     @Test
-    void aRevisionThatIsTooLargeForOneEventComesInPartsLiveAndFromHistory() throws Exception {
+    void aLargeRevisionIsSplitBothLiveAndFromHistory() throws Exception {
         String value = "v".repeat(1 << 20);
         hub = hub(FeedStore.limits(4, 16 << 20, 64, 64 << 20));
         List<List<String>> seen = new ArrayList<>();
@@ -347,7 +347,7 @@ class WatchTest {
     }
 
     @Test
-    void aTransactionOfAPageAndMoreIsOneEvent() throws Exception {
+    void aTransactionLargerThanAPageIsOneEvent() throws Exception {
         String value = "v".repeat(100 << 10);
         try (Watch live = watch(ALL, 1)) {
             feed.put("a", "1");
@@ -363,7 +363,7 @@ class WatchTest {
     }
 
     @Test
-    void soManyAndNoMoreMayBeOpen() {
+    void theNumberOfWatchesIsLimited() {
         List<AutoCloseable> open = new ArrayList<>(List.of(watch(ALL, 1), watch(ALL, 1), watch(ALL, 1), hub.bell(ALL)));
         assertThatThrownBy(() -> watch(ALL, 1)).isInstanceOfSatisfying(WatchRefusedException.class, e ->
                 assertThat(e.why()).isEqualTo(WatchRefusedException.Why.TOO_MANY));
@@ -377,7 +377,7 @@ class WatchTest {
     }
 
     @Test
-    void whenTheNodeStopsAllEndAtOnceAndNoneIsOpened() throws Exception {
+    void shutdownEndsAllWatchesAndRejectsNewOnes() throws Exception {
         try (Watch watch = watch(ALL, 1); Bell bell = hub.bell(ALL)) {
             feed.put("a", "1");
             await().until(() -> hub.through() == 1);
@@ -391,7 +391,7 @@ class WatchTest {
     }
 
     @Test
-    void aBellRingsForWhatIsReadTooEarlyAndOnceForMuch() throws Exception {
+    void aChangeSignalMissesNothingAndCoalescesChanges() throws Exception {
         try (Bell bell = hub.bell(new Interest.Key(Bytes.ofUtf8("a")))) {
             feed.put("a", "1");
             feed.put("a", "2");
@@ -404,7 +404,7 @@ class WatchTest {
     }
 
     @Test
-    void whileNobodyWatchesNothingIsRead() {
+    void theFeedIsNotReadWithoutWatches() {
         for (int i = 0; i < 100; i++) {
             feed.put("a", "x");
         }
@@ -416,7 +416,7 @@ class WatchTest {
     }
 
     @Test
-    void thousandStreamsOfOtherKeysCostAChangeNothing() {
+    void aThousandUnrelatedWatchesDoNotSlowAChange() {
         hub = hub(FeedStore.limits(2000, 1 << 20, 64, 4 << 20));
         List<Watch> streams = IntStream.range(0, 1000)
                 .mapToObj(n -> watch(prefix(String.format("tenant-%04d/", n)), 1))

@@ -4,7 +4,6 @@ import java.io.IOException;
 
 import io.canvass.kv.http.problem.ContainerProblems;
 import io.canvass.kv.http.problem.Problem;
-import io.canvass.kv.http.request.OpenToAll;
 import io.canvass.kv.http.request.RequestIds;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.RequestDispatcher;
@@ -27,7 +26,6 @@ final class ProblemErrorController implements ErrorController {
         this.replies = replies;
     }
 
-    @OpenToAll
     @RequestMapping("${spring.web.error.path:${error.path:/error}}")
     void error(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (response.isCommitted()) {

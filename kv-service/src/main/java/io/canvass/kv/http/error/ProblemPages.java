@@ -3,35 +3,40 @@ package io.canvass.kv.http.error;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.List;
 import java.util.stream.Collectors;
 
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.OpenToAll;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.RawPath;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.GetMapping;
+import org.springframework.stereotype.Component;
 
 /** {@code GET /problems/{name}}: explains a problem type in plain text. */
-@Controller
-final class ProblemPages {
+@Component
+final class ProblemPages implements Endpoints {
     private static final String MEDIA_TYPE = "text/plain;charset=utf-8";
     private static final String ROOT = "/problems/";
 
-    @OpenToAll
-    @GetMapping("/problems")
-    void index(HttpServletResponse response) throws IOException {
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.control("/problems", "GET", Access.OPEN, this::index),
+                Endpoint.control("/problems/{name}", "GET", Access.OPEN, this::page));
+    }
+
+    private void index(HttpServletRequest request, HttpServletResponse response) throws IOException {
         send(response, Arrays.stream(ProblemType.values())
                 .map(type -> type.status() + " " + type.reference() + ": " + type.title() + "\n")
                 .collect(Collectors.joining()));
     }
 
-    @OpenToAll
-    @GetMapping("/problems/{name}")
-    void page(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private void page(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String path = RawPath.of(request);
         ProblemType type = ProblemType.bySlug(path.startsWith(ROOT) ? path.substring(ROOT.length()) : "")
                 .orElseThrow(() -> Problem.of(ProblemType.NOT_FOUND,

@@ -135,10 +135,6 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
     private static Problem frameworkProblem(HttpServletRequest request, Exception exception) {
         if (exception instanceof HttpRequestMethodNotSupportedException refused) {
             String[] supported = refused.getSupportedMethods();
-            if (supported != null && List.of(supported).equals(List.of("OPTIONS"))) {
-                // The root answers health checks, and serves nothing.
-                return ContainerProblems.ofStatus(HttpServletResponse.SC_NOT_FOUND);
-            }
             return ContainerProblems.methodNotAllowed(
                     refused.getMethod(), supported == null ? List.of() : List.of(supported));
         }

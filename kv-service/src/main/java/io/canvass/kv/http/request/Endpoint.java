@@ -10,38 +10,55 @@ import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
 /**
- * What answers under one path of this API.
+ * One path of the API, with a handler and an access rule for each method.
  *
- * @param template the path; {@code {name}} in it stands for the rest of the path or, with something behind it, for all up to
- *     that: names may hold slashes. Metrics and the description of the API name it so
- * @param access by method: nothing is served without a word on who may call it
- * @param handlers by method, in the order in which {@code Allow} tells them. That of {@code GET} serves {@code HEAD}, too
+ * @param template the path as it appears in metrics and in the OpenAPI document, with at most one {@code {placeholder}}
+ * @param handlers in the order of the {@code Allow} header; the {@code GET} handler also serves {@code HEAD}
  */
-public record Endpoint(String template, Map<String, Access> access, Map<String, Handler> handlers) {
+public record Endpoint(String template, Kind kind, Map<String, Access> access, Map<String, Handler> handlers) {
     public Endpoint {
         handlers = Collections.unmodifiableMap(new LinkedHashMap<>(handlers));
         access = Map.copyOf(access);
         if (!access.keySet().equals(handlers.keySet())) {
-            throw new IllegalArgumentException("Of " + template + " it is not said who may call it: handlers of "
-                    + handlers.keySet() + ", access to " + access.keySet());
+            throw new IllegalArgumentException(
+                    template + " has handlers for " + handlers.keySet() + " but access rules for " + access.keySet());
         }
     }
 
-    /** Answers one request; what it throws becomes a problem. Runs on the request's own virtual thread and may wait. */
+    public enum Kind {
+        /** Works on the store. It is rate limited and obeys {@code Kv-Routing}. Its placeholder may contain slashes. */
+        DATA,
+        /**
+         * Operates or describes the cluster. It has no rate limit, so that operators can always reach it, and it ignores
+         * {@code Kv-Routing}. Its placeholder matches one segment.
+         */
+        CONTROL
+    }
+
+    /** Handles one request on its virtual thread, and may block. Exceptions become problems. */
     @FunctionalInterface
     public interface Handler {
         void handle(HttpServletRequest request, HttpServletResponse response) throws IOException;
     }
 
-    /** One path with one method. */
+    /** Creates a {@link Kind#DATA} endpoint with one method. */
     public static Endpoint of(String template, String method, Access access, Handler handler) {
-        return new Endpoint(template, Map.of(method, access), Map.of(method, handler));
+        return new Endpoint(template, Kind.DATA, Map.of(method, access), Map.of(method, handler));
+    }
+
+    /** Creates a {@link Kind#CONTROL} endpoint with one method. */
+    public static Endpoint control(String template, String method, Access access, Handler handler) {
+        return new Endpoint(template, Kind.CONTROL, Map.of(method, access), Map.of(method, handler));
+    }
+
+    public boolean isControl() {
+        return kind == Kind.CONTROL;
     }
 
     /**
-     * The same path with one more method.
+     * Returns a copy with one more method.
      *
-     * @throws IllegalArgumentException if the method has a handler already
+     * @throws IllegalArgumentException if the method already has a handler
      */
     public Endpoint and(String method, Access allowed, Handler handler) {
         Map<String, Handler> more = new LinkedHashMap<>(handlers);
@@ -50,10 +67,10 @@ public record Endpoint(String template, Map<String, Access> access, Map<String, 
         }
         Map<String, Access> moreAccess = new LinkedHashMap<>(access);
         moreAccess.put(method, allowed);
-        return new Endpoint(template, moreAccess, more);
+        return new Endpoint(template, kind, moreAccess, more);
     }
 
-    /** Both, which are of one path. */
+    /** Merges two endpoints that have the same path and kind. */
     public Endpoint and(Endpoint other) {
         Endpoint both = this;
         for (Map.Entry<String, Handler> handler : other.handlers.entrySet()) {

@@ -1,5 +1,6 @@
 package io.canvass.kv.http.request;
 
+import java.io.IOException;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
@@ -23,19 +24,21 @@ public final class OwnThread {
      * Runs the task with the current request ID and waits for it. An interrupt is passed on to the task. The caller must
      * limit the number of tasks.
      */
-    public static <T> T call(String name, Callable<T> task) throws Exception {
+    public static <T> T call(String name, Callable<T> task) throws IOException {
         FutureTask<T> future = new FutureTask<>(RequestScope.carried(task));
         Thread worker = Thread.ofPlatform().name(name).daemon(true).start(future);
         try {
             return future.get();
         } catch (InterruptedException e) {
             worker.interrupt();
-            throw e;
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted while waiting for " + name, e);
         } catch (ExecutionException e) {
             switch (e.getCause()) {
-                case Exception failure -> throw failure;
+                case IOException failure -> throw failure;
+                case RuntimeException failure -> throw failure;
                 case Error failure -> throw failure;
-                case null, default -> throw e;
+                case null, default -> throw new IllegalStateException(name + " failed", e);
             }
         }
     }

@@ -19,12 +19,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** KV-API.md, section 4: how fresh a read is, or how old. */
+/** Read consistency, staleness limits and reads at a past revision. */
 class FreshnessTest extends ApiTest {
     private static final Bytes A = Bytes.ofUtf8("a");
     private static final Bytes B = Bytes.ofUtf8("b");
 
-    /** a: 1 at revision 1, 2 at revision 3, gone at 4, 5 at revision 5; b at revision 2. */
+    /** Key a is 1 at revision 1, 2 at revision 3, deleted at 4, and 5 at revision 5. Key b is written at revision 2. */
     private void seed() {
         store.seed(A, new byte[] {'1'});
         store.seed(B, new byte[] {'2'});
@@ -56,7 +56,7 @@ class FreshnessTest extends ApiTest {
     }
 
     @Test
-    void belowTheCompactRevisionIs410AndAtItIsNot() {
+    void onlyRevisionsBelowTheCompactRevisionAre410() {
         seed();
         store.compact(3);
         for (String target : new String[] {"/v1/kv/a?revision=2", "/v1/kv?revision=2", "/v1/kv/none?revision=1"}) {
@@ -71,7 +71,7 @@ class FreshnessTest extends ApiTest {
     }
 
     @Test
-    void aboveTheStoresRevisionIs400AndAtItIsNot() {
+    void onlyFutureRevisionsAre400() {
         seed();
         assertThat(http.get("/v1/kv/a?revision=5").status()).isEqualTo(200);
         for (String target : new String[] {"/v1/kv/a?revision=6", "/v1/kv?revision=6",
@@ -85,7 +85,7 @@ class FreshnessTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"linearizable", "local"})
-    void aReadWaitsUntilTheStoreHasComeToItsRevision(String consistency) throws Exception {
+    void aReadWaitsForItsMinRevision(String consistency) throws Exception {
         seed();
         CompletableFuture<Wire.Reply> reply = CompletableFuture.supplyAsync(
                 () -> http.get("/v1/kv/a?min-revision=7&consistency=" + consistency));
@@ -98,7 +98,7 @@ class FreshnessTest extends ApiTest {
     }
 
     @Test
-    void aRevisionThatTheStoreHasIsNotWaitedFor() {
+    void aReadDoesNotWaitForAnAppliedRevision() {
         seed();
         assertThat(http.get("/v1/kv/a?min-revision=5&timeout=1ms&consistency=local").text()).isEqualTo("5");
         assertThat(http.get("/v1/kv?min-revision=5").json().path("count").asInt()).isEqualTo(2);
@@ -117,7 +117,7 @@ class FreshnessTest extends ApiTest {
     }
 
     @Test
-    void theTimeForAReadIsTheRequestsOwnOrTheNodes() {
+    void theTimeoutParameterOverridesTheDefault() {
         seed();
         http.get("/v1/kv/a?timeout=1234ms");
         assertThat(store.lastTimeout()).isEqualTo(Duration.ofMillis(1234));
@@ -126,7 +126,7 @@ class FreshnessTest extends ApiTest {
     }
 
     @Test
-    void everyLocalReplySaysHowOldItMayBe() {
+    void everyLocalReadReportsItsStaleness() {
         seed();
         for (String target : new String[] {"/v1/kv/a?consistency=local", "/v1/kv/none?consistency=local",
                 "/v1/kv?consistency=local", "/v1/kv?count-only=true&consistency=local",
@@ -162,12 +162,12 @@ class FreshnessTest extends ApiTest {
     }
 
     @Test
-    void whatIsNotKnownIsNotWithinAnyBound() {
+    void unknownStalenessExceedsEveryLimit() {
         seed();
         store.age(new Staleness(OptionalLong.empty(), OptionalLong.empty()));
         Wire.Reply contact = http.get("/v1/kv/a?consistency=local&max-staleness=365d");
         assertProblem(contact, 503, "too-stale");
-        assertThat(contact.json().path("detail").asString()).contains("has not heard a leader since it started");
+        assertThat(contact.json().path("detail").asString()).contains("has not heard from a leader since it started");
         Wire.Reply lag = http.get("/v1/kv/a?consistency=local&max-lag=999999999999999999");
         assertProblem(lag, 503, "too-stale");
         assertThat(lag.json().path("detail").asString()).contains("does not know yet how far it is behind");
@@ -183,7 +183,7 @@ class FreshnessTest extends ApiTest {
                 "consistency=local&max-lag=", "revision=-1", "revision=x", "min-revision=1.5", "timeout=10001ms",
                 "revision=1000000000000000000"
             })
-    void whatMakesNoSenseIsRefused(String query) {
+    void invalidReadOptionsAreRejected(String query) {
         seed();
         assertProblem(http.get("/v1/kv/a?" + query), 400, "invalid-request");
         assertProblem(http.get("/v1/kv?" + query), 400, "invalid-request");
@@ -198,7 +198,7 @@ class FreshnessTest extends ApiTest {
     }
 
     @Test
-    void aLeasesTtlIsAsItWasGrantedAndGoesWithTheLease() {
+    void theTtlHeaderShowsTheGrantedTtlWhileTheLeaseExists() {
         long lease = store.seedLeased(A, new byte[0]).lease();
         assertThat(http.call("HEAD", "/v1/kv/a", new byte[0]).header("Kv-Ttl")).contains("30s");
         assertThat(http.get("/v1/kv/a", "If-None-Match: \"1\"").header("Kv-Ttl")).contains("30s");

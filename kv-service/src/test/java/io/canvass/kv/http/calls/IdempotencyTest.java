@@ -22,12 +22,12 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 1, principle 9: a write with an Idempotency-Key happens once. */
+/** A write with an Idempotency-Key happens once. */
 class IdempotencyTest extends ApiTest {
     private static final String KEY = "Idempotency-Key: \"8e03978e-40d5-43dd-bc93-6894a57f9324\"";
 
     @Test
-    void theSameRequestAgainIsAnsweredAsTheFirstAndDoesNothing() {
+    void aRetryReturnsTheFirstResultAndChangesNothing() {
         Wire.Reply first = http.put("/v1/kv/a?prev=true", "1", KEY);
         assertThat(first.status()).isEqualTo(201);
         assertThat(first.header("Idempotency-Replayed")).isEmpty();
@@ -47,7 +47,7 @@ class IdempotencyTest extends ApiTest {
         "POST, /v1/txn, '{\"then\":[{\"put\":{\"key\":\"a\",\"value\":\"9\"}}]}'",
         "POST, /v1/compact, '{\"revision\":1}'", "DELETE, /v1/counters/a, ''"
     })
-    void everyWriteKeepsItsFirstAnswer(String method, String target, String body) {
+    void everyKindOfWriteStoresItsFirstResult(String method, String target, String body) {
         http.put("/v1/kv/a", "1");
         Wire.Reply first = http.call(method, target, body.getBytes(StandardCharsets.UTF_8), KEY, "Content-Type: application/json");
         assertThat(first.status()).as(first.text()).isEqualTo(200);
@@ -63,7 +63,7 @@ class IdempotencyTest extends ApiTest {
     }
 
     @Test
-    void whatWasRefusedTheFirstTimeStaysRefused() {
+    void aRetryOfARefusedWriteIsRefusedAgain() {
         Wire.Reply first = http.put("/v1/kv/a", "1", KEY, "If-Match: \"7\"");
         assertProblem(first, 412, "precondition-failed");
         http.put("/v1/kv/a", "1");
@@ -88,7 +88,7 @@ class IdempotencyTest extends ApiTest {
     }
 
     @Test
-    void quotesMayBeLeftOutAndEscapesAreTakenOff() {
+    void quotesAreOptionalAndEscapesAreRemoved() {
         http.put("/v1/kv/a", "1", "Idempotency-Key: 8e03978e");
         assertThat(http.put("/v1/kv/a", "1", "Idempotency-Key: \"8e03978e\"").header("Idempotency-Replayed"))
                 .contains("true");
@@ -99,7 +99,7 @@ class IdempotencyTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\"\"", "\"a", "a\"", "a b", "a,b", "\"a\";p=1", "\"a\", \"b\"", "\"\\x\"", "é", "\"é\"", "a\\b"})
-    void aMalformedKeyIsRefusedAndNotTakenForNone(String key) {
+    void aMalformedKeyIsRejected(String key) {
         Wire.Reply reply = http.put("/v1/kv/a", "1", "Idempotency-Key: " + key);
         assertProblem(reply, 400, "invalid-request");
         assertOutcome(reply, "not-applied");
@@ -118,14 +118,14 @@ class IdempotencyTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"k", "\\\\", "\\\"", "a\\"})
-    void aLongKeyIsRefusedAsAShortOne(String piece) {
+    void aVeryLongKeyIsRejectedWithoutAServerError(String piece) {
         String key = "Idempotency-Key: \"" + piece.repeat(6000 / piece.length()) + "\"";
         assertProblem(http.put("/v1/kv/a", "1", key), 400, "invalid-request");
         assertThat(store.commands()).isEmpty();
     }
 
     @Test
-    void aReceiptIsGoodForADay() {
+    void aStoredResultLastsOneDay() {
         http.put("/v1/kv/a", "1", KEY);
         store.passTime(Duration.ofMillis(ApplyLimits.RECEIPT_MILLIS));
         assertThat(http.put("/v1/kv/a", "1", KEY).header("Idempotency-Replayed")).contains("true");
@@ -136,7 +136,7 @@ class IdempotencyTest extends ApiTest {
     }
 
     @Test
-    void whileTheFirstIsUnderWayTheSecondIs409AndLaterItIsAnswered() throws Exception {
+    void aDuplicateIs409UntilTheFirstRequestFinishes() throws Exception {
         CompletableFuture<Result> held = new CompletableFuture<>();
         CountDownLatch begun = new CountDownLatch(1);
         store.answerWritesBy(() -> {
@@ -157,7 +157,7 @@ class IdempotencyTest extends ApiTest {
     }
 
     @Test
-    void anUnknownOutcomeMayBeSentAgainAndGivesTheFirstReceipt() {
+    void aRetryAfterAnUnknownOutcomeReturnsTheFirstResult() {
         store.answerWritesBy(() -> CompletableFuture.failedFuture(new ReplicationException(Reason.OUTCOME_UNKNOWN, "")));
         Wire.Reply unknown = http.put("/v1/kv/a", "1", KEY);
         assertProblem(unknown, 504, "outcome-unknown");
@@ -174,7 +174,7 @@ class IdempotencyTest extends ApiTest {
     }
 
     @Test
-    void aClusterOfWhichAMemberDoesNotKnowReceiptsSaysSo() {
+    void theKeyIsRejectedIfAMemberDoesNotSupportIt() {
         store.answerWritesBy(() -> CompletableFuture.failedFuture(new ReplicationException(Reason.UNSUPPORTED, "kv-3.")));
         Wire.Reply reply = http.put("/v1/kv/a", "1", KEY);
         assertProblem(reply, 501, "not-implemented");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** How many requests with an {@code Idempotency-Key} a node is busy with. */
+/** The limit on concurrent requests with an {@code Idempotency-Key}. */
 class KeysInFlightTest {
     private static final int BOUND = 2;
 
@@ -34,7 +34,7 @@ class KeysInFlightTest {
     }
 
     @Test
-    void soManyAndNotOneMoreUntilOneEnds() {
+    void requestsOverTheLimitAreRejectedUntilOneFinishes() {
         KeysInFlight.Hold first = hold("a");
         try (KeysInFlight.Hold _ = hold("b")) {
             assertRefused("c", ProblemType.OVERLOADED, "kv.request.max-in-flight");
@@ -45,7 +45,7 @@ class KeysInFlightTest {
     }
 
     @Test
-    void aKeyThatIsBusyIsRefusedAndTakesNoPlace() {
+    void aDuplicateKeyIsRejectedAndUsesNoSlot() {
         try (KeysInFlight.Hold _ = hold("a")) {
             for (int i = 0; i < 3 * BOUND; i++) {
                 assertRefused("a", ProblemType.IDEMPOTENCY_IN_FLIGHT, "same Idempotency-Key");

@@ -37,7 +37,7 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Everything that waits ends within seconds once it is of no use. */
+/** Every kind of wait ends within seconds once its result is no longer needed. */
 @Timeout(120)
 class WaitsTest {
     /** No timeout or progress event can end a wait during a test. */
@@ -85,7 +85,7 @@ class WaitsTest {
             return socket;
         }
 
-        /** How many wait so. */
+        /** The number of waiting requests of this kind. */
         int places(TestServer server) {
             return switch (this) {
                 case LONG_POLL, WATCH, QUEUE_WATCH -> server.hub().openCount();
@@ -125,14 +125,14 @@ class WaitsTest {
 
     @ParameterizedTest
     @EnumSource
-    void thePlaceOfAClientThatLeavesIsFree(Kind kind) throws IOException {
+    void aDisconnectFreesTheSlot(Kind kind) throws IOException {
         int before = kind.places(shared);
         kind.begin(shared).close();
         await().atMost(SECONDS).until(() -> kind.places(shared) == before);
     }
 
     @Test
-    void whatWaitsEndsWhenTheNodeStopsAndSaysWhy() throws Exception {
+    void shutdownEndsEveryWaitWithAReason() throws Exception {
         TestServer server = TestServer.start(PATIENT, "--server.shutdown=graceful",
                 "--spring.lifecycle.timeout-per-shutdown-phase=60s");
         hold(server);
@@ -166,7 +166,7 @@ class WaitsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOCK", "ELECTION"})
-    void aClaimIsToldThatItsLeaseHasEnded(Kind kind) throws IOException {
+    void aLockWaitFailsWhenItsLeaseEnds(Kind kind) throws IOException {
         LocalStore store = shared.store();
         long lease = store.apply(Command.newBuilder()
                         .setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(60_000))
@@ -184,7 +184,7 @@ class WaitsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOCK", "ELECTION"})
-    void aClaimIsToldThatItsPlaceIsGone(Kind kind) throws IOException {
+    void aLockWaitFailsWhenItIsRemovedFromTheQueue(Kind kind) throws IOException {
         for (boolean byLease : List.of(true, false)) {
             Socket socket = kind.begin(shared);
             LockSpace space = kind == Kind.LOCK ? LockSpace.LOCK : LockSpace.ELECTION;
@@ -200,9 +200,9 @@ class WaitsTest {
         }
     }
 
-    /** Another node may have taken the right away, and this one does not know yet: apply does. */
+    /** The right may have been revoked through another node. Only the state machine is sure to see that. */
     @Test
-    void aClaimThatApplyRefusesForItsRightsGivesItsPlaceUp() throws IOException {
+    void aWaiterThatTheStateMachineForbidsLeavesTheQueue() throws IOException {
         LocalStore store = shared.store();
         Socket socket = Kind.LOCK.begin(shared);
         Ticket holder = store.lock(LockSpace.LOCK, Bytes.ofUtf8("l"), 1).holder().orElseThrow();
@@ -228,9 +228,9 @@ class WaitsTest {
                 .build();
     }
 
-    /** A proxy cut the first connection; the client asked again, at another node perhaps. */
+    /** A proxy closed the first connection, and the client retried, possibly on another node. */
     @Test
-    void aClaimThatWasSentAgainKeepsItsPlace() throws IOException {
+    void aRetriedLockRequestKeepsItsQueuePosition() throws IOException {
         Socket first = Kind.LOCK.begin(shared);
         long token = place().getToken();
         long renewals = renewals();

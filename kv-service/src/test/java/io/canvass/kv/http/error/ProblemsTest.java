@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 8: errors that no handler raised are problems too. */
+/** Errors that no handler raised are problems too. */
 class ProblemsTest extends ApiTest {
     @ParameterizedTest
     @EnumSource(ProblemType.class)
@@ -31,14 +31,14 @@ class ProblemsTest extends ApiTest {
     }
 
     @Test
-    void thePagesAreListedAndOthersAreNotThere() {
+    void allPagesAreListedAndUnknownPagesAre404() {
         assertThat(http.get("/problems").text().lines()).hasSize(ProblemType.values().length);
         assertProblem(http.get("/problems/none"), 404, "not-found");
         assertProblem(http.call("POST", "/problems/no-quorum", new byte[0]), 405, "method-not-allowed");
     }
 
     @Test
-    void everyTypeIsNamedOnce() {
+    void typeNamesAreUnique() {
         Set<String> slugs = new HashSet<>();
         assertThat(Arrays.stream(ProblemType.values()).allMatch(type -> slugs.add(type.slug()))).isTrue();
     }
@@ -62,7 +62,7 @@ class ProblemsTest extends ApiTest {
         "DELETE, /v1/txn, 'POST, OPTIONS'", "POST, /v1/kv, 'GET, HEAD, DELETE, OPTIONS'",
         "DELETE, /problems, 'GET, HEAD, OPTIONS'"
     })
-    void aMethodThatIsNotThereIs405WithThoseThatAre(String method, String path, String allowed) {
+    void anUnsupportedMethodIs405WithAnAllowHeader(String method, String path, String allowed) {
         Wire.Reply reply = http.call(method, path, new byte[0]);
         assertProblem(reply, 405, "method-not-allowed");
         assertThat(reply.header("Allow")).contains(allowed);
@@ -98,7 +98,7 @@ class ProblemsTest extends ApiTest {
                 "GET /%00 HTTP/1.1\r\nHost: t\r\n\r\n",
                 "GET /a/../../b HTTP/1.1\r\nHost: t\r\n\r\n"
             })
-    void whatTomcatRefusesIsAProblemToo(String request) {
+    void tomcatErrorsAreProblemsToo(String request) {
         assertProblem(http.raw(request), 400, "invalid-request");
     }
 
@@ -112,7 +112,7 @@ class ProblemsTest extends ApiTest {
     }
 
     @Test
-    void whatHttpHasAndThisServiceHasNotIsNamed() {
+    void unsupportedHttpFeaturesHaveTheirOwnProblems() {
         assertProblem(http.raw("GET /v1/kv/a HTTP/3.7\r\nHost: t\r\n\r\n"), 505, "http-version-not-supported");
         assertProblem(
                 http.raw("PUT /v1/kv/a HTTP/1.1\r\nHost: t\r\nTransfer-Encoding: br, chunked\r\n\r\n0\r\n\r\n"),
@@ -122,10 +122,10 @@ class ProblemsTest extends ApiTest {
                         "expectation-failed");
     }
 
-    /** HTTP/0.9 would answer with a body and nothing before it. */
+    /** An HTTP/0.9 response would have no status line or headers. */
     @ParameterizedTest
     @ValueSource(strings = {"GET /v1/kv/a\r\n", "PUT /v1/kv/a\r\n\r\n", "ms HTTP/1.1\r\nHost: t\r\n\r\n"})
-    void aRequestLineWithoutAVersionIsRefusedByAnAnswerThatHasAHead(String request) {
+    void aRequestWithoutAnHttpVersionGetsAResponseWithHeaders(String request) {
         Wire.Reply reply = http.raw(request);
         assertThat(reply.status()).isIn(400, 505);
         assertProblem(reply, reply.status(), reply.status() == 505 ? "http-version-not-supported" : "invalid-request");
@@ -135,7 +135,7 @@ class ProblemsTest extends ApiTest {
     }
 
     @Test
-    void aStatusThatNoTypeDescribesIsAboutBlankAsTheRfcHasIt() {
+    void aStatusWithoutATypeIsAboutBlank() {
         Problem problem = ContainerProblems.ofStatus(418);
         assertThat(problem.reference()).isEqualTo("about:blank");
         assertThat(problem.status()).isEqualTo(418);
@@ -143,7 +143,7 @@ class ProblemsTest extends ApiTest {
     }
 
     @Test
-    void aConnectionIsOfUseAfterAProblem() throws IOException {
+    void aConnectionIsReusableAfterAProblem() throws IOException {
         String two = "GET /v1/kv/none HTTP/1.1\r\nHost: t\r\n\r\n".repeat(2);
         try (var socket = http.connect()) {
             socket.getOutputStream().write(two.getBytes(StandardCharsets.US_ASCII));

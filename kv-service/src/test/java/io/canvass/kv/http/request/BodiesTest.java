@@ -21,7 +21,7 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-/** Values of every length, announced or chunked, whole or cut off. */
+/** Values of all sizes, with a Content-Length or chunked, complete or truncated. */
 class BodiesTest extends ApiTest {
     private static final int LIMIT = TestServer.SMALL.value().maxBytes();
 
@@ -93,13 +93,13 @@ class BodiesTest extends ApiTest {
     }
 
     @Test
-    void whatFollowsTheAnnouncedLengthIsNotPartOfTheValue() {
+    void bytesAfterTheContentLengthAreNotPartOfTheValue() {
         http.raw(put("/v1/kv/a", "Content-Length: 3") + "abcdef");
         assertThat(store.contents()).isEqualTo(Map.of("a", "abc"));
     }
 
     @Test
-    void aClientThatWaitsIsToldToContinueOnlyWhenItsValueIsWanted() throws IOException {
+    void continueIsSentOnlyForAnAcceptableRequest() throws IOException {
         try (Socket socket = http.connect()) {
             write(socket.getOutputStream(), put("/v1/kv/a", "Content-Length: 5", "Expect: 100-continue"));
             byte[] interim = socket.getInputStream().readNBytes("HTTP/1.1 100 \r\n\r\n".length());
@@ -128,7 +128,7 @@ class BodiesTest extends ApiTest {
         }
     }
 
-    /** Each look at the clock finds it so much later. */
+    /** The clock advances by this many seconds each time it is read. */
     private static Bytes readAtAPaceOf(long secondsPerLook) throws IOException {
         MockHttpServletRequest request = new MockHttpServletRequest("PUT", "/v1/kv/a");
         request.setContent(new byte[100]);
@@ -167,7 +167,7 @@ class BodiesTest extends ApiTest {
         assertThat(store.commands()).isEmpty();
     }
 
-    /** The head of a request, up to where its body begins. */
+    /** The request line and headers. */
     private static String put(String target, String... headers) {
         return "PUT " + target + " HTTP/1.1\r\nHost: t\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
     }

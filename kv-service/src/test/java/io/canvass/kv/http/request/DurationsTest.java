@@ -21,7 +21,7 @@ class DurationsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "30", "s", "-1s", "+1s", "1.5s", "1 s", "1S", "1m30s", "1w", "1234567890s", "٣s", "1s\n"})
-    void everythingElseIsNone(String text) {
+    void malformedDurationsAreRejected(String text) {
         assertThat(Durations.parse(text)).isEmpty();
     }
 

@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, section 2: which path names which key, through a real Tomcat. */
+/** How paths map to keys, tested through a real Tomcat. */
 class KeysInPathsTest extends ApiTest {
     @ParameterizedTest
     @CsvSource(
@@ -24,7 +24,7 @@ class KeysInPathsTest extends ApiTest {
                 "a%23b a#b", "... ...", ".a/..b/c. .a/..b/c.", "a%22b a\"b", "a~b-c_d!$&'()* a~b-c_d!$&'()*"
             },
             quoteCharacter = '§')
-    void thePathNamesTheKeyAndBothSpellingsNameTheSame(String path, String key) {
+    void textAndBase64PathsNameTheSameKey(String path, String key) {
         assertThat(http.put("/v1/kv/" + path, "v").status()).isEqualTo(201);
         assertThat(store.contents()).isEqualTo(Map.of(key, "v"));
         assertThat(http.get("/v1/kv/" + path).text()).isEqualTo("v");
@@ -44,7 +44,7 @@ class KeysInPathsTest extends ApiTest {
                 "..", "%2e", "a;b=c", "a;", ";", "a%00b", "a%0Ab", "a%7Fb", "a%C2%85b", "%FF%FE", "%C0%AF", "%ED%A0%80",
                 "a%5Cb", "a%zzb", "a%2", "a%"
             })
-    void whatProxiesRewriteOrWhatIsNotTextIsNoKeyInAPath(String path) {
+    void pathsThatAreNotTextOrThatProxiesRewriteAreRejected(String path) {
         for (String method : new String[] {"GET", "PUT", "DELETE"}) {
             Wire.Reply reply = http.call(method, "/v1/kv/" + path, new byte[0]);
             assertProblem(reply, 400, "invalid-key");
@@ -54,7 +54,7 @@ class KeysInPathsTest extends ApiTest {
     }
 
     @Test
-    void theRefusalOfAKeyThatBeginsWithASlashNamesThePathThatTakesIt() {
+    void theErrorForALeadingSlashSuggestsTheBase64Path() {
         String detail = http.put("/v1/kv//registry/pods", "v").json().path("detail").asString();
         String path = "/v1/kv64/" + base64("/registry/pods");
         assertThat(detail).contains(" " + path + ",");
@@ -63,7 +63,7 @@ class KeysInPathsTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"é", "a{b", "a|b", "a\\b", "a^b", "a\"b", "a<b"})
-    void charactersThatHttpDoesNotAllowInATargetAreAProblemTooNotAPage(String path) {
+    void illegalCharactersInThePathReturnAProblem(String path) {
         Wire.Reply reply = http.put("/v1/kv/" + path, "v");
         assertProblem(reply, 400, "invalid-request");
         assertOutcome(reply, "not-applied");
@@ -106,20 +106,20 @@ class KeysInPathsTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a", "YQ=", "YR", "a+b=", "Y Q", "YQ;x", "%zz", "YQ/YQ"})
-    void whatIsNotCanonicalBase64urlIsRefused(String path) {
+    void nonCanonicalBase64urlIsRejected(String path) {
         Wire.Reply reply = http.get("/v1/kv64/" + path.replace(" ", "%20"));
         assertProblem(reply, 400, "invalid-key");
     }
 
     @Test
-    void thePathBeforeTheKeyMustBeSpeltPlainly() {
+    void thePathPrefixMustNotBePercentEncoded() {
         assertProblem(http.get("/v1/%6Bv/a"), 404, "not-found");
         assertProblem(http.get("/v1;x/kv/a"), 400, "invalid-key");
         assertProblem(http.get("//v1/kv/a"), 404, "not-found");
     }
 
     @Test
-    void aKeyMayLookLikeSomethingElseOfThisApi() {
+    void aKeyMayLookLikeAnApiPath() {
         http.put("/v1/kv/problems/x", "1");
         http.put("/v1/kv/v1/kv/a", "2");
         assertThat(store.contents()).isEqualTo(Map.of("problems/x", "1", "v1/kv/a", "2"));

@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Whatever reads a text of a client reads a long one, too: no recursion for each character, and no time that grows faster. */
+/** Parsers must handle long input without recursion per character and in linear time. */
 @Timeout(60)
 class LongHeadersTest extends ApiTest {
     private static final int CHARACTERS = 6000;
@@ -24,7 +24,7 @@ class LongHeadersTest extends ApiTest {
                 "If-None-Match", "Kv-Routing", "Last-Event-ID", "Origin", "Prefer", "Range", "Repr-Digest", "X-Forwarded-For",
                 "X-Request-Id", "traceparent", "Cookie"
             })
-    void aLongHeaderIsNoErrorOfTheServer(String header) {
+    void aLongHeaderCausesNoServerError(String header) {
         for (String piece : PIECES) {
             for (String quote : QUOTED) {
                 String line = header + ": " + quote + piece.repeat(CHARACTERS / piece.length()) + quote;
@@ -42,7 +42,7 @@ class LongHeadersTest extends ApiTest {
                 "/v1/kv?prefix=", "/v1/kv?cursor=", "/v1/kv?limit=", "/v1/kv?consistency=", "/v1/kv/a?timeout=", "/v1/watch?events=",
                 "/v1/leases?cursor=", "/v1/leases/", "/v1/auth/roles/", "/v1/cluster/members/", "/v1/kv64/", "/v1/kv/", "/problems/"
             })
-    void aLongPlaceInTheUrlIsNoErrorOfTheServer(String target) {
+    void aLongUrlCausesNoServerError(String target) {
         for (String piece : List.of("a", "1", "%22", "%5C%22", ",", "a=b;", "-", "a.", "+")) {
             assertSound(http.get(target + piece.repeat(CHARACTERS / piece.length())), target + piece);
         }
