@@ -41,7 +41,7 @@ final class Compactions implements Endpoints {
 
     private void compact(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        RequestHeaders.requireKeepable(request);
+        RequestHeaders.requirePlainBody(request);
         long[] revision = {0};
         JsonBody.read(request, List.of(REVISION), (_, json) -> {
             long number = json.number(Long.MIN_VALUE, Long.MAX_VALUE);

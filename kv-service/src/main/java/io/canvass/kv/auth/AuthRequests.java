@@ -66,8 +66,8 @@ final class AuthRequests implements Endpoints {
     private static final String ROTATE = "/rotate";
     private static final String LIMIT = "limit";
     private static final String AFTER = "after";
-    private static final Duration LEAST_TTL = Duration.ofSeconds(1);
-    private static final Duration MOST_TTL = Duration.ofDays(3650);
+    private static final Duration MIN_TTL = Duration.ofSeconds(1);
+    private static final Duration MAX_TTL = Duration.ofDays(3650);
     /** How long the previous secret stays valid by default. */
     private static final Duration OVERLAP = Duration.ofDays(1);
 
@@ -236,7 +236,7 @@ final class AuthRequests implements Endpoints {
 
     private void makeToken(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        requireNotKept(request, "If the response is lost, revoke the token and create a new one.");
+        requireNoIdempotencyKey(request, "If the response is lost, revoke the token and create a new one.");
         AuthJson.Wanted wanted = AuthJson.wanted(request, List.of("name", "roles", "ttl"));
         String name = wanted.name().orElseThrow(() -> QueryParameters.invalid("The body must have the member 'name'."));
         requireName(name);
@@ -260,7 +260,7 @@ final class AuthRequests implements Endpoints {
     }
 
     /** @param otherwise advice for when the response is lost */
-    private static void requireNotKept(HttpServletRequest request, String otherwise) {
+    private static void requireNoIdempotencyKey(HttpServletRequest request, String otherwise) {
         if (request.getHeader("Idempotency-Key") != null) {
             throw QueryParameters.invalid("A token is shown once and never stored, so the response cannot be replayed. Send"
                     + " the request without Idempotency-Key. " + otherwise);
@@ -272,10 +272,10 @@ final class AuthRequests implements Endpoints {
         String name = path.substring(TOKENS.length() + 1, path.length() - ROTATE.length());
         requireName(name);
         QueryParameters.parse(request.getQueryString(), List.of());
-        requireNotKept(request, "If the response is lost, rotate the token again.");
+        requireNoIdempotencyKey(request, "If the response is lost, rotate the token again.");
         AuthJson.Rotation wanted = AuthJson.rotation(request);
         Duration overlap = wanted.overlap()
-                .map(text -> Durations.parse("The body's member 'overlap'", text, Duration.ZERO, MOST_TTL))
+                .map(text -> Durations.parse("The body's member 'overlap'", text, Duration.ZERO, MAX_TTL))
                 .orElse(OVERLAP);
         long expires = existing(fresh(), TOKENS, name).expiresMillis();
         long until = System.currentTimeMillis() + overlap.toMillis();
@@ -336,7 +336,7 @@ final class AuthRequests implements Endpoints {
     private static long expiry(Optional<String> ttl) {
         return ttl
                 .map(text -> System.currentTimeMillis()
-                        + Durations.parse("The body's member 'ttl'", text, LEAST_TTL, MOST_TTL).toMillis())
+                        + Durations.parse("The body's member 'ttl'", text, MIN_TTL, MAX_TTL).toMillis())
                 .orElse(0L);
     }
 

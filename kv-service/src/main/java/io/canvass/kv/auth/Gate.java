@@ -51,7 +51,7 @@ public final class Gate {
      */
     public Call admitControl(HttpServletRequest request, Access access) {
         Call call = admit(request, access);
-        if (access.isOfCluster() && isChange(request) && call.caller() instanceof Caller.Known) {
+        if (access.isAdministrative() && isChange(request) && call.caller() instanceof Caller.Known) {
             cluster.awaitFreshness(Consistency.LINEARIZABLE);
             admit(request, access);
         }
@@ -65,7 +65,7 @@ public final class Gate {
 
     /** Audits an admitted request after its response. */
     public void answered(HttpServletRequest request, Access access, int status) {
-        if (isChange(request) && (access.isOfCluster() || audit.tellsWrites()) && status != 401 && status != 403) {
+        if (isChange(request) && (access.isAdministrative() || audit.tellsWrites()) && status != 401 && status != 403) {
             audit.changed(Callers.of(request, security), status);
         }
     }

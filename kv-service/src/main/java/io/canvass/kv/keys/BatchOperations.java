@@ -16,9 +16,9 @@ import io.canvass.raft.core.Bytes;
 /** Reads the lines of a batch. Thread-safe. */
 final class BatchOperations {
     private final KvProperties settings;
-    private final Protection protection;
+    private final ProtectedPrefixes protection;
 
-    BatchOperations(KvProperties settings, Protection protection) {
+    BatchOperations(KvProperties settings, ProtectedPrefixes protection) {
         this.settings = settings;
         this.protection = protection;
     }
@@ -28,7 +28,7 @@ final class BatchOperations {
         try (JsonReader json = new JsonReader(
                 "The line", new ByteArrayInputStream(line), OperationJson.maxTextChars(settings))) {
             json.begin();
-            Operation operation = OperationJson.conditional(json, settings, Budget.ofLine(settings)).read();
+            Operation operation = OperationJson.conditional(json, settings, RequestBudget.ofLine(settings)).read();
             json.endOfLine();
             requireUnprotected(operation);
             return operation;

@@ -13,7 +13,7 @@ import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
@@ -31,7 +31,7 @@ final class Batches implements Endpoints {
     private final KvQueries queries;
     private final ClusterCalls cluster;
     private final KvProperties settings;
-    private final Protection protection;
+    private final ProtectedPrefixes protection;
     private final KeysInFlight inFlight;
     private final ProblemReplies replies;
 
@@ -39,7 +39,7 @@ final class Batches implements Endpoints {
             KvQueries queries,
             ClusterCalls cluster,
             KvProperties settings,
-            Protection protection,
+            ProtectedPrefixes protection,
             KeysInFlight inFlight,
             ProblemReplies replies) {
         this.queries = queries;
@@ -57,8 +57,8 @@ final class Batches implements Endpoints {
 
     private void post(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        RequestHeaders.requireKeepable(request);
-        if (!(Condition.of(request) instanceof Condition.None)) {
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
             throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. In a batch, use ifRevision or"
                     + " ifExists on each line.");
         }

@@ -14,7 +14,7 @@ import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
@@ -84,7 +84,7 @@ final class CounterRequests implements Endpoints {
 
     private void add(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Bytes key = key(request);
-        Add.Builder add = Addition.read(request).setKey(unsafe(key));
+        Add.Builder add = CounterUpdate.read(request).setKey(unsafe(key));
         requireNoCondition(request);
         Result result = cluster.write(request, Command.newBuilder().setAdd(add).build(), Problem.Repeat.UNSAFE);
         switch (result.getOutcomeCase()) {
@@ -120,8 +120,8 @@ final class CounterRequests implements Endpoints {
     }
 
     private static void requireNoCondition(HttpServletRequest request) {
-        RequestHeaders.requireKeepable(request);
-        if (!(Condition.of(request) instanceof Condition.None)) {
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
             throw QueryParameters.invalid("Counters do not support If-Match or If-None-Match. Use min and max, or write the"
                     + " key conditionally under " + KeyPath.TEXT_ROOT + ".");
         }

@@ -35,7 +35,7 @@ final class ImportRun {
 
     private final ClusterCalls cluster;
     private final KvProperties settings;
-    private final Protection protection;
+    private final ProtectedPrefixes protection;
     private final Optional<ByteString> idempotencyKey;
     private final NdjsonLines lines;
 
@@ -57,7 +57,7 @@ final class ImportRun {
     ImportRun(
             ClusterCalls cluster,
             KvProperties settings,
-            Protection protection,
+            ProtectedPrefixes protection,
             Optional<ByteString> idempotencyKey,
             NdjsonLines lines) {
         this.cluster = cluster;
@@ -115,7 +115,7 @@ final class ImportRun {
                 throw json.invalid("follows the last line of the export");
             }
             OperationJson.Slots slots =
-                    new OperationJson(json, settings, Budget.ofLine(settings)).new Slots();
+                    new OperationJson(json, settings, RequestBudget.ofLine(settings)).new Slots();
             Line line = new Line();
             json.begin();
             json.object(MEMBERS, name -> member(json, name, line, slots));

@@ -16,7 +16,7 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
@@ -32,11 +32,11 @@ import org.springframework.stereotype.Component;
 final class Imports implements Endpoints {
     private final ClusterCalls cluster;
     private final KvProperties settings;
-    private final Protection protection;
+    private final ProtectedPrefixes protection;
     private final KeysInFlight inFlight;
 
     Imports(
-            ClusterCalls cluster, KvProperties settings, Protection protection, KeysInFlight inFlight) {
+            ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection, KeysInFlight inFlight) {
         this.cluster = cluster;
         this.settings = settings;
         this.protection = protection;
@@ -50,8 +50,8 @@ final class Imports implements Endpoints {
 
     private void post(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        RequestHeaders.requireKeepable(request);
-        if (!(Condition.of(request) instanceof Condition.None)) {
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
             throw QueryParameters.invalid("An import always overwrites, and does not support If-Match or If-None-Match. For"
                     + " conditional writes, use POST /v1/batch.");
         }

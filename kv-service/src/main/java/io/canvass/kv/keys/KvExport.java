@@ -7,9 +7,9 @@ import java.util.OptionalLong;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.calls.Replies;
-import io.canvass.kv.http.json.NdJson;
+import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
@@ -29,16 +29,16 @@ import org.springframework.stereotype.Component;
 final class KvExport implements Endpoints {
     static final String PATH = "/v1/export";
 
-    private static final List<String> PARAMETERS = ReadTerms.parametersAnd(KeySpans.PREFIX, KeySpans.PREFIX_64);
+    private static final List<String> PARAMETERS = ReadOptions.parametersAnd(KeySpans.PREFIX, KeySpans.PREFIX_64);
 
     private final ClusterCalls cluster;
     private final RangeStreams streams;
-    private final ReadTerms plain;
+    private final ReadOptions plain;
 
     KvExport(ClusterCalls cluster, KvProperties settings, RangeStreams streams) {
         this.cluster = cluster;
         this.streams = streams;
-        plain = ReadTerms.plain(settings);
+        plain = ReadOptions.plain(settings);
     }
 
     @Override
@@ -49,15 +49,15 @@ final class KvExport implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
         KeySpan span = KeySpans.of(query);
-        ReadTerms terms = ReadTerms.of(query, plain);
-        RequestHeaders.requireAccepts(request, NdJson.MEDIA_TYPE, "Accept it or */*.");
-        Freshness freshness = cluster.awaitFreshness(request, terms);
+        ReadOptions options = ReadOptions.of(query, plain);
+        RequestHeaders.requireAccepts(request, NdjsonFormats.MEDIA_TYPE, "Accept it or */*.");
+        Freshness freshness = cluster.awaitFreshness(request, options);
         RangeQuery first = RangeQuery.of(span, Pages.MAX_ITEMS, Pages.MAX_BYTES);
-        OptionalLong revision = terms.revision();
+        OptionalLong revision = options.revision();
         streams.send(
                 revision.isPresent() ? first.at(revision.getAsLong()) : first,
                 // An export's range always starts at its prefix.
-                new NdJson.Export(span.start()),
+                new NdjsonFormats.Export(span.start()),
                 read -> {
                     Replies.stamp(request, response, cluster.view());
                     Replies.label(response, freshness, read);

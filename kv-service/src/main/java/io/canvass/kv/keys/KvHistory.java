@@ -4,7 +4,7 @@ import java.io.IOException;
 
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
@@ -34,14 +34,14 @@ final class KvHistory {
     }
 
     void get(
-            Bytes key, QueryParameters query, ReadTerms terms, HttpServletRequest request, HttpServletResponse response)
+            Bytes key, QueryParameters query, ReadOptions options, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         query.requireAbsent("a history is always JSON", "format");
-        query.requireAbsent("use 'before' to choose where the history starts", ReadTerms.REVISION);
+        query.requireAbsent("use 'before' to choose where the history starts", ReadOptions.REVISION);
         int limit = Pages.limit(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
 
-        Freshness freshness = cluster.awaitFreshness(request, terms);
+        Freshness freshness = cluster.awaitFreshness(request, options);
         KvQueries.History history = reader.history(key, query.number(BEFORE, 1), limit, Pages.MAX_BYTES);
 
         Replies.stamp(request, response, cluster.view());

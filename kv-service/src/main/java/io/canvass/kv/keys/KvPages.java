@@ -9,10 +9,10 @@ import java.util.OptionalLong;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.http.json.NdJson;
+import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
@@ -41,20 +41,20 @@ final class KvPages implements Endpoints {
     private final ClusterCalls cluster;
     private final RangeStreams streams;
     private final RangeCounts counts;
-    private final ReadTerms plain;
+    private final ReadOptions plain;
 
     KvPages(KvQueries reader, ClusterCalls cluster, KvProperties settings, RangeStreams streams) {
         this.reader = reader;
         this.cluster = cluster;
         this.streams = streams;
         counts = new RangeCounts(reader, System::nanoTime);
-        plain = ReadTerms.plain(settings);
+        plain = ReadOptions.plain(settings);
     }
 
     private static List<String> parameters() {
         List<String> names = new ArrayList<>(RangeRequest.PARAMETERS);
         names.addAll(List.of(LIMIT, MAX_BYTES, PageCursor.PARAMETER));
-        names.addAll(ReadTerms.PARAMETERS);
+        names.addAll(ReadOptions.PARAMETERS);
         return List.copyOf(names);
     }
 
@@ -66,25 +66,25 @@ final class KvPages implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
         RangeRequest range = RangeRequest.of(query);
-        ReadTerms terms = ReadTerms.of(query, plain);
+        ReadOptions options = ReadOptions.of(query, plain);
         response.setHeader("Vary", "Accept");
-        if (RequestHeaders.prefers(request, NdJson.MEDIA_TYPE, MediaType.APPLICATION_JSON_VALUE)) {
-            stream(query, range, terms, request, response);
+        if (RequestHeaders.prefers(request, NdjsonFormats.MEDIA_TYPE, MediaType.APPLICATION_JSON_VALUE)) {
+            stream(query, range, options, request, response);
             return;
         }
         RequestHeaders.requireAccepts(
-                request, MediaType.APPLICATION_JSON_VALUE, "Accept it, " + NdJson.MEDIA_TYPE + " or */*.");
+                request, MediaType.APPLICATION_JSON_VALUE, "Accept it, " + NdjsonFormats.MEDIA_TYPE + " or */*.");
         if (range.content() == RangeQuery.Content.COUNT) {
-            count(query, range, terms, request, response);
+            count(query, range, options, request, response);
         } else {
-            page(query, range, terms, request, response);
+            page(query, range, options, request, response);
         }
     }
 
     private void page(
             QueryParameters query,
             RangeRequest range,
-            ReadTerms terms,
+            ReadOptions options,
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
@@ -92,14 +92,14 @@ final class KvPages implements Endpoints {
         long maxBytes = query.count(MAX_BYTES, Pages.MAX_BYTES, Pages.MAX_BYTES);
         Optional<PageCursor> cursor =
                 query.text(PageCursor.PARAMETER).map(text -> PageCursor.parse(text, range));
-        cursor.ifPresent(given -> requireSame(terms.revision(), given));
+        cursor.ifPresent(given -> requireSame(options.revision(), given));
 
         // If this node is behind the one that issued the cursor, it catches up first.
         Freshness freshness = cluster.awaitFreshness(
-                request, cursor.map(given -> terms.atLeast(given.revision())).orElse(terms));
+                request, cursor.map(given -> options.atLeast(given.revision())).orElse(options));
         KvQueries.RangePage page = reader.range(cursor
                 .map(given -> range.query(limit, maxBytes, OptionalLong.of(given.revision())).after(given.last()))
-                .orElseGet(() -> range.query(limit, maxBytes, terms.revision())));
+                .orElseGet(() -> range.query(limit, maxBytes, options.revision())));
 
         Optional<String> next = page.more()
                 ? page.last().map(last -> new PageCursor(page.revision(), last).encode(range))
@@ -114,7 +114,7 @@ final class KvPages implements Endpoints {
     private static void requireSame(OptionalLong revision, PageCursor cursor) {
         if (revision.isPresent() && revision.getAsLong() != cursor.revision()) {
             throw QueryParameters.invalid("The cursor is for revision " + cursor.revision() + ", but the parameter '"
-                    + ReadTerms.REVISION + "' is " + revision.getAsLong() + ". All pages must use the same revision.");
+                    + ReadOptions.REVISION + "' is " + revision.getAsLong() + ". All pages must use the same revision.");
         }
     }
 
@@ -139,14 +139,14 @@ final class KvPages implements Endpoints {
     private void count(
             QueryParameters query,
             RangeRequest range,
-            ReadTerms terms,
+            ReadOptions options,
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
         query.requireAbsent("count-only counts the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
         long startNanos = System.nanoTime();
-        Freshness freshness = cluster.awaitFreshness(request, terms);
-        RangeCounts.Count count = counts.count(range, terms, startNanos);
+        Freshness freshness = cluster.awaitFreshness(request, options);
+        RangeCounts.Count count = counts.count(range, options, startNanos);
         label(freshness, count.revision(), request, response);
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
             json.writeNumberProperty("revision", count.revision());
@@ -157,16 +157,16 @@ final class KvPages implements Endpoints {
     private void stream(
             QueryParameters query,
             RangeRequest range,
-            ReadTerms terms,
+            ReadOptions options,
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
         query.requireAbsent("a stream returns the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
         query.requireAbsent("it applies only to pages", RangeRequest.COUNT_ONLY, RangeRequest.SEPARATOR);
-        Freshness freshness = cluster.awaitFreshness(request, terms);
+        Freshness freshness = cluster.awaitFreshness(request, options);
         streams.send(
-                range.query(Pages.MAX_ITEMS, Pages.MAX_BYTES, terms.revision()),
-                new NdJson.Range(range.content()),
+                range.query(Pages.MAX_ITEMS, Pages.MAX_BYTES, options.revision()),
+                new NdjsonFormats.Range(range.content()),
                 revision -> label(freshness, revision, request, response),
                 request,
                 response);

@@ -10,7 +10,7 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
 import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Excerpt;
@@ -18,8 +18,8 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.EntityTags;
@@ -45,20 +45,20 @@ import org.springframework.stereotype.Component;
 @Component
 final class KvReads implements Endpoints {
     private static final String FORMAT = "format";
-    private static final List<String> PARAMETERS = ReadTerms.parametersAnd(
+    private static final List<String> PARAMETERS = ReadOptions.parametersAnd(
             FORMAT, KvHistory.PARAMETER, KvHistory.LIMIT, KvHistory.BEFORE, LongPoll.PARAMETER);
 
     private final KvQueries reader;
     private final ClusterCalls cluster;
     private final KvHistory history;
-    private final ReadTerms plain;
+    private final ReadOptions plain;
     private final LongPoll longPoll;
 
     KvReads(KvQueries reader, ClusterCalls cluster, KvProperties settings, LongPoll longPoll) {
         this.reader = reader;
         this.cluster = cluster;
         history = new KvHistory(reader, cluster);
-        plain = ReadTerms.plain(settings);
+        plain = ReadOptions.plain(settings);
         this.longPoll = longPoll;
     }
 
@@ -73,26 +73,26 @@ final class KvReads implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Bytes key = KeyPath.parse(RawPath.of(request));
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
-        ReadTerms terms = ReadTerms.of(query, plain);
+        ReadOptions options = ReadOptions.of(query, plain);
         if (query.flag(KvHistory.PARAMETER)) {
-            history.get(key, query, terms, request, response);
+            history.get(key, query, options, request, response);
             return;
         }
         query.requireAbsent("it requires history=true", KvHistory.LIMIT, KvHistory.BEFORE);
         Format format = Format.of(query);
         RequestHeaders.requireAccepts(request, format.mediaType, format.advice);
-        Condition condition = Condition.of(request);
+        ETagCondition condition = ETagCondition.of(request);
         Optional<LongPoll.Wait> wait = Optional.empty();
-        if (terms.revision().isEmpty()) {
+        if (options.revision().isEmpty()) {
             wait = longPoll.of(request, query);
         } else {
             query.requireAbsent("a past revision never changes", LongPoll.PARAMETER);
         }
 
-        Freshness freshness = cluster.awaitFreshness(request, terms);
+        Freshness freshness = cluster.awaitFreshness(request, options);
         wait.ifPresent(asked -> longPoll.await(asked, key, request, response));
         KvReader.Lookup lookup =
-                terms.revision().isEmpty() ? reader.get(key) : reader.get(key, terms.revision().getAsLong());
+                options.revision().isEmpty() ? reader.get(key) : reader.get(key, options.revision().getAsLong());
 
         Replies.stamp(request, response, cluster.view());
         Replies.label(response, freshness, lookup.revision());
@@ -100,7 +100,7 @@ final class KvReads implements Endpoints {
     }
 
     private void reply(
-            Condition condition,
+            ETagCondition condition,
             Format format,
             KvReader.Lookup lookup,
             HttpServletRequest request,
@@ -117,11 +117,11 @@ final class KvReads implements Endpoints {
         Replies.mustRevalidate(response);
         if (!condition.holds(OptionalLong.of(entry.modRevision()))) {
             switch (condition) {
-                case Condition.MustNotExist unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
-                case Condition.NoneOf unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
-                case Condition.None unmet -> throw new IllegalStateException("An empty condition cannot fail");
-                case Condition.MustExist unmet -> throw conflict(entry, request);
-                case Condition.AnyOf unmet -> throw conflict(entry, request);
+                case ETagCondition.MustNotExist unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
+                case ETagCondition.NoneOf unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
+                case ETagCondition.None unmet -> throw new IllegalStateException("An empty condition cannot fail");
+                case ETagCondition.MustExist unmet -> throw conflict(entry, request);
+                case ETagCondition.AnyOf unmet -> throw conflict(entry, request);
             }
             return;
         }

@@ -17,8 +17,8 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
@@ -60,9 +60,9 @@ final class KvWrites implements Endpoints {
 
     private final ClusterCalls cluster;
     private final KvProperties settings;
-    private final Protection protection;
+    private final ProtectedPrefixes protection;
 
-    KvWrites(ClusterCalls cluster, KvProperties settings, Protection protection) {
+    KvWrites(ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection) {
         this.cluster = cluster;
         this.settings = settings;
         this.protection = protection;
@@ -80,7 +80,7 @@ final class KvWrites implements Endpoints {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PUT_PARAMETERS);
         Ask ask = ask(request, query);
         Put.Builder put = Put.newBuilder().setKey(unsafe(ask.key)).setReturnPrevious(ask.wantsPrevious);
-        if (!(ask.condition instanceof Condition.None)) {
+        if (!(ask.condition instanceof ETagCondition.None)) {
             put.setPrecondition(ask.condition.toPrecondition());
         }
         live(put, query);
@@ -98,7 +98,7 @@ final class KvWrites implements Endpoints {
     private void delete(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Ask ask = ask(request, QueryParameters.parse(request.getQueryString(), DELETE_PARAMETERS));
         Delete.Builder delete = Delete.newBuilder().setKey(unsafe(ask.key)).setReturnPrevious(ask.wantsPrevious);
-        if (!(ask.condition instanceof Condition.None)) {
+        if (!(ask.condition instanceof ETagCondition.None)) {
             delete.setPrecondition(ask.condition.toPrecondition());
         }
 
@@ -130,12 +130,12 @@ final class KvWrites implements Endpoints {
 
     private Ask ask(HttpServletRequest request, QueryParameters query) {
         Bytes key = KeyPath.parse(RawPath.of(request));
-        RequestHeaders.requireKeepable(request);
+        RequestHeaders.requirePlainBody(request);
         boolean wantsPrevious = query.flag(PREV);
         // prev=true needs a body. It wins, because a server may ignore a preference (RFC 7240).
         boolean minimal = !wantsPrevious && RequestHeaders.prefersMinimal(request);
-        Condition condition = Condition.of(request);
-        if (condition instanceof Condition.None) {
+        ETagCondition condition = ETagCondition.of(request);
+        if (condition instanceof ETagCondition.None) {
             protection.require(key, "Send If-Match with the ETag that you read, or If-None-Match: * to create the key.");
         }
         return new Ask(key, condition, wantsPrevious, minimal);
@@ -207,5 +207,5 @@ final class KvWrites implements Endpoints {
     }
 
     /** @param minimal whether to respond with 204 */
-    private record Ask(Bytes key, Condition condition, boolean wantsPrevious, boolean minimal) {}
+    private record Ask(Bytes key, ETagCondition condition, boolean wantsPrevious, boolean minimal) {}
 }

@@ -42,15 +42,15 @@ final class OperationJson {
 
     private final JsonReader json;
     private final KvProperties settings;
-    private final Budget budget;
+    private final RequestBudget budget;
     private final boolean conditional;
 
     /** For transactions, whose operations have no conditions of their own. */
-    OperationJson(JsonReader json, KvProperties settings, Budget budget) {
+    OperationJson(JsonReader json, KvProperties settings, RequestBudget budget) {
         this(json, settings, budget, false);
     }
 
-    private OperationJson(JsonReader json, KvProperties settings, Budget budget, boolean conditional) {
+    private OperationJson(JsonReader json, KvProperties settings, RequestBudget budget, boolean conditional) {
         this.json = json;
         this.settings = settings;
         this.budget = budget;
@@ -58,7 +58,7 @@ final class OperationJson {
     }
 
     /** For batches, whose puts and deletes may have {@code ifRevision} or {@code ifExists}. */
-    static OperationJson conditional(JsonReader json, KvProperties settings, Budget budget) {
+    static OperationJson conditional(JsonReader json, KvProperties settings, RequestBudget budget) {
         return new OperationJson(json, settings, budget, true);
     }
 

@@ -11,7 +11,7 @@ import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
@@ -43,9 +43,9 @@ final class RangeDeletes implements Endpoints {
 
     private final KvQueries queries;
     private final ClusterCalls cluster;
-    private final Protection protection;
+    private final ProtectedPrefixes protection;
 
-    RangeDeletes(KvQueries queries, ClusterCalls cluster, Protection protection) {
+    RangeDeletes(KvQueries queries, ClusterCalls cluster, ProtectedPrefixes protection) {
         this.queries = queries;
         this.cluster = cluster;
         this.protection = protection;
@@ -59,10 +59,10 @@ final class RangeDeletes implements Endpoints {
     private void delete(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
         KeyRange range = KeyRanges.of(query);
-        RequestHeaders.requireKeepable(request);
+        RequestHeaders.requirePlainBody(request);
         boolean dryRun = query.flag(DRY_RUN);
         boolean partial = query.flag(PARTIAL);
-        if (!(Condition.of(request) instanceof Condition.None)) {
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
             throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. To delete a range conditionally,"
                     + " use a transaction (POST /v1/txn).");
         }

@@ -8,12 +8,12 @@ import java.util.function.LongConsumer;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
-import io.canvass.kv.http.json.NdJson;
+import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.LongWork;
 import io.canvass.kv.http.request.OpenStreams;
-import io.canvass.kv.http.request.OwnThread;
 import io.canvass.kv.http.request.RequestIds;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
@@ -91,7 +91,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
      */
     void send(
             RangeQuery first,
-            NdJson.Lines lines,
+            NdjsonFormats.Lines lines,
             LongConsumer headers,
             HttpServletRequest request,
             HttpServletResponse response)
@@ -99,11 +99,11 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
         if (!free.tryAcquire()) {
             throw tooMany();
         }
-        try (OpenStreams.Stay _ = streams.enter(request)) {
+        try (OpenStreams.Registration _ = streams.enter(request)) {
             requireNotClosing();
             KvQueries.RangePage page = reader.range(first);
             headers.accept(page.revision());
-            response.setContentType(NdJson.MEDIA_TYPE);
+            response.setContentType(NdjsonFormats.MEDIA_TYPE);
             response.setHeader("X-Content-Type-Options", "nosniff");
             // Tomcat would drop the body for HEAD, but the whole range would still be read.
             if (!request.getMethod().equals("HEAD")) {
@@ -117,7 +117,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     private void write(
             RangeQuery query,
             KvQueries.RangePage first,
-            NdJson.Lines lines,
+            NdjsonFormats.Lines lines,
             HttpServletRequest request,
             OutputStream out)
             throws IOException {
@@ -138,7 +138,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
             }
             try {
                 requireNotClosing();
-                OwnThread.giveWay();
+                LongWork.yieldCarrier();
                 page = reader.range(rest.after(page.last().orElseThrow()));
             } catch (RuntimeException e) {
                 breakOff(e, request, out);

@@ -24,11 +24,11 @@ final class TxnJson {
 
     private final JsonReader json;
     private final OperationJson operations;
-    private final Budget budget;
+    private final RequestBudget budget;
 
     private TxnJson(JsonReader json, KvProperties settings) {
         this.json = json;
-        this.budget = Budget.ofTransaction(settings);
+        this.budget = RequestBudget.ofTransaction(settings);
         this.operations = new OperationJson(json, settings, budget);
     }
 

@@ -17,7 +17,7 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
@@ -52,15 +52,15 @@ final class Txns implements Endpoints {
     /** A JSON escape takes six bytes for one byte of data. The rest is for names, brackets and whitespace. */
     private static final long RAW_PER_BYTE = 8;
 
-    private static final long RAW_BESIDE = 1 << 20;
+    private static final long RAW_OVERHEAD_BYTES = 1 << 20;
     /** Larger results are streamed without a Content-Length, because JSON can make them six times as large. */
     private static final int MAX_BUFFERED_BYTES = 64 << 10;
 
     private final ClusterCalls cluster;
     private final KvProperties settings;
-    private final Protection protection;
+    private final ProtectedPrefixes protection;
 
-    Txns(ClusterCalls cluster, KvProperties settings, Protection protection) {
+    Txns(ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection) {
         this.cluster = cluster;
         this.settings = settings;
         this.protection = protection;
@@ -74,13 +74,13 @@ final class Txns implements Endpoints {
     private void post(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
         boolean failIs412 = failIs412(query);
-        RequestHeaders.requireKeepable(request);
-        if (!(Condition.of(request) instanceof Condition.None)) {
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
             throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. Put a transaction's conditions in 'if'.");
         }
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
         Txn txn = TxnJson.read(
-                RequestBody.bounded(request, RAW_PER_BYTE * settings.request().maxSize().toBytes() + RAW_BESIDE), settings);
+                RequestBody.bounded(request, RAW_PER_BYTE * settings.request().maxSize().toBytes() + RAW_OVERHEAD_BYTES), settings);
         if (failIs412 && txn.getOtherwiseList().stream().anyMatch(operation -> !operation.hasGet())) {
             throw QueryParameters.invalid("With on-fail=412, 'else' can only read, because a 412 response means that nothing"
                     + " was changed.");

@@ -85,7 +85,7 @@ final class LeaseRequests implements Endpoints {
 
     private void grant(HttpServletRequest request, HttpServletResponse response) throws IOException {
         long beganNanos = System.nanoTime();
-        RequestHeaders.requireKeepable(request);
+        RequestHeaders.requirePlainBody(request);
         QueryParameters.parse(request.getQueryString(), List.of());
         Duration ttl = ttl(JsonBody.read(request, List.of(TTL)).required(TTL));
         Command command = Command.newBuilder()

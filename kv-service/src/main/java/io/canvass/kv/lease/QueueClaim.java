@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
@@ -69,7 +69,7 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
     }
 
     private static void requireUnconditional(QueueKind kind, HttpServletRequest request) {
-        if (!(Condition.of(request) instanceof Condition.None)) {
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
             throw QueryParameters.invalid("If-Match and If-None-Match are not for taking the " + kind.noun() + ": 201 says that it"
                     + " was taken, 200 that the same " + kind.claimant() + " has it still, by the same token.");
         }

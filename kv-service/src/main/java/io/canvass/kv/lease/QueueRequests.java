@@ -17,7 +17,7 @@ import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.EntityTags;
@@ -164,14 +164,14 @@ final class QueueRequests implements Endpoints {
 
     /** Empty for a tag that no token has: it is compared strongly, so a weak one never matches. */
     private static OptionalLong token(QueueKind kind, HttpServletRequest request) {
-        return switch (Condition.of(request)) {
-            case Condition.AnyOf any when any.revisions().size() <= 1 ->
+        return switch (ETagCondition.of(request)) {
+            case ETagCondition.AnyOf any when any.revisions().size() <= 1 ->
                 any.revisions().stream().mapToLong(Long::longValue).findFirst();
-            case Condition.None _ -> throw QueueProblems.tokenRequired(kind).asException();
-            case Condition.AnyOf _ -> throw unclear(kind);
-            case Condition.MustExist _ -> throw unclear(kind);
-            case Condition.MustNotExist _ -> throw unclear(kind);
-            case Condition.NoneOf _ -> throw unclear(kind);
+            case ETagCondition.None _ -> throw QueueProblems.tokenRequired(kind).asException();
+            case ETagCondition.AnyOf _ -> throw unclear(kind);
+            case ETagCondition.MustExist _ -> throw unclear(kind);
+            case ETagCondition.MustNotExist _ -> throw unclear(kind);
+            case ETagCondition.NoneOf _ -> throw unclear(kind);
         };
     }
 

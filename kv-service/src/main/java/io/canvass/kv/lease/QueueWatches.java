@@ -23,12 +23,12 @@ import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.Need;
 import io.canvass.kv.store.Right;
-import io.canvass.kv.watch.Bell;
+import io.canvass.kv.watch.ChangeSignal;
 import io.canvass.kv.watch.EventFormat;
 import io.canvass.kv.watch.EventWriter;
-import io.canvass.kv.watch.Interest;
-import io.canvass.kv.watch.StreamLife;
+import io.canvass.kv.watch.StreamMonitor;
 import io.canvass.kv.watch.WatchEnd;
+import io.canvass.kv.watch.WatchFilter;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.kv.watch.WatchProblems;
 import io.canvass.kv.watch.WatchRefusedException;
@@ -88,16 +88,16 @@ final class QueueWatches implements Endpoints {
 
     private void watch(QueueKind kind, Bytes name, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
-        Interest.Queue queue = new Interest.Queue(kind.space(), name);
+        WatchFilter.Queue queue = new WatchFilter.Queue(kind.space(), name);
         EventFormat format = EventFormat.of(request);
-        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(REQUIRE_LEADER, StreamLife.PROGRESS));
+        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(REQUIRE_LEADER, StreamMonitor.PROGRESS));
         boolean requireLeader = query.flag(REQUIRE_LEADER);
-        Duration asked = StreamLife.progressInterval(query, settings);
+        Duration asked = StreamMonitor.progressInterval(query, settings);
         security.requireCurrent(Need.on(Right.LOCK, name));
         cluster.awaitFreshness(Consistency.LOCAL);
         Replies.stamp(request, response, cluster.view());
         response.setHeader("Kv-Consistency", Consistency.LOCAL.word());
-        try (Bell bell = hub.bell(queue); OpenStreams.Stay _ = open.enter(request)) {
+        try (ChangeSignal changeSignal = hub.changeSignal(queue); OpenStreams.Registration _ = open.enter(request)) {
             LockQueue first = look(queue);
             if (request.getMethod().equals("HEAD")) {
                 EventWriter.describe(response, format);
@@ -105,7 +105,7 @@ final class QueueWatches implements Endpoints {
             }
             EventWriter out = new EventWriter(response, format);
             out.connected(cluster.view(), OptionalLong.empty());
-            follow(kind, queue, first, bell, out, life(out, queue, asked, requireLeader, request));
+            follow(kind, queue, first, changeSignal, out, life(out, queue, asked, requireLeader, request));
         } catch (WatchRefusedException e) {
             throw WatchProblems.refused(hub, e);
         } catch (InterruptedException e) {
@@ -114,29 +114,29 @@ final class QueueWatches implements Endpoints {
         }
     }
 
-    private StreamLife life(
-            EventWriter out, Interest.Queue queue, Duration asked, boolean requireLeader, HttpServletRequest request) {
+    private StreamMonitor life(
+            EventWriter out, WatchFilter.Queue queue, Duration asked, boolean requireLeader, HttpServletRequest request) {
         Waits.Wait wait = waits.begin(request, Need.on(Right.LOCK, queue.name()));
-        return new StreamLife(out, cluster, settings, asked, requireLeader, wait);
+        return new StreamMonitor(out, cluster, settings, asked, requireLeader, wait);
     }
 
-    private LockQueue look(Interest.Queue queue) {
+    private LockQueue look(WatchFilter.Queue queue) {
         return queries.lock(queue.space(), queue.name(), SHOWN);
     }
 
     private void follow(
-            QueueKind kind, Interest.Queue queue, LockQueue first, Bell bell, EventWriter out, StreamLife life)
+            QueueKind kind, WatchFilter.Queue queue, LockQueue first, ChangeSignal changeSignal, EventWriter out, StreamMonitor life)
             throws IOException, InterruptedException {
         LockQueue shown = first;
         write(out, kind, queue.name(), shown);
         while (true) {
-            Bell.Ring ring = bell.await(life.waitNanos());
+            ChangeSignal.Outcome ring = changeSignal.await(life.waitNanos());
             if (!life.isAllowed()) {
                 life.revoked();
                 return;
             }
             switch (ring) {
-                case RUNG -> {
+                case CHANGED -> {
                     LockQueue now = look(queue);
                     if (differs(now, shown)) {
                         shown = now;
@@ -145,7 +145,7 @@ final class QueueWatches implements Endpoints {
                 }
                 case QUIET -> {}
                 case ENDED -> {
-                    life.goodbye(bell.end().orElseThrow() instanceof WatchEnd.Goodbye(WatchEnd.Reason reason)
+                    life.goodbye(changeSignal.end().orElseThrow() instanceof WatchEnd.Goodbye(WatchEnd.Reason reason)
                             ? reason.word()
                             : WatchEnd.Reason.SHUTDOWN.word());
                     return;

@@ -21,8 +21,8 @@ class ApiConfiguration {
     }
 
     @Bean(initMethod = "start", destroyMethod = "close")
-    SlowHeads slowHeads(KvProperties properties, MeterRegistry registry) {
-        return new SlowHeads(properties.request().headTimeout(), registry);
+    HeaderTimeouts headerTimeouts(KvProperties properties, MeterRegistry registry) {
+        return new HeaderTimeouts(properties.request().headTimeout(), registry);
     }
 
     @Bean

@@ -25,16 +25,16 @@ import org.springframework.stereotype.Component;
 final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTomcatWebServerFactory> {
     private final ObjectProvider<ProblemReplies> replies;
     private final ObjectProvider<LameDuck> lameDuck;
-    private final ObjectProvider<SlowHeads> slowHeads;
+    private final ObjectProvider<HeaderTimeouts> headerTimeouts;
     private final OpenStreams streams;
 
     /** @param replies asked for at the first error only: the server is configured before the cluster's beans exist */
     TomcatSettings(
             ObjectProvider<ProblemReplies> replies,
             ObjectProvider<LameDuck> lameDuck,
-            ObjectProvider<SlowHeads> slowHeads,
+            ObjectProvider<HeaderTimeouts> headerTimeouts,
             OpenStreams streams) {
-        this.slowHeads = slowHeads;
+        this.headerTimeouts = headerTimeouts;
         this.streams = streams;
         this.replies = replies;
         this.lameDuck = lameDuck;
@@ -49,7 +49,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
 
     /** What holds of the actuator's own port, too: it stays open while a node waits for its clients to leave. */
     void customizeManagement(ConfigurableTomcatWebServerFactory factory) {
-        slowHeads.ifAvailable(slow -> factory.addConnectorCustomizers(slow::watch));
+        headerTimeouts.ifAvailable(slow -> factory.addConnectorCustomizers(slow::watch));
         if (factory instanceof TomcatWebServerFactory tomcat) {
             tomcat.setProtocol(OpenHttp11Protocol.class.getName());
         }

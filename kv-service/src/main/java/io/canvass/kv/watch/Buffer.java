@@ -28,8 +28,8 @@ final class Buffer extends Subscription {
 
     private record Waiting(SharedRevision shared, List<Change> changes, long bytes) {}
 
-    Buffer(Interest interest, Set<Watch.Kind> kinds, Previous previous, KvProperties.Watch limits) {
-        super(interest);
+    Buffer(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, KvProperties.Watch limits) {
+        super(filter);
         this.kinds = Set.copyOf(kinds);
         this.previous = previous;
         this.limits = limits;
@@ -139,23 +139,23 @@ final class Buffer extends Subscription {
     }
 
     /** Waits for the next revision, the end of the watch or the timeout. */
-    Signal take(long timeoutNanos) throws InterruptedException {
+    WatchResult take(long timeoutNanos) throws InterruptedException {
         long left = timeoutNanos;
         lock.lockInterruptibly();
         try {
             while (waiting.isEmpty() && end.isEmpty()) {
                 if (left <= 0) {
-                    return new Signal.Quiet();
+                    return new WatchResult.Quiet();
                 }
                 left = changed.awaitNanos(left);
             }
             if (waiting.isEmpty()) {
-                return new Signal.Ended(end.orElseThrow());
+                return new WatchResult.Ended(end.orElseThrow());
             }
             Waiting next = waiting.remove();
             bytes -= next.bytes;
             next.shared.release();
-            return new Signal.Changed(
+            return new WatchResult.Changed(
                     new RevisionChanges(next.shared.revision(), next.changes, next.shared.isComplete()));
         } finally {
             lock.unlock();

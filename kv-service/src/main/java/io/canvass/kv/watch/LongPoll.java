@@ -138,8 +138,8 @@ public final class LongPoll {
         if (!wait.known().holds(queries.get(key).value())) {
             return;
         }
-        try (Bell bell = hub.bell(new Interest.Key(key))) {
-            if (await(wait.known(), key, bell, deadline, waits.begin(request, Need.on(Right.READ, key)))) {
+        try (ChangeSignal changeSignal = hub.changeSignal(new WatchFilter.Key(key))) {
+            if (await(wait.known(), key, changeSignal, deadline, waits.begin(request, Need.on(Right.READ, key)))) {
                 return;
             }
         } catch (WatchRefusedException e) {
@@ -154,9 +154,9 @@ public final class LongPoll {
     }
 
     /** @return false if the node stops */
-    private boolean await(Known known, Bytes key, Bell bell, long deadline, Waits.Wait rule) throws InterruptedException {
-        Bell.Ring ring = Bell.Ring.RUNG;
-        while (ring == Bell.Ring.QUIET || known.holds(queries.get(key).value())) {
+    private boolean await(Known known, Bytes key, ChangeSignal changeSignal, long deadline, Waits.Wait rule) throws InterruptedException {
+        ChangeSignal.Outcome outcome = ChangeSignal.Outcome.CHANGED;
+        while (outcome == ChangeSignal.Outcome.QUIET || known.holds(queries.get(key).value())) {
             long left = deadline - System.nanoTime();
             if (left <= 0) {
                 return true;
@@ -169,8 +169,8 @@ public final class LongPoll {
                     case RIGHT_LOST, NOT_A_MEMBER -> throw rule.problem(end.get());
                 };
             }
-            ring = bell.await(rule.step(left));
-            if (ring == Bell.Ring.ENDED) {
+            outcome = changeSignal.await(rule.step(left));
+            if (outcome == ChangeSignal.Outcome.ENDED) {
                 return false;
             }
         }

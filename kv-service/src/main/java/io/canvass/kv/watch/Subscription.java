@@ -5,17 +5,17 @@ import java.util.List;
 import io.canvass.kv.store.KvQueries.Change;
 
 /** A receiver of changes from the hub. The hub calls it while holding its lock. */
-abstract sealed class Subscription permits Bell, Buffer {
-    private final Interest interest;
+abstract sealed class Subscription permits ChangeSignal, Buffer {
+    private final WatchFilter filter;
     /** The first revision to deliver. */
     private long from;
 
-    Subscription(Interest interest) {
-        this.interest = interest;
+    Subscription(WatchFilter filter) {
+        this.filter = filter;
     }
 
-    Interest interest() {
-        return interest;
+    WatchFilter filter() {
+        return filter;
     }
 
     long from() {
@@ -26,7 +26,7 @@ abstract sealed class Subscription permits Bell, Buffer {
         from = revision;
     }
 
-    /** Further filters a change that matches the interest. */
+    /** Further filters a change that matches the filter. */
     abstract boolean wants(Change change);
 
     /**

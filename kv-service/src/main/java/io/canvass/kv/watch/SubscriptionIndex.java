@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class SubscriptionIndex {
     private final Map<Bytes, Set<Subscription>> keys = new HashMap<>();
-    private final Map<Interest.Queue, Set<Subscription>> queues = new HashMap<>();
+    private final Map<WatchFilter.Queue, Set<Subscription>> queues = new HashMap<>();
     private final Map<Bytes, Set<Subscription>> prefixes = new HashMap<>();
     /** The number of distinct prefixes, by length. */
     private final TreeMap<Integer, Integer> prefixLengths = new TreeMap<>();
@@ -29,15 +29,15 @@ final class SubscriptionIndex {
 
     void add(Subscription subscription) {
         all.add(subscription);
-        switch (subscription.interest()) {
-            case Interest.Key one -> put(keys, one.key(), subscription);
-            case Interest.Queue queue -> put(queues, queue, subscription);
-            case Interest.Prefix(Bytes prefix) -> {
+        switch (subscription.filter()) {
+            case WatchFilter.Key one -> put(keys, one.key(), subscription);
+            case WatchFilter.Queue queue -> put(queues, queue, subscription);
+            case WatchFilter.Prefix(Bytes prefix) -> {
                 if (put(prefixes, prefix, subscription)) {
                     prefixLengths.merge(prefix.size(), 1, Integer::sum);
                 }
             }
-            case Interest.Span(var span) -> spans.add(span.start(), span.end(), subscription);
+            case WatchFilter.Span(var span) -> spans.add(span.start(), span.end(), subscription);
         }
     }
 
@@ -46,15 +46,15 @@ final class SubscriptionIndex {
         if (!all.remove(subscription)) {
             return false;
         }
-        switch (subscription.interest()) {
-            case Interest.Key one -> take(keys, one.key(), subscription);
-            case Interest.Queue queue -> take(queues, queue, subscription);
-            case Interest.Prefix(Bytes prefix) -> {
+        switch (subscription.filter()) {
+            case WatchFilter.Key one -> take(keys, one.key(), subscription);
+            case WatchFilter.Queue queue -> take(queues, queue, subscription);
+            case WatchFilter.Prefix(Bytes prefix) -> {
                 if (take(prefixes, prefix, subscription)) {
                     prefixLengths.computeIfPresent(prefix.size(), (_, count) -> count == 1 ? null : count - 1);
                 }
             }
-            case Interest.Span span -> spans.remove(subscription);
+            case WatchFilter.Span span -> spans.remove(subscription);
         }
         return true;
     }
@@ -73,7 +73,7 @@ final class SubscriptionIndex {
         switch (change) {
             case Change.Put put -> find(put.entry().key(), found);
             case Change.Delete delete -> find(delete.key(), found);
-            case Change.Lock lock -> tell(queues.get(new Interest.Queue(lock.space(), lock.name())), found);
+            case Change.Lock lock -> tell(queues.get(new WatchFilter.Queue(lock.space(), lock.name())), found);
         }
     }
 

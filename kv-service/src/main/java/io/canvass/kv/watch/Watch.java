@@ -73,8 +73,8 @@ public final class Watch implements AutoCloseable {
         readPage();
     }
 
-    /** Waits for the next signal. Returns {@link Signal.Quiet} early after a history page with no matching change. */
-    public Signal next(long timeoutNanos) throws InterruptedException {
+    /** Waits for the next signal. Returns {@link WatchResult.Quiet} early after a history page with no matching change. */
+    public WatchResult next(long timeoutNanos) throws InterruptedException {
         if (read.isEmpty() && isCatchingUp()) {
             if (hub.isClosed()) {
                 return ended(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN));
@@ -88,13 +88,13 @@ public final class Watch implements AutoCloseable {
             }
             if (read.isEmpty()) {
                 takenThrough = readThrough;
-                return new Signal.Quiet();
+                return new WatchResult.Quiet();
             }
         }
         return read.isEmpty() ? live(timeoutNanos) : taken(read.remove());
     }
 
-    private Signal live(long timeoutNanos) throws InterruptedException {
+    private WatchResult live(long timeoutNanos) throws InterruptedException {
         takenThrough = Math.max(takenThrough, readThrough);
         // Read the hub's position first. If the buffer is idle after that, nothing up to the position is pending.
         long through = hub.through();
@@ -102,26 +102,26 @@ public final class Watch implements AutoCloseable {
             takenThrough = Math.max(takenThrough, through);
         }
         return switch (buffer.take(timeoutNanos)) {
-            case Signal.Changed(RevisionChanges revision) -> taken(revision);
-            case Signal.Ended(WatchEnd end) -> ended(end);
-            case Signal.Quiet quiet -> quiet;
+            case WatchResult.Changed(RevisionChanges revision) -> taken(revision);
+            case WatchResult.Ended(WatchEnd end) -> ended(end);
+            case WatchResult.Quiet quiet -> quiet;
         };
     }
 
-    private Signal taken(RevisionChanges revision) {
+    private WatchResult taken(RevisionChanges revision) {
         if (revision.complete()) {
             takenThrough = Math.max(takenThrough, revision.revision());
         }
         hub.counts().event();
-        return new Signal.Changed(revision);
+        return new WatchResult.Changed(revision);
     }
 
-    private Signal ended(WatchEnd end) {
+    private WatchResult ended(WatchEnd end) {
         if (!ended) {
             ended = true;
             hub.counts().ended(end);
         }
-        return new Signal.Ended(end);
+        return new WatchResult.Ended(end);
     }
 
     /**
@@ -162,7 +162,7 @@ public final class Watch implements AutoCloseable {
 
     private void keep(RevisionChanges revision) {
         List<Change> wanted = revision.changes().stream()
-                .filter(change -> buffer.interest().includes(change) && buffer.wants(change))
+                .filter(change -> buffer.filter().includes(change) && buffer.wants(change))
                 .toList();
         if (!wanted.isEmpty() || (inPart && revision.complete())) {
             read.add(new RevisionChanges(revision.revision(), wanted, revision.complete()));

@@ -104,8 +104,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      * @throws StoreException if the state cannot be read
      */
-    public Watch watch(Interest interest, Set<Watch.Kind> kinds, Previous previous, long from) {
-        Watch watch = watchLater(interest, kinds, previous, from);
+    public Watch watch(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
+        Watch watch = watchLater(filter, kinds, previous, from);
         try {
             watch.begin();
             return watch;
@@ -119,9 +119,9 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * Like {@link #watch}, but reads and buffers nothing until first used, for callers that send other data first. The
      * watch ends if its revision is compacted meanwhile.
      */
-    public Watch watchLater(Interest interest, Set<Watch.Kind> kinds, Previous previous, long from) {
+    public Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
         admit();
-        return new Watch(this, queries, new Buffer(interest, kinds, previous, limits), from);
+        return new Watch(this, queries, new Buffer(filter, kinds, previous, limits), from);
     }
 
     /**
@@ -139,18 +139,18 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      *
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      */
-    public Bell bell(Interest interest) {
+    public ChangeSignal changeSignal(WatchFilter filter) {
         admit();
-        Bell bell = new Bell(interest, this);
+        ChangeSignal changeSignal = new ChangeSignal(filter, this);
         lock.lock();
         try {
-            join(bell);
+            join(changeSignal);
             // Earlier changes that are not dispatched yet also fire the signal. A spurious wakeup is harmless.
-            bell.beginAt(0);
+            changeSignal.beginAt(0);
         } finally {
             lock.unlock();
         }
-        return bell;
+        return changeSignal;
     }
 
     private void admit() {
@@ -199,7 +199,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         }
     }
 
-    /** Call this exactly once for each result of {@link #bell} or {@link #watch}. */
+    /** Call this exactly once for each result of {@link #changeSignal} or {@link #watch}. */
     void release(Subscription subscription) {
         open.decrementAndGet();
         leave(subscription);

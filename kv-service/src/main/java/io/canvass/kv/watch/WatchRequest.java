@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.regex.Pattern;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
@@ -26,10 +26,10 @@ import jakarta.servlet.http.HttpServletRequest;
  * @param span the watched keys as a range
  * @param from the first revision; empty to start now
  * @param initial whether to send the existing keys first; if so, {@code from} is empty
- * @param terms how fresh this node must be when the stream begins
+ * @param options how fresh this node must be when the stream begins
  */
 record WatchRequest(
-        Interest interest,
+        WatchFilter filter,
         KeySpan span,
         OptionalLong from,
         boolean initial,
@@ -37,19 +37,19 @@ record WatchRequest(
         Set<Watch.Kind> kinds,
         boolean requireLeader,
         Duration progressInterval,
-        ReadTerms terms) {
+        ReadOptions options) {
     static final String LAST_EVENT_ID = "Last-Event-ID";
 
     private static final long MAX_REVISION = 999_999_999_999_999_999L;
     private static final Pattern REVISION = Pattern.compile("0|[1-9][0-9]{0,17}");
     private static final List<String> PARAMETERS = List.of(
             "prefix", "prefix64", "key", "key64", "start", "start64", "end", "end64", "from-revision", "initial", "prev",
-            "events", "require-leader", StreamLife.PROGRESS);
-    private static final List<String> KNOWN = ReadTerms.butRevisionAnd(PARAMETERS);
+            "events", "require-leader", StreamMonitor.PROGRESS);
+    private static final List<String> KNOWN = ReadOptions.streamParametersAnd(PARAMETERS);
 
-    static WatchRequest of(HttpServletRequest request, KvProperties settings, ReadTerms plain) {
+    static WatchRequest of(HttpServletRequest request, KvProperties settings, ReadOptions plain) {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), KNOWN);
-        Interest interest = new Range(query).interest();
+        WatchFilter filter = new Range(query).filter();
         OptionalLong resumed = lastEventId(request);
         long from = query.count("from-revision", 0, MAX_REVISION);
         boolean initial = query.flag("initial");
@@ -62,23 +62,23 @@ record WatchRequest(
                 ? OptionalLong.of(resumed.getAsLong() + 1)
                 : from > 0 ? OptionalLong.of(from) : OptionalLong.empty();
         return new WatchRequest(
-                interest,
-                spanOf(interest),
+                filter,
+                spanOf(filter),
                 first,
                 initial && resumed.isEmpty(),
                 query.flag("prev") ? Previous.WITH : Previous.WITHOUT,
                 kinds(query),
                 query.flag("require-leader"),
-                StreamLife.progressInterval(query, settings),
-                ReadTerms.of(query, plain));
+                StreamMonitor.progressInterval(query, settings),
+                ReadOptions.of(query, plain));
     }
 
-    private static KeySpan spanOf(Interest interest) {
-        return switch (interest) {
-            case Interest.Key(Bytes key) -> KeySpan.between(key, successor(key));
-            case Interest.Prefix(Bytes prefix) -> KeySpan.prefix(prefix);
-            case Interest.Span(KeySpan span) -> span;
-            case Interest.Queue queue -> throw new IllegalArgumentException("A lock queue has no key range");
+    private static KeySpan spanOf(WatchFilter filter) {
+        return switch (filter) {
+            case WatchFilter.Key(Bytes key) -> KeySpan.between(key, successor(key));
+            case WatchFilter.Prefix(Bytes prefix) -> KeySpan.prefix(prefix);
+            case WatchFilter.Span(KeySpan span) -> span;
+            case WatchFilter.Queue queue -> throw new IllegalArgumentException("A lock queue has no key range");
         };
     }
 
@@ -118,7 +118,7 @@ record WatchRequest(
 
     /** Parses the watched keys: a key, a prefix, or a start and an end. */
     private record Range(QueryParameters query) {
-        Interest interest() {
+        WatchFilter filter() {
             Optional<Bytes> key = KeySpans.bytes(query, "key", KeyPath.MAX_KEY_BYTES);
             Optional<Bytes> prefix = KeySpans.bytes(query, KeySpans.PREFIX, KeyPath.MAX_KEY_BYTES);
             // Allow one extra byte, so that a bound can lie just after the longest key.
@@ -137,9 +137,9 @@ record WatchRequest(
                 if (key.get().size() == 0) {
                     throw QueryParameters.invalid("The key is empty; a key has at least one byte.");
                 }
-                return new Interest.Key(key.get());
+                return new WatchFilter.Key(key.get());
             }
-            return prefix.<Interest>map(Interest.Prefix::new).orElseGet(() -> new Interest.Span(span(start, end)));
+            return prefix.<WatchFilter>map(WatchFilter.Prefix::new).orElseGet(() -> new WatchFilter.Span(span(start, end)));
         }
 
         private static KeySpan span(Optional<Bytes> start, Optional<Bytes> end) {

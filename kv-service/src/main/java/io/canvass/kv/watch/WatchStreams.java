@@ -9,7 +9,7 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.http.json.KvJson;
@@ -46,7 +46,7 @@ final class WatchStreams implements Endpoints {
     private final OpenStreams open;
     private final Security security;
     private final Waits waits;
-    private final ReadTerms plain;
+    private final ReadOptions plain;
 
     WatchStreams(
             KvQueries queries,
@@ -64,7 +64,7 @@ final class WatchStreams implements Endpoints {
         this.cluster = cluster;
         this.settings = settings;
         this.security = security;
-        this.plain = ReadTerms.local(settings);
+        this.plain = ReadOptions.local(settings);
     }
 
     @Override
@@ -77,8 +77,8 @@ final class WatchStreams implements Endpoints {
         WatchRequest wanted = WatchRequest.of(request, settings, plain);
         // Require the right on the whole range, even an unbounded one. Forbidden keys are never silently filtered out.
         security.requireCurrent(Need.on(Right.READ, wanted.span()));
-        Freshness freshness = cluster.awaitFreshness(request, wanted.terms());
-        requireOwn(wanted.from());
+        Freshness freshness = cluster.awaitFreshness(request, wanted.options());
+        requireReached(wanted.from());
         Replies.stamp(request, response, cluster.view());
         Replies.label(response, freshness, queries.revision());
         try {
@@ -97,7 +97,7 @@ final class WatchStreams implements Endpoints {
      * Rejects a start revision that the cluster has not reached. This node may just be behind, so it checks with the leader.
      * Without a leader, the stream starts and waits.
      */
-    private void requireOwn(OptionalLong from) {
+    private void requireReached(OptionalLong from) {
         if (from.isEmpty() || from.getAsLong() <= queries.revision() + 1) {
             return;
         }
@@ -127,11 +127,11 @@ final class WatchStreams implements Endpoints {
             return;
         }
         try (Watch watch = wanted.initial()
-                        ? hub.watchLater(wanted.interest(), wanted.kinds(), wanted.previous(), from)
-                        : hub.watch(wanted.interest(), wanted.kinds(), wanted.previous(), from);
-                OpenStreams.Stay _ = open.enter(request)) {
+                        ? hub.watchLater(wanted.filter(), wanted.kinds(), wanted.previous(), from)
+                        : hub.watch(wanted.filter(), wanted.kinds(), wanted.previous(), from);
+                OpenStreams.Registration _ = open.enter(request)) {
             EventWriter out = new EventWriter(response, format);
-            Stream stream = new Stream(watch, out, wanted, life(out, wanted, request));
+            Stream stream = new Stream(watch, out, wanted, monitor(out, wanted, request));
             out.connected(cluster.view(), wanted.initial() ? OptionalLong.empty() : OptionalLong.of(from - 1));
             if (!wanted.initial() || stream.items(all, first)) {
                 stream.follow(from - 1);
@@ -139,9 +139,9 @@ final class WatchStreams implements Endpoints {
         }
     }
 
-    private StreamLife life(EventWriter out, WatchRequest wanted, HttpServletRequest request) {
+    private StreamMonitor monitor(EventWriter out, WatchRequest wanted, HttpServletRequest request) {
         Waits.Wait wait = waits.begin(request, Need.on(Right.READ, wanted.span()));
-        return new StreamLife(out, cluster, settings, wanted.progressInterval(), wanted.requireLeader(), wait);
+        return new StreamMonitor(out, cluster, settings, wanted.progressInterval(), wanted.requireLeader(), wait);
     }
 
     /** An open stream. */
@@ -149,13 +149,13 @@ final class WatchStreams implements Endpoints {
         private final Watch watch;
         private final EventWriter out;
         private final WatchRequest wanted;
-        private final StreamLife life;
+        private final StreamMonitor monitor;
 
-        Stream(Watch watch, EventWriter out, WatchRequest wanted, StreamLife life) {
+        Stream(Watch watch, EventWriter out, WatchRequest wanted, StreamMonitor monitor) {
             this.watch = watch;
             this.out = out;
             this.wanted = wanted;
-            this.life = life;
+            this.monitor = monitor;
         }
 
         /** Sends the existing keys. Returns false if the stream ended early. */
@@ -168,8 +168,8 @@ final class WatchStreams implements Endpoints {
                 if (!page.more()) {
                     break;
                 }
-                if (!life.isAllowed()) {
-                    life.revoked();
+                if (!monitor.isAllowed()) {
+                    monitor.revoked();
                     return false;
                 }
                 if (hub.isClosed()) {
@@ -190,43 +190,43 @@ final class WatchStreams implements Endpoints {
         }
 
         void follow(long before) throws IOException, InterruptedException {
-            long told = before;
+            long sent = before;
             boolean pending = false;
             while (true) {
-                Signal signal = watch.next(life.waitNanos());
-                if (!life.isAllowed()) {
-                    life.revoked();
+                WatchResult signal = watch.next(monitor.waitNanos());
+                if (!monitor.isAllowed()) {
+                    monitor.revoked();
                     return;
                 }
                 switch (signal) {
-                    case Signal.Changed(KvQueries.RevisionChanges revision) -> {
+                    case WatchResult.Changed(KvQueries.RevisionChanges revision) -> {
                         ChangeJson.write(out, revision, wanted.previous());
-                        told = revision.complete() ? revision.revision() : told;
+                        sent = revision.complete() ? revision.revision() : sent;
                         pending = true;
                     }
-                    case Signal.Ended(WatchEnd end) -> {
-                        end(end, told);
+                    case WatchResult.Ended(WatchEnd end) -> {
+                        end(end, sent);
                         return;
                     }
-                    case Signal.Quiet quiet -> told = Math.max(told, watch.through());
+                    case WatchResult.Quiet quiet -> sent = Math.max(sent, watch.through());
                 }
                 if (pending && !watch.hasNext()) {
                     out.flush();
                     pending = false;
                 }
-                if (life.mustEnd(told)) {
+                if (monitor.mustEnd(sent)) {
                     return;
                 }
             }
         }
 
-        private void end(WatchEnd end, long told) throws IOException {
+        private void end(WatchEnd end, long sent) throws IOException {
             switch (end) {
                 case WatchEnd.Compacted(long compactRevision) -> out.event("compacted", OptionalLong.empty(), json ->
                         json.writeNumberProperty("compactRevision", compactRevision));
                 case WatchEnd.Lagging lagging -> out.event("lagging", OptionalLong.empty(), json ->
-                        json.writeNumberProperty("revision", told));
-                case WatchEnd.Goodbye(WatchEnd.Reason reason) -> life.goodbye(reason.word());
+                        json.writeNumberProperty("revision", sent));
+                case WatchEnd.Goodbye(WatchEnd.Reason reason) -> monitor.goodbye(reason.word());
             }
             out.flush();
         }

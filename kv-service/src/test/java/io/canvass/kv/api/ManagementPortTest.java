@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 
-import io.canvass.kv.server.SlowHeads;
+import io.canvass.kv.server.HeaderTimeouts;
 import io.canvass.kv.store.Right;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterAll;
@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The actuator on a separate port has the same protection as on the main port. */
 @Timeout(120)
 class ManagementPortTest {
-    private static final SlowHeads HEADS = new SlowHeads(Duration.ofSeconds(2), new SimpleMeterRegistry());
+    private static final HeaderTimeouts HEADS = new HeaderTimeouts(Duration.ofSeconds(2), new SimpleMeterRegistry());
 
     private static TestServer server;
     private static Wire main;

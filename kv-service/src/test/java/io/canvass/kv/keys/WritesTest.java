@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.proto.kv.v1.Precondition;
@@ -127,10 +127,10 @@ class WritesTest extends ApiTest {
                                 : command.getDelete().getPrecondition()))
                 .containsExactly(
                         Precondition.getDefaultInstance(),
-                        new Condition.MustExist().toPrecondition(),
-                        new Condition.AnyOf(List.of(1L, 2L)).toPrecondition(),
-                        new Condition.MustNotExist().toPrecondition(),
-                        new Condition.NoneOf(List.of(7L, 8L)).toPrecondition());
+                        new ETagCondition.MustExist().toPrecondition(),
+                        new ETagCondition.AnyOf(List.of(1L, 2L)).toPrecondition(),
+                        new ETagCondition.MustNotExist().toPrecondition(),
+                        new ETagCondition.NoneOf(List.of(7L, 8L)).toPrecondition());
         assertThat(store.commands().getFirst().getPut().hasPrecondition()).isFalse();
     }
 

@@ -48,7 +48,7 @@ class SlowClientsTest {
             """.replace("\n", "\r\n");
 
     private SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private SlowHeads heads = new SlowHeads(Duration.ofSeconds(1), meters);
+    private HeaderTimeouts heads = new HeaderTimeouts(Duration.ofSeconds(1), meters);
     private TestServer server = TestServer.shared();
     private Wire http = new Wire(0);
 
@@ -56,7 +56,7 @@ class SlowClientsTest {
     void begin() {
         meters = new SimpleMeterRegistry();
         heads.close();
-        heads = new SlowHeads(Duration.ofSeconds(1), meters);
+        heads = new HeaderTimeouts(Duration.ofSeconds(1), meters);
         heads.start();
     }
 

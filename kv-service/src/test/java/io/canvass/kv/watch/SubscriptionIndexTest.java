@@ -23,8 +23,8 @@ class SubscriptionIndexTest {
 
     private final SubscriptionIndex index = new SubscriptionIndex();
 
-    private static Buffer buffer(Interest interest) {
-        return new Buffer(interest, Watch.Kind.OF_KEYS, Previous.WITHOUT, LIMITS);
+    private static Buffer buffer(WatchFilter filter) {
+        return new Buffer(filter, Watch.Kind.OF_KEYS, Previous.WITHOUT, LIMITS);
     }
 
     private static Change deletionOf(Bytes key) {
@@ -47,13 +47,13 @@ class SubscriptionIndexTest {
         return Bytes.wrap(key);
     }
 
-    private static Interest randomInterest(Random random) {
+    private static WatchFilter randomInterest(Random random) {
         return switch (random.nextInt(5)) {
-            case 0 -> new Interest.Key(randomKey(random, 1));
-            case 1 -> new Interest.Prefix(randomKey(random, 0));
-            case 2 -> new Interest.Span(KeySpan.between(randomKey(random, 0), randomKey(random, 0)));
-            case 3 -> new Interest.Span(KeySpan.from(randomKey(random, 0)));
-            default -> new Interest.Queue(LockSpace.LOCK, randomKey(random, 1));
+            case 0 -> new WatchFilter.Key(randomKey(random, 1));
+            case 1 -> new WatchFilter.Prefix(randomKey(random, 0));
+            case 2 -> new WatchFilter.Span(KeySpan.between(randomKey(random, 0), randomKey(random, 0)));
+            case 3 -> new WatchFilter.Span(KeySpan.from(randomKey(random, 0)));
+            default -> new WatchFilter.Queue(LockSpace.LOCK, randomKey(random, 1));
         };
     }
 
@@ -77,7 +77,7 @@ class SubscriptionIndexTest {
                 List<Subscription> found = new ArrayList<>();
                 mixed.find(change, found::add);
                 Set<Buffer> expected = there.stream()
-                        .filter(buffer -> buffer.interest().includes(change))
+                        .filter(buffer -> buffer.filter().includes(change))
                         .collect(Collectors.toSet());
                 assertThat(found).as("seed %s, step %s", seed, step).doesNotHaveDuplicates();
                 assertThat(Set.copyOf(found)).as("seed %s, step %s", seed, step).isEqualTo(expected);
@@ -88,7 +88,7 @@ class SubscriptionIndexTest {
 
     @Test
     void aSubscriptionCanBeRemovedOnlyOnce() {
-        Buffer one = buffer(new Interest.Prefix(Bytes.ofUtf8("a")));
+        Buffer one = buffer(new WatchFilter.Prefix(Bytes.ofUtf8("a")));
         index.add(one);
         assertThat(index.remove(one)).isTrue();
         assertThat(index.remove(one)).isFalse();
@@ -99,9 +99,9 @@ class SubscriptionIndexTest {
     void unrelatedSubscriptionsDoNotSlowALookup() {
         IntStream.range(0, 10_000).forEach(n -> {
             String tenant = String.format("tenant-%05d", n);
-            index.add(buffer(new Interest.Key(Bytes.ofUtf8(tenant + "/one"))));
-            index.add(buffer(new Interest.Prefix(Bytes.ofUtf8(tenant + "/"))));
-            index.add(buffer(new Interest.Span(
+            index.add(buffer(new WatchFilter.Key(Bytes.ofUtf8(tenant + "/one"))));
+            index.add(buffer(new WatchFilter.Prefix(Bytes.ofUtf8(tenant + "/"))));
+            index.add(buffer(new WatchFilter.Span(
                     KeySpan.between(Bytes.ofUtf8(tenant + "/a"), Bytes.ofUtf8(tenant + "/m")))));
         });
         found(deletionOf(Bytes.ofUtf8("the tree is built by the first search")));

@@ -80,7 +80,7 @@ class WatchConcurrencyTest {
         private final WatchHub hub;
         private final AtomicBoolean written;
         private final Random random;
-        private final Interest interest;
+        private final WatchFilter filter;
         private final List<String> seen = new ArrayList<>();
         /** The last revision that has been checked. */
         private long through;
@@ -90,16 +90,16 @@ class WatchConcurrencyTest {
             this.hub = hub;
             this.written = written;
             this.random = random;
-            this.interest = interest(random);
+            this.filter = filter(random);
         }
 
-        private static Interest interest(Random random) {
+        private static WatchFilter filter(Random random) {
             Bytes letter = Bytes.ofUtf8("" + (char) ('a' + random.nextInt(4)));
             return switch (random.nextInt(4)) {
-                case 0 -> new Interest.Prefix(letter);
-                case 1 -> new Interest.Span(KeySpan.between(letter, Bytes.ofUtf8("d/2")));
-                case 2 -> new Interest.Key(Bytes.ofUtf8(key(random)));
-                default -> new Interest.Prefix(Bytes.EMPTY);
+                case 0 -> new WatchFilter.Prefix(letter);
+                case 1 -> new WatchFilter.Span(KeySpan.between(letter, Bytes.ofUtf8("d/2")));
+                case 2 -> new WatchFilter.Key(Bytes.ofUtf8(key(random)));
+                default -> new WatchFilter.Prefix(Bytes.EMPTY);
             };
         }
 
@@ -113,24 +113,24 @@ class WatchConcurrencyTest {
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
-            assertThat(seen).as("%s from revision %s", interest, begin).isEqualTo(expected(begin));
+            assertThat(seen).as("%s from revision %s", filter, begin).isEqualTo(expected(begin));
         }
 
         private void follow() throws InterruptedException {
-            try (Watch watch = hub.watch(interest, Watch.Kind.OF_KEYS, Previous.WITHOUT, through + 1)) {
+            try (Watch watch = hub.watch(filter, Watch.Kind.OF_KEYS, Previous.WITHOUT, through + 1)) {
                 int patience = 1 + random.nextInt(300);
                 for (int i = 0; i < patience; i++) {
                     if (random.nextInt(50) == 0) {
                         Thread.sleep(random.nextInt(20));
                     }
                     switch (watch.next(TimeUnit.MILLISECONDS.toNanos(5))) {
-                        case Signal.Changed(RevisionChanges revision) -> {
+                        case WatchResult.Changed(RevisionChanges revision) -> {
                             assertThat(revision.complete()).isTrue();
                             assertThat(revision.revision()).isGreaterThan(through);
                             seen.add(word(revision.revision(), revision.changes()));
                         }
-                        case Signal.Quiet quiet -> {}
-                        case Signal.Ended(WatchEnd end) -> {
+                        case WatchResult.Quiet quiet -> {}
+                        case WatchResult.Ended(WatchEnd end) -> {
                             assertThat(end).isEqualTo(new WatchEnd.Lagging());
                             return;
                         }
@@ -147,7 +147,7 @@ class WatchConcurrencyTest {
                     .queries()
                     .changes(FeedPosition.at(begin), Integer.MAX_VALUE, Long.MAX_VALUE, Previous.WITHOUT)
                     .revisions()) {
-                List<Change> own = revision.changes().stream().filter(interest::includes).toList();
+                List<Change> own = revision.changes().stream().filter(filter::includes).toList();
                 if (!own.isEmpty()) {
                     expected.add(word(revision.revision(), own));
                 }

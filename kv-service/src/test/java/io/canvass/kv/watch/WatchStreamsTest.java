@@ -206,7 +206,7 @@ class WatchStreamsTest {
                 assertThat(id).isGreaterThanOrEqualTo(last);
                 last = id;
                 seen |= event.name().equals("change") && id == own;
-                assertThat(seen || id < own).as("revision %s was told at %s without its event", own, event).isTrue();
+                assertThat(seen || id < own).as("revision %s was sent at %s without its event", own, event).isTrue();
             }
         }
     }

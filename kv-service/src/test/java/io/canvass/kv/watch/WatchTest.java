@@ -29,7 +29,7 @@ import static org.awaitility.Awaitility.await;
 
 @Timeout(120)
 class WatchTest {
-    private static final Interest ALL = new Interest.Prefix(Bytes.EMPTY);
+    private static final WatchFilter ALL = new WatchFilter.Prefix(Bytes.EMPTY);
     private static final long PATIENCE_NANOS = Duration.ofSeconds(60).toNanos();
 
     @TempDir
@@ -57,30 +57,30 @@ class WatchTest {
         feed.close();
     }
 
-    private Watch watch(Interest interest, long from) {
-        return hub.watch(interest, Kind.OF_KEYS, Previous.WITHOUT, from);
+    private Watch watch(WatchFilter filter, long from) {
+        return hub.watch(filter, Kind.OF_KEYS, Previous.WITHOUT, from);
     }
 
-    private static Interest prefix(String prefix) {
-        return new Interest.Prefix(Bytes.ofUtf8(prefix));
+    private static WatchFilter prefix(String prefix) {
+        return new WatchFilter.Prefix(Bytes.ofUtf8(prefix));
     }
 
     /** Returns the next result, skipping quiet ones. */
-    private static Signal next(Watch watch) throws InterruptedException {
-        Signal signal = watch.next(PATIENCE_NANOS);
-        while (signal instanceof Signal.Quiet) {
+    private static WatchResult next(Watch watch) throws InterruptedException {
+        WatchResult signal = watch.next(PATIENCE_NANOS);
+        while (signal instanceof WatchResult.Quiet) {
             signal = watch.next(PATIENCE_NANOS);
         }
         return signal;
     }
 
-    private static String word(Signal signal) {
+    private static String word(WatchResult signal) {
         return switch (signal) {
-            case Signal.Changed(RevisionChanges revision) -> revision.revision()
+            case WatchResult.Changed(RevisionChanges revision) -> revision.revision()
                     + revision.changes().stream().map(WatchTest::word).collect(Collectors.joining(",", " ", ""))
                     + (revision.complete() ? "" : "...");
-            case Signal.Ended(WatchEnd end) -> end.toString();
-            case Signal.Quiet quiet -> "quiet";
+            case WatchResult.Ended(WatchEnd end) -> end.toString();
+            case WatchResult.Quiet quiet -> "quiet";
         };
     }
 
@@ -104,7 +104,7 @@ class WatchTest {
 
     /** Waits for the watch's progress without consuming a change. */
     private static void awaitThrough(Watch watch, long revision) {
-        await().until(() -> watch.next(0) instanceof Signal.Quiet && watch.through() == revision);
+        await().until(() -> watch.next(0) instanceof WatchResult.Quiet && watch.through() == revision);
     }
 
     @Test
@@ -123,11 +123,11 @@ class WatchTest {
 
     @Test
     void eachFilterGetsItsChangesGroupedByRevision() throws Exception {
-        try (Watch key = watch(new Interest.Key(Bytes.ofUtf8("b")), 1);
+        try (Watch key = watch(new WatchFilter.Key(Bytes.ofUtf8("b")), 1);
                 Watch prefix = watch(prefix("a/"), 1);
-                Watch span = watch(new Interest.Span(KeySpan.between(Bytes.ofUtf8("a/2"), Bytes.ofUtf8("c"))), 1);
+                Watch span = watch(new WatchFilter.Span(KeySpan.between(Bytes.ofUtf8("a/2"), Bytes.ofUtf8("c"))), 1);
                 Watch queue = hub.watch(
-                        new Interest.Queue(LockSpace.LOCK, Bytes.ofUtf8("b")), Set.of(Kind.QUEUE), Previous.WITHOUT, 1)) {
+                        new WatchFilter.Queue(LockSpace.LOCK, Bytes.ofUtf8("b")), Set.of(Kind.QUEUE), Previous.WITHOUT, 1)) {
             feed.putAll(List.of("a/1", "a/2", "b", "c").stream(), "x");
             feed.acquire("b", "me");
             assertThat(words(key, 1)).containsExactly("1 b=x");
@@ -203,13 +203,13 @@ class WatchTest {
         }
         try (Watch watch = watch(ALL, 1)) {
             feed.compact(1000);
-            Signal signal = next(watch);
+            WatchResult signal = next(watch);
             long last = 0;
-            while (signal instanceof Signal.Changed(RevisionChanges revision)) {
+            while (signal instanceof WatchResult.Changed(RevisionChanges revision)) {
                 assertThat(revision.revision()).isEqualTo(++last);
                 signal = next(watch);
             }
-            assertThat(signal).isEqualTo(new Signal.Ended(new WatchEnd.Compacted(1000)));
+            assertThat(signal).isEqualTo(new WatchResult.Ended(new WatchEnd.Compacted(1000)));
             assertThat(watch.through()).isLessThan(1000);
             assertThat(hub.counts().compactedEnds()).isEqualTo(1);
         }
@@ -223,7 +223,7 @@ class WatchTest {
             peer.put("a", "1");
             try (Watch watch = watch(ALL, 1);
                     Watch later = watch(ALL, 6);
-                    Bell bell = hub.bell(new Interest.Key(Bytes.ofUtf8("nothing")))) {
+                    ChangeSignal changeSignal = hub.changeSignal(new WatchFilter.Key(Bytes.ofUtf8("nothing")))) {
                 assertThat(words(watch, 1)).containsExactly("1 a=1");
                 peer.put("b", "2");
                 peer.put("b", "3");
@@ -238,7 +238,7 @@ class WatchTest {
                 assertThat(words(watch, 1)).containsExactly(new WatchEnd.Compacted(6).toString());
                 assertThat(watch.through()).isEqualTo(3);
                 assertThat(words(later, 1)).as("it did not wait for what is gone").containsExactly("6 c=6");
-                assertThat(bell.await(PATIENCE_NANOS)).as("it may have").isEqualTo(Bell.Ring.RUNG);
+                assertThat(changeSignal.await(PATIENCE_NANOS)).as("it may have").isEqualTo(ChangeSignal.Outcome.CHANGED);
             }
         }
     }
@@ -261,8 +261,8 @@ class WatchTest {
             feed.put("a", "x");
             feed.put("a", "x");
             await().untilAsserted(() -> assertThat(hub.bufferedBytes()).isZero());
-            assertThat(next(slow)).isEqualTo(new Signal.Ended(new WatchEnd.Lagging()));
-            assertThat(slow.through()).as("told as progress").isEqualTo(1);
+            assertThat(next(slow)).isEqualTo(new WatchResult.Ended(new WatchEnd.Lagging()));
+            assertThat(slow.through()).as("sent as progress").isEqualTo(1);
             assertThat(hub.counts().laggingEnds()).isEqualTo(1);
             feed.put("b", "y");
             assertThat(words(other, 1)).as("others go on").containsExactly("67 b=y");
@@ -278,7 +278,7 @@ class WatchTest {
             feed.put("a", "x".repeat(1000));
             feed.put("a", "x");
             await().until(() -> hub.through() == 3);
-            assertThat(next(slow)).isEqualTo(new Signal.Ended(new WatchEnd.Lagging()));
+            assertThat(next(slow)).isEqualTo(new WatchResult.Ended(new WatchEnd.Lagging()));
         }
     }
 
@@ -299,7 +299,7 @@ class WatchTest {
             feed.put("b", value);
             await().untilAsserted(() -> assertThat(hub.through()).isEqualTo(5));
             assertThat(hub.bufferedBytes()).isBetween(40_000L, 45_000L);
-            assertThat(next(slowest)).isEqualTo(new Signal.Ended(new WatchEnd.Lagging()));
+            assertThat(next(slowest)).isEqualTo(new WatchResult.Ended(new WatchEnd.Lagging()));
             assertThat(words(slow, 4)).map(word -> word.substring(0, 1)).containsExactly("2", "3", "4", "5");
             assertThat(words(same, 4)).map(word -> word.substring(0, 1)).containsExactly("2", "3", "4", "5");
         }
@@ -319,7 +319,7 @@ class WatchTest {
             long last = 0;
             for (int i = 0; i < 20; i++) {
                 assertThat(watch.through()).as("before it is taken").isEqualTo(last);
-                Signal.Changed changed = (Signal.Changed) watch.next(0);
+                WatchResult.Changed changed = (WatchResult.Changed) watch.next(0);
                 last = changed.revision().revision();
                 assertThat(watch.through()).isEqualTo(last);
             }
@@ -354,7 +354,7 @@ class WatchTest {
             long revision = feed.putAll(IntStream.range(10, 40).mapToObj(n -> "k" + n), value);
             for (Watch watch : List.of(live, watch(ALL, 1))) {
                 next(watch);
-                Signal.Changed changed = (Signal.Changed) next(watch);
+                WatchResult.Changed changed = (WatchResult.Changed) next(watch);
                 assertThat(changed.revision().revision()).isEqualTo(revision);
                 assertThat(changed.revision().changes()).hasSize(30);
                 assertThat(changed.revision().complete()).isTrue();
@@ -364,27 +364,27 @@ class WatchTest {
 
     @Test
     void theNumberOfWatchesIsLimited() {
-        List<AutoCloseable> open = new ArrayList<>(List.of(watch(ALL, 1), watch(ALL, 1), watch(ALL, 1), hub.bell(ALL)));
+        List<AutoCloseable> open = new ArrayList<>(List.of(watch(ALL, 1), watch(ALL, 1), watch(ALL, 1), hub.changeSignal(ALL)));
         assertThatThrownBy(() -> watch(ALL, 1)).isInstanceOfSatisfying(WatchRefusedException.class, e ->
                 assertThat(e.why()).isEqualTo(WatchRefusedException.Why.TOO_MANY));
-        assertThatThrownBy(() -> hub.bell(ALL)).isInstanceOf(WatchRefusedException.class);
+        assertThatThrownBy(() -> hub.changeSignal(ALL)).isInstanceOf(WatchRefusedException.class);
         assertThat(hub.counts().refusals()).isEqualTo(2);
         ((Watch) open.getFirst()).close();
         ((Watch) open.getFirst()).close();
-        open.set(0, hub.bell(ALL));
-        assertThatThrownBy(() -> hub.bell(ALL)).as("closing twice frees one place").isInstanceOf(WatchRefusedException.class);
+        open.set(0, hub.changeSignal(ALL));
+        assertThatThrownBy(() -> hub.changeSignal(ALL)).as("closing twice frees one place").isInstanceOf(WatchRefusedException.class);
         assertThat(hub.openCount()).isEqualTo(4);
     }
 
     @Test
     void shutdownEndsAllWatchesAndRejectsNewOnes() throws Exception {
-        try (Watch watch = watch(ALL, 1); Bell bell = hub.bell(ALL)) {
+        try (Watch watch = watch(ALL, 1); ChangeSignal changeSignal = hub.changeSignal(ALL)) {
             feed.put("a", "1");
             await().until(() -> hub.through() == 1);
             hub.close();
-            assertThat(next(watch)).isEqualTo(new Signal.Ended(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN)));
+            assertThat(next(watch)).isEqualTo(new WatchResult.Ended(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN)));
             assertThat(watch.through()).as("what was not taken is no progress").isZero();
-            assertThat(bell.await(PATIENCE_NANOS)).isEqualTo(Bell.Ring.ENDED);
+            assertThat(changeSignal.await(PATIENCE_NANOS)).isEqualTo(ChangeSignal.Outcome.ENDED);
             assertThatThrownBy(() -> watch(ALL, 1)).isInstanceOfSatisfying(WatchRefusedException.class, e ->
                     assertThat(e.why()).isEqualTo(WatchRefusedException.Why.CLOSED));
         }
@@ -392,14 +392,14 @@ class WatchTest {
 
     @Test
     void aChangeSignalMissesNothingAndCoalescesChanges() throws Exception {
-        try (Bell bell = hub.bell(new Interest.Key(Bytes.ofUtf8("a")))) {
+        try (ChangeSignal changeSignal = hub.changeSignal(new WatchFilter.Key(Bytes.ofUtf8("a")))) {
             feed.put("a", "1");
             feed.put("a", "2");
             await().until(() -> hub.through() == 2);
-            assertThat(bell.await(PATIENCE_NANOS)).isEqualTo(Bell.Ring.RUNG);
+            assertThat(changeSignal.await(PATIENCE_NANOS)).isEqualTo(ChangeSignal.Outcome.CHANGED);
             feed.put("b", "1");
             await().until(() -> hub.through() == 3);
-            assertThat(bell.await(0)).isEqualTo(Bell.Ring.QUIET);
+            assertThat(changeSignal.await(0)).isEqualTo(ChangeSignal.Outcome.QUIET);
         }
     }
 
@@ -409,8 +409,8 @@ class WatchTest {
             feed.put("a", "x");
         }
         assertThat(hub.pagesRead()).isZero();
-        try (Bell bell = hub.bell(ALL)) {
-            assertThat(bell.end()).isEmpty();
+        try (ChangeSignal changeSignal = hub.changeSignal(ALL)) {
+            assertThat(changeSignal.end()).isEmpty();
             assertThat(hub.pagesRead()).as("nor what happened before").isZero();
         }
     }

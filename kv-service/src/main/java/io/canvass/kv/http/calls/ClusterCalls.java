@@ -247,29 +247,29 @@ public final class ClusterCalls {
      * @return the freshness to report in the response
      * @throws ProblemException 503
      */
-    public Freshness awaitFreshness(HttpServletRequest request, ReadTerms terms) {
+    public Freshness awaitFreshness(HttpServletRequest request, ReadOptions options) {
         Consistency had;
-        if (terms.minRevision() == 0) {
-            had = awaitFreshness(terms.consistency(), terms.timeout());
+        if (options.minRevision() == 0) {
+            had = awaitFreshness(options.consistency(), options.timeout());
         } else {
             long startNanos = System.nanoTime();
-            had = awaitFreshness(terms.consistency(), terms.timeout());
-            awaitRevision(request, terms, terms.timeout().minusNanos(System.nanoTime() - startNanos));
+            had = awaitFreshness(options.consistency(), options.timeout());
+            awaitRevision(request, options, options.timeout().minusNanos(System.nanoTime() - startNanos));
         }
-        if (terms.consistency() != Consistency.LOCAL) {
+        if (options.consistency() != Consistency.LOCAL) {
             return new Freshness(had, Optional.empty());
         }
         Staleness staleness = replication.staleness();
-        Stalenesses.requireWithin(terms, staleness);
+        StalenessCheck.requireWithin(options, staleness);
         return new Freshness(had, Optional.of(staleness));
     }
 
-    private void awaitRevision(HttpServletRequest request, ReadTerms terms, Duration left) {
+    private void awaitRevision(HttpServletRequest request, ReadOptions options, Duration left) {
         try {
             CompletableFuture<Boolean> reached =
-                    replication.awaitRevision(terms.minRevision(), left.isNegative() ? Duration.ZERO : left);
+                    replication.awaitRevision(options.minRevision(), left.isNegative() ? Duration.ZERO : left);
             if (!isReached(reached, waits.begin(request))) {
-                throw Stalenesses.behind(terms, replication.view().nodeId());
+                throw StalenessCheck.behind(options, replication.view().nodeId());
             }
         } catch (ReplicationException e) {
             throw readFailed(e.reason(), message(e));

@@ -6,7 +6,7 @@ import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.store.StoredValue;
 import jakarta.servlet.http.HttpServletRequest;
@@ -23,7 +23,7 @@ public final class Conflicts {
 
     /** Replaces the detail if a proxy changed the request's ETag. The usual advice to read the key again would not help then. */
     public static Problem explained(Problem unmet, HttpServletRequest request) {
-        return Condition.changedTag(request)
+        return ETagCondition.changedTag(request)
                 .map(tag -> unmet.withDetail("The tag " + Excerpt.of(tag.toString()) + " in If-Match never matches, because a"
                         + " proxy changed it, probably when compressing the response. Nothing was done. Send If-Match: "
                         + EntityTags.format(tag.changedFrom().orElseThrow()) + "."))

@@ -45,7 +45,7 @@ public final class Replies {
         response.setHeader("Kv-Consistency", freshness.had().word());
         response.setHeader("Kv-Store-Revision", Long.toString(revision));
         if (freshness.staleness().isPresent()) {
-            response.setHeader(Stalenesses.HEADER, Stalenesses.format(freshness.staleness().get()));
+            response.setHeader(StalenessCheck.HEADER, StalenessCheck.format(freshness.staleness().get()));
         }
     }
 

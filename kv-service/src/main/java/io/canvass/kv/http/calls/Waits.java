@@ -91,24 +91,24 @@ public final class Waits {
 
         /** Returns why the wait must end, or empty if it may continue. */
         public Optional<End> end() {
-            return System.nanoTime() - lookedNanos < LOOK_NANOS ? withoutTheClient() : endNow();
+            return System.nanoTime() - lookedNanos < LOOK_NANOS ? endOnServer() : endNow();
         }
 
         /** Like {@link #end}, but always checks the connection. Call it before acting for the client. */
         public Optional<End> endNow() {
             lookedNanos = System.nanoTime();
-            return withoutTheClient()
+            return endOnServer()
                     .or(() -> ClientConnection.isGone(request) ? Optional.of(End.CLIENT_LEFT) : Optional.empty());
         }
 
-        private Optional<End> withoutTheClient() {
+        private Optional<End> endOnServer() {
             if (stopping) {
                 return Optional.of(End.NODE_STOPS);
             }
             if (!isAllowed()) {
                 return Optional.of(End.RIGHT_LOST);
             }
-            return whyNoMember().map(_ -> End.NOT_A_MEMBER);
+            return membershipFailure().map(_ -> End.NOT_A_MEMBER);
         }
 
         /** Whether the caller still has the rights that the wait needs. */
@@ -121,7 +121,7 @@ public final class Waits {
             return switch (end) {
                 case NODE_STOPS -> Problem.of(ProblemType.DRAINING, "This node is stopping, so the wait was cancelled. Send"
                         + " the request to another node.").asException();
-                case NOT_A_MEMBER -> ClusterProblems.of(Attempt.WAIT, whyNoMember().orElseThrow()).asException();
+                case NOT_A_MEMBER -> ClusterProblems.of(Attempt.WAIT, membershipFailure().orElseThrow()).asException();
                 case RIGHT_LOST -> denial();
                 case CLIENT_LEFT -> throw new IllegalArgumentException("The client has disconnected");
             };
@@ -140,7 +140,7 @@ public final class Waits {
     }
 
     /** A removed or damaged node stays in that state until it restarts. */
-    private Optional<ReplicationException> whyNoMember() {
+    private Optional<ReplicationException> membershipFailure() {
         try {
             replication.requireMember();
             return Optional.empty();

@@ -52,7 +52,7 @@ public final class ProblemErrorReportValve extends ErrorReportValve {
     @Override
     protected void report(Request request, Response response, @Nullable Throwable throwable) {
         int status = response.getStatus();
-        if (status < 400 || response.getContentWritten() > 0 || !isUntold(response) || !mayWrite(response)) {
+        if (status < 400 || response.getContentWritten() > 0 || !needsBody(response) || !mayWrite(response)) {
             return;
         }
         byte[] body = replies.get().prepare(
@@ -88,7 +88,7 @@ public final class ProblemErrorReportValve extends ErrorReportValve {
     }
 
     /** Whether the error still needs a body. The actuator sets only a status for unknown paths. */
-    private static boolean isUntold(Response response) {
+    private static boolean needsBody(Response response) {
         return response.setErrorReported() || response.getContentType() == null;
     }
 

@@ -77,7 +77,7 @@ public final class ProblemReplies {
         ClusterView view = replication.view();
         byte[] body = KvJson.object(json -> write(json, problem, occurrence, view, request));
         response.setStatus(problem.status());
-        if (tellsCluster(request, problem)) {
+        if (revealsCluster(request, problem)) {
             Replies.stamp(request, response, view);
         } else {
             Replies.stamp(request, response);
@@ -118,7 +118,7 @@ public final class ProblemReplies {
             json.writeStringProperty("outcome", problem.outcome().word());
         }
         json.writeBooleanProperty("retryable", problem.retryable());
-        if (tellsCluster(request, problem)) {
+        if (revealsCluster(request, problem)) {
             leader(json, view);
             json.writeNumberProperty("epoch", view.epoch());
             json.writeStringProperty("node", view.nodeId());
@@ -128,7 +128,7 @@ public final class ProblemReplies {
     }
 
     /** Only authenticated callers learn about the cluster. Some errors, such as an unknown path, occur before authentication. */
-    private boolean tellsCluster(HttpServletRequest request, Problem problem) {
+    private boolean revealsCluster(HttpServletRequest request, Problem problem) {
         return problem.status() != HttpServletResponse.SC_UNAUTHORIZED && !Callers.isUnauthenticated(request, security);
     }
 

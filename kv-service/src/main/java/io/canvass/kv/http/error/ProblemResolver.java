@@ -61,13 +61,13 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
     public @Nullable ModelAndView resolveException(
             HttpServletRequest request, HttpServletResponse response, @Nullable Object handler, Exception exception) {
         // Returning null makes Tomcat close the connection, so the client sees that the response is incomplete.
-        boolean broken = response.isCommitted() && !isClientsDoing(exception);
+        boolean broken = response.isCommitted() && !isCausedByClient(exception);
         answer(request, response, exception);
         return broken ? null : new ModelAndView();
     }
 
     /** Whether a failure in mid-response was caused by the client, which disconnected or sent invalid data. */
-    private static boolean isClientsDoing(Exception exception) {
+    private static boolean isCausedByClient(Exception exception) {
         // Spring wraps Tomcat's errors about malformed chunks when it reads an actuator request.
         boolean wasBody = exception instanceof HttpMessageNotReadableException;
         return exception instanceof ProblemException
@@ -82,7 +82,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
             ProblemReplies.remember(request, known.problem());
         }
         if (response.isCommitted()) {
-            if (isClientsDoing(exception)) {
+            if (isCausedByClient(exception)) {
                 // Debug level only, because any client could flood the log by disconnecting.
                 log.debug("Request {}: the client disconnected before the response was sent", RequestIds.of(request), exception);
             } else {

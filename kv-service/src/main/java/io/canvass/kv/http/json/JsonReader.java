@@ -20,7 +20,7 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestBody;
-import io.canvass.kv.http.request.SentFiles;
+import io.canvass.kv.http.request.UploadChecks;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -59,7 +59,7 @@ public final class JsonReader implements AutoCloseable {
         // Jackson's own decoder lets some malformed UTF-8 pass.
         this.json = factory.createParser(
                 ObjectReadContext.empty(),
-                new UnmarkedReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()
+                new BomSkippingReader(new InputStreamReader(in, StandardCharsets.UTF_8.newDecoder()
                         .onMalformedInput(CodingErrorAction.REPORT)
                         .onUnmappableCharacter(CodingErrorAction.REPORT))));
     }
@@ -98,7 +98,7 @@ public final class JsonReader implements AutoCloseable {
     /** Like {@link #end}, for one line of NDJSON. */
     public void endOfLine() {
         if (next() != null) {
-            throw QueryParameters.invalid(what + " must be one JSON object, with nothing after it. " + SentFiles.KEEP_LINES);
+            throw QueryParameters.invalid(what + " must be one JSON object, with nothing after it. " + UploadChecks.KEEP_LINES);
         }
     }
 

@@ -11,7 +11,7 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.RequestBody;
-import io.canvass.kv.http.request.SentFiles;
+import io.canvass.kv.http.request.UploadChecks;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.MediaType;
 
@@ -23,7 +23,7 @@ public final class NdjsonLines {
     /** A JSON escape takes six bytes for one byte of data. The extra space is for names and brackets. */
     private static final int RAW_PER_BYTE = 6;
 
-    private static final int RAW_BESIDE = 4096;
+    private static final int RAW_OVERHEAD_BYTES = 4096;
 
     private final RequestBody in;
     private final long maxLineBytes;
@@ -45,7 +45,7 @@ public final class NdjsonLines {
     public NdjsonLines(HttpServletRequest request, KvProperties settings) throws IOException {
         this.in = RequestBody.ofLines(request);
         this.length = request.getContentLengthLong();
-        this.maxLineBytes = RAW_PER_BYTE * ((long) settings.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + RAW_BESIDE;
+        this.maxLineBytes = RAW_PER_BYTE * ((long) settings.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + RAW_OVERHEAD_BYTES;
     }
 
     /** The number of the last line read, starting at 1 and including blank lines. */
@@ -116,7 +116,7 @@ public final class NdjsonLines {
 
     private ProblemException tooLong() {
         return Problem.of(ProblemType.BODY_TOO_LARGE, "Line " + number + " is longer than " + maxLineBytes
-                        + " bytes, including whitespace and escapes. This line and the following lines were not processed. " + SentFiles.KEEP_LINES)
+                        + " bytes, including whitespace and escapes. This line and the following lines were not processed. " + UploadChecks.KEEP_LINES)
                 .withMembers(json -> json.writeNumberProperty("limit", maxLineBytes))
                 .asException();
     }

@@ -13,9 +13,9 @@ import jakarta.servlet.http.HttpServletRequest;
  *
  * @param needs the rights that a request needs; if empty, any authenticated caller is allowed
  * @param isOpen whether unauthenticated callers are allowed
- * @param isOfCluster whether the endpoint manages rights or the cluster, as opposed to keys, leases or locks
+ * @param isAdministrative whether the endpoint manages rights or the cluster, as opposed to keys, leases or locks
  */
-public record Access(Function<HttpServletRequest, List<Need>> needs, boolean isOpen, boolean isOfCluster) {
+public record Access(Function<HttpServletRequest, List<Need>> needs, boolean isOpen, boolean isAdministrative) {
     /** Requires no authentication. */
     public static final Access OPEN = new Access(_ -> List.of(), true, false);
 
@@ -25,8 +25,8 @@ public record Access(Function<HttpServletRequest, List<Need>> needs, boolean isO
     /** Requires one of these rights, on any prefix. */
     public static Access to(Right... anyOf) {
         List<Need> needs = List.of(Need.of(anyOf));
-        boolean ofCluster = List.of(anyOf).stream().noneMatch(Right::isOnNames);
-        return new Access(_ -> needs, false, ofCluster);
+        boolean administrative = List.of(anyOf).stream().noneMatch(Right::isOnNames);
+        return new Access(_ -> needs, false, administrative);
     }
 
     /** Requires a right on the key in the path. */

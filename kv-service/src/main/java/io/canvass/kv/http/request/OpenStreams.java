@@ -16,7 +16,7 @@ public final class OpenStreams {
     private final Set<String> connections = ConcurrentHashMap.newKeySet();
 
     /** Unregisters the stream when closed. */
-    public interface Stay extends AutoCloseable {
+    public interface Registration extends AutoCloseable {
         @Override
         void close();
     }
@@ -25,7 +25,7 @@ public final class OpenStreams {
      * Registers a stream. HTTP/2 connections are skipped, because they carry other requests too. Their write timeout still
      * applies.
      */
-    public Stay enter(HttpServletRequest request) {
+    public Registration enter(HttpServletRequest request) {
         ServletConnection connection = request.getServletConnection();
         if (!connection.getProtocol().equals(HTTP_1_1)) {
             return () -> {};

@@ -67,7 +67,7 @@ public final class RequestBody extends InputStream {
 
     static Bytes value(HttpServletRequest request, int maxBytes, LongSupplier nanoTime) throws IOException {
         byte[] value = new RequestBody(request, Kind.VALUE, maxBytes, nanoTime).readAllBytes();
-        SentFiles.requireNoForm(request, value);
+        UploadChecks.requireNoForm(request, value);
         return Bytes.wrap(value);
     }
 

@@ -13,7 +13,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
 
-/** Parses and validates request headers. {@link Condition} handles the conditional ones. */
+/** Parses and validates request headers. {@link ETagCondition} handles the conditional ones. */
 public final class RequestHeaders {
     private RequestHeaders() {}
 
@@ -115,7 +115,7 @@ public final class RequestHeaders {
      *
      * @throws ProblemException 400 {@code invalid-request}, 415 {@code unsupported-media-type}
      */
-    public static void requireKeepable(HttpServletRequest request) {
+    public static void requirePlainBody(HttpServletRequest request) {
         if (request.getHeader("Content-Range") != null) {
             // RFC 9110, section 14.4: a part must not be stored as if it were the whole.
             throw QueryParameters.invalid("The header Content-Range asks for a partial write, which is not supported."

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.io.Reader;
 
 /** Skips the byte order mark that some editors write and JSON parsers reject. Not thread-safe. */
-final class UnmarkedReader extends FilterReader {
+final class BomSkippingReader extends FilterReader {
     private static final char MARK = '\uFEFF';
 
     private boolean begun;
 
-    UnmarkedReader(Reader text) {
+    BomSkippingReader(Reader text) {
         super(text);
     }
 

@@ -11,12 +11,12 @@ import io.canvass.kv.logging.RequestScope;
  * Runs long CPU or disk work on a platform thread. Virtual threads share a few carriers and are not preempted, so such work
  * would delay other requests.
  */
-public final class OwnThread {
-    private OwnThread() {}
+public final class LongWork {
+    private LongWork() {}
 
     /** Lets other virtual threads run. Call it between slices of long work. */
     @SuppressWarnings("ThreadPriorityCheck") // Only for fairness; correctness does not depend on it.
-    public static void giveWay() {
+    public static void yieldCarrier() {
         Thread.yield();
     }
 

@@ -28,11 +28,11 @@ import org.springframework.stereotype.Component;
 
 /** {@code /v1/cluster}: shows and changes the membership, and transfers leadership. */
 @Component
-final class ClusterController implements Endpoints {
+final class ClusterRequests implements Endpoints {
     private static final String ACCEPT_ADVICE = "Accept it or */*.";
     private final AdminCalls calls;
 
-    ClusterController(AdminCalls calls) {
+    ClusterRequests(AdminCalls calls) {
         this.calls = calls;
     }
 
@@ -68,7 +68,7 @@ final class ClusterController implements Endpoints {
     }
 
     private void member(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        String id = MemberRequests.memberId(request);
+        String id = MemberRequestParser.memberId(request);
         requireRead(request);
         ClusterDescription cluster = calls.describe();
         MemberDescription found = find(cluster, id).orElseThrow(() -> Problem.of(ProblemType.MEMBER_NOT_FOUND, id + " is not"
@@ -78,7 +78,7 @@ final class ClusterController implements Endpoints {
     }
 
     private void add(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        AdminRequest asked = MemberRequests.add(request);
+        AdminRequest asked = MemberRequestParser.add(request);
         AdminReply reply = calls.ask(asked);
         if (!asked.getDryRun()) {
             response.setStatus(HttpServletResponse.SC_CREATED);
@@ -88,40 +88,40 @@ final class ClusterController implements Endpoints {
     }
 
     private void update(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        String id = MemberRequests.memberId(request);
-        AdminRequest asked = MemberRequests.update(request, id);
+        String id = MemberRequestParser.memberId(request);
+        AdminRequest asked = MemberRequestParser.update(request, id);
         changed(request, response, "update", asked, calls.ask(asked), id);
     }
 
     private void remove(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        String id = MemberRequests.memberId(request);
+        String id = MemberRequestParser.memberId(request);
         AdminRequest asked =
-                MemberRequests.bare(request).setRemove(RemoveMember.newBuilder().setId(id)).build();
+                MemberRequestParser.bare(request).setRemove(RemoveMember.newBuilder().setId(id)).build();
         changed(request, response, "remove", asked, calls.ask(asked), id);
     }
 
     private void promote(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        String id = MemberRequests.memberId(request);
+        String id = MemberRequestParser.memberId(request);
         AdminRequest asked =
-                MemberRequests.bare(request).setPromote(PromoteMember.newBuilder().setId(id)).build();
+                MemberRequestParser.bare(request).setPromote(PromoteMember.newBuilder().setId(id)).build();
         changed(request, response, "promote", asked, calls.ask(asked), id);
     }
 
     private void demote(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        String id = MemberRequests.memberId(request);
+        String id = MemberRequestParser.memberId(request);
         AdminRequest asked =
-                MemberRequests.bare(request).setDemote(DemoteMember.newBuilder().setId(id)).build();
+                MemberRequestParser.bare(request).setDemote(DemoteMember.newBuilder().setId(id)).build();
         changed(request, response, "demote", asked, calls.ask(asked), id);
     }
 
     private void replace(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        String id = MemberRequests.memberId(request);
-        AdminRequest asked = MemberRequests.replace(request, id);
+        String id = MemberRequestParser.memberId(request);
+        AdminRequest asked = MemberRequestParser.replace(request, id);
         changed(request, response, "replace", asked, calls.ask(asked), id);
     }
 
     private void safeToStop(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        String id = MemberRequests.memberId(request);
+        String id = MemberRequestParser.memberId(request);
         requireRead(request);
         AdminReply reply = calls.ask(AdminRequest.newBuilder()
                 .setSafeToStop(SafeToStop.newBuilder().setId(id))
@@ -134,7 +134,7 @@ final class ClusterController implements Endpoints {
     }
 
     private void transfer(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        AdminRequest asked = MemberRequests.transfer(request);
+        AdminRequest asked = MemberRequestParser.transfer(request);
         AdminReply reply = calls.ask(asked);
         send(request, response, KvJson.object(json -> {
             json.writeBooleanProperty("dryRun", asked.getDryRun());
@@ -175,7 +175,7 @@ final class ClusterController implements Endpoints {
     }
 
     private static void requireRead(HttpServletRequest request) {
-        MemberRequests.requireNoParameters(request);
+        MemberRequestParser.requireNoParameters(request);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, ACCEPT_ADVICE);
     }
 

@@ -15,17 +15,17 @@ import jakarta.servlet.http.HttpServletRequest;
  * A request's {@code If-Match} or {@code If-None-Match} condition. For writes, the state machine evaluates it as part of the
  * command. Checking it here would race with other writes.
  */
-public sealed interface Condition {
-    record None() implements Condition {}
+public sealed interface ETagCondition {
+    record None() implements ETagCondition {}
 
     /** {@code If-Match: *} */
-    record MustExist() implements Condition {}
+    record MustExist() implements ETagCondition {}
 
     /** {@code If-None-Match: *} */
-    record MustNotExist() implements Condition {}
+    record MustNotExist() implements ETagCondition {}
 
     /** {@code If-Match} with a list of tags. The comparison is strong, so weak and unrecognized tags are dropped. */
-    record AnyOf(List<Long> revisions) implements Condition {
+    record AnyOf(List<Long> revisions) implements ETagCondition {
         public AnyOf {
             revisions = List.copyOf(revisions);
         }
@@ -35,14 +35,14 @@ public sealed interface Condition {
      * {@code If-None-Match} with a list of tags. The comparison is weak, so tags changed by a proxy still match. Unrecognized
      * tags are dropped.
      */
-    record NoneOf(List<Long> revisions) implements Condition {
+    record NoneOf(List<Long> revisions) implements ETagCondition {
         public NoneOf {
             revisions = List.copyOf(revisions);
         }
     }
 
     /** @throws ProblemException 400 {@code invalid-request} if a header is malformed or both are there */
-    static Condition of(HttpServletRequest request) {
+    static ETagCondition of(HttpServletRequest request) {
         Optional<EntityTags> match = header(request, "If-Match");
         Optional<EntityTags> noneMatch = header(request, "If-None-Match");
         if (match.isPresent() && noneMatch.isPresent()) {

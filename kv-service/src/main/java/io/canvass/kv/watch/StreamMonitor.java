@@ -12,7 +12,7 @@ import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.QueryParameters;
 
 /** Sends a stream's progress events, and periodically checks whether the stream must end. */
-public final class StreamLife {
+public final class StreamMonitor {
     /** The query parameter that overrides {@code kv.watch.progress-interval}. */
     public static final String PROGRESS = "progress";
 
@@ -38,7 +38,7 @@ public final class StreamLife {
      * @param progressInterval the time between progress events
      * @param requireLeader whether the stream ends after three election timeouts without a leader
      */
-    public StreamLife(
+    public StreamMonitor(
             EventWriter out,
             ClusterCalls cluster,
             KvProperties settings,

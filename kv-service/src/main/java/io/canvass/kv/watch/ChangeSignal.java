@@ -8,46 +8,46 @@ import java.util.concurrent.locks.ReentrantLock;
 import io.canvass.kv.store.KvQueries.Change;
 
 /** Signals that something changed without buffering the change. The caller then reads the current state. */
-public final class Bell extends Subscription implements AutoCloseable {
+public final class ChangeSignal extends Subscription implements AutoCloseable {
     private final WatchHub hub;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
-    private boolean rung;
+    private boolean fired;
     private Optional<WatchEnd> end = Optional.empty();
     /** Accessed only by the thread that opened this signal. */
     private boolean closed;
 
     /** The result of a wait. */
-    public enum Ring {
+    public enum Outcome {
         /** At least one change happened since the signal was opened or last returned this result. */
-        RUNG,
+        CHANGED,
         /** The wait timed out. */
         QUIET,
         /** The node is stopping or cannot read its state. {@link #end} gives the reason. */
         ENDED
     }
 
-    Bell(Interest interest, WatchHub hub) {
-        super(interest);
+    ChangeSignal(WatchFilter filter, WatchHub hub) {
+        super(filter);
         this.hub = hub;
     }
 
     /** Waits for a change. The change is visible to reads when this method returns. */
-    public Ring await(long timeoutNanos) throws InterruptedException {
+    public Outcome await(long timeoutNanos) throws InterruptedException {
         long left = timeoutNanos;
         lock.lockInterruptibly();
         try {
-            while (!rung && end.isEmpty()) {
+            while (!fired && end.isEmpty()) {
                 if (left <= 0) {
-                    return Ring.QUIET;
+                    return Outcome.QUIET;
                 }
                 left = changed.awaitNanos(left);
             }
             if (end.isPresent()) {
-                return Ring.ENDED;
+                return Outcome.ENDED;
             }
-            rung = false;
-            return Ring.RUNG;
+            fired = false;
+            return Outcome.CHANGED;
         } finally {
             lock.unlock();
         }
@@ -75,20 +75,20 @@ public final class Bell extends Subscription implements AutoCloseable {
 
     @Override
     boolean offer(SharedRevision revision, List<Change> changes) {
-        ring();
+        fire();
         return true;
     }
 
     /** The compacted revisions may have contained a matching change. */
     @Override
     void missed(WatchEnd.Compacted gap) {
-        ring();
+        fire();
     }
 
-    private void ring() {
+    private void fire() {
         lock.lock();
         try {
-            rung = true;
+            fired = true;
             changed.signal();
         } finally {
             lock.unlock();

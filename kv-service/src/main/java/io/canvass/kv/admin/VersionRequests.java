@@ -19,12 +19,12 @@ import org.springframework.stereotype.Component;
 
 /** {@code GET /v1/version}: returns this node's Canvass and Java versions. */
 @Component
-final class VersionController implements Endpoints {
+final class VersionRequests implements Endpoints {
     private final String version;
     private final AdminCalls calls;
 
     /** @param build absent when running from unpackaged classes */
-    VersionController(ObjectProvider<BuildProperties> build, AdminCalls calls) {
+    VersionRequests(ObjectProvider<BuildProperties> build, AdminCalls calls) {
         BuildProperties properties = build.getIfAvailable();
         String known = properties == null ? null : properties.getVersion();
         this.version = known == null ? "unknown" : known;

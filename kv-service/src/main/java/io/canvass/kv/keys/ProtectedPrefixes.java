@@ -12,12 +12,12 @@ import org.springframework.stereotype.Component;
 
 /** Rejects unconditional writes to the prefixes that the operator has protected (RFC 6585, section 3). Thread-safe. */
 @Component
-final class Protection {
+final class ProtectedPrefixes {
     private static final String PROPERTY = "kv.require-precondition-prefixes";
 
     private final List<KeySpan> prefixes;
 
-    Protection(KvProperties settings) {
+    ProtectedPrefixes(KvProperties settings) {
         this.prefixes = settings.requirePreconditionPrefixes().stream()
                 .map(prefix -> KeySpan.prefix(Bytes.ofUtf8(prefix)))
                 .toList();

@@ -28,7 +28,7 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.web.util.UriUtils;
 
 /** Parses the requests under {@code /v1/cluster}. Unknown names are rejected. */
-final class MemberRequests {
+final class MemberRequestParser {
     private static final String DRY_RUN = "dry-run";
     private static final String FORCE = "force";
     private static final String ID = "id";
@@ -42,7 +42,7 @@ final class MemberRequests {
     private static final String ID_FORM =
             "1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit";
 
-    private MemberRequests() {}
+    private MemberRequestParser() {}
 
     static AdminRequest add(HttpServletRequest request) throws IOException {
         AdminRequest.Builder asked = change(request);
@@ -132,7 +132,7 @@ final class MemberRequests {
 
     private static AdminRequest.Builder asked(HttpServletRequest request, List<String> parameters) {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), parameters);
-        RequestHeaders.requireKeepable(request);
+        RequestHeaders.requirePlainBody(request);
         if (request.getHeader(IdempotencyKeys.HEADER) != null) {
             throw QueryParameters.invalid("The header " + IdempotencyKeys.HEADER + " applies only to keys and leases. Admin"
                     + " requests are safe to retry without it.");
@@ -155,7 +155,7 @@ final class MemberRequests {
     }
 
     private static Optional<ByteString> directory(JsonBody body) {
-        return body.text(DIRECTORY_ID, "a UUID, as shown in the node's health report", MemberRequests::isUuid)
+        return body.text(DIRECTORY_ID, "a UUID, as shown in the node's health report", MemberRequestParser::isUuid)
                 .map(text -> Uuids.bytes(UUID.fromString(text)));
     }
 

@@ -5,10 +5,10 @@ import io.canvass.kv.store.StoredValue;
 import io.canvass.raft.core.Bytes;
 
 /** Response formats with one JSON object per line. The last line marks the response as complete. */
-public final class NdJson {
+public final class NdjsonFormats {
     public static final String MEDIA_TYPE = "application/x-ndjson";
 
-    private NdJson() {}
+    private NdjsonFormats() {}
 
     /** One response format. Each method returns a line with its newline, or an empty array. */
     public interface Lines {

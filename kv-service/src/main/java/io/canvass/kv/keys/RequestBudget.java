@@ -7,7 +7,7 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.KeyPath;
 
 /** Counts a request's operations and bytes against their limits. Not thread-safe. */
-final class Budget {
+final class RequestBudget {
     static final String OPERATIONS_PROPERTY = "kv.txn.max-ops";
     static final String BYTES_PROPERTY = "kv.request.max-size";
 
@@ -16,18 +16,18 @@ final class Budget {
     private int operations;
     private long bytes;
 
-    private Budget(int maxOperations, long maxBytes) {
+    private RequestBudget(int maxOperations, long maxBytes) {
         this.maxOperations = maxOperations;
         this.maxBytes = maxBytes;
     }
 
-    static Budget ofTransaction(KvProperties settings) {
-        return new Budget(settings.txn().maxOps(), settings.request().maxSize().toBytes());
+    static RequestBudget ofTransaction(KvProperties settings) {
+        return new RequestBudget(settings.txn().maxOps(), settings.request().maxSize().toBytes());
     }
 
     /** A line of a batch or import has one operation, with at most one value and two keys. */
-    static Budget ofLine(KvProperties settings) {
-        return new Budget(1, settings.value().maxBytes() + 2L * KeyPath.MAX_KEY_BYTES);
+    static RequestBudget ofLine(KvProperties settings) {
+        return new RequestBudget(1, settings.value().maxBytes() + 2L * KeyPath.MAX_KEY_BYTES);
     }
 
     /** @throws ProblemException 413 {@code too-many-operations} */

@@ -8,18 +8,18 @@ import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
 
 /** The keys or lock that a subscriber watches. */
-public sealed interface Interest {
+public sealed interface WatchFilter {
     /** One key. */
-    record Key(Bytes key) implements Interest {}
+    record Key(Bytes key) implements WatchFilter {}
 
     /** All keys with a prefix. The empty prefix matches every key. */
-    record Prefix(Bytes prefix) implements Interest {}
+    record Prefix(Bytes prefix) implements WatchFilter {}
 
     /** An arbitrary range of keys. */
-    record Span(KeySpan span) implements Interest {}
+    record Span(KeySpan span) implements WatchFilter {}
 
     /** The queue of one lock or election. */
-    record Queue(LockSpace space, Bytes name) implements Interest {}
+    record Queue(LockSpace space, Bytes name) implements WatchFilter {}
 
     /** Whether the change matches this filter. */
     default boolean includes(Change change) {

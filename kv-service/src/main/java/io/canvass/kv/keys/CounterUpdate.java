@@ -15,7 +15,7 @@ import io.canvass.proto.kv.v1.Add;
 import jakarta.servlet.http.HttpServletRequest;
 
 /** Parses a counter update. Each option may be in the query or in the body, but not in both. */
-final class Addition {
+final class CounterUpdate {
     private static final String ADD = "add";
     private static final String MIN = "min";
     private static final String MAX = "max";
@@ -27,7 +27,7 @@ final class Addition {
     private final Add.Builder add = Add.newBuilder();
     private boolean hasAmount;
 
-    private Addition() {}
+    private CounterUpdate() {}
 
     /**
      * Returns the command without its key.
@@ -36,13 +36,13 @@ final class Addition {
      */
     static Add.Builder read(HttpServletRequest request) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), MEMBERS);
-        Addition addition = new Addition();
+        CounterUpdate update = new CounterUpdate();
         for (String name : MEMBERS) {
             query.text(name).ifPresent(text -> {
                 if (name.equals(TTL)) {
-                    addition.live("The query parameter 'ttl'", text);
+                    update.setTtl("The query parameter 'ttl'", text);
                 } else {
-                    addition.take(name, number(name, text));
+                    update.take(name, number(name, text));
                 }
             });
         }
@@ -51,12 +51,12 @@ final class Addition {
                 throw QueryParameters.invalid("Both the query and the body contain '" + name + "'; give one of them.");
             }
             if (name.equals(TTL)) {
-                addition.live("The body's member 'ttl'", json.text());
+                update.setTtl("The body's member 'ttl'", json.text());
             } else {
-                addition.take(name, json.number(Long.MIN_VALUE, Long.MAX_VALUE));
+                update.take(name, json.number(Long.MIN_VALUE, Long.MAX_VALUE));
             }
         });
-        return addition.sound();
+        return update.validated();
     }
 
     private void take(String name, long number) {
@@ -71,12 +71,12 @@ final class Addition {
         }
     }
 
-    private void live(String what, String text) {
+    private void setTtl(String what, String text) {
         Duration most = Duration.ofMillis(ApplyLimits.MAX_TTL_MILLIS);
         add.setTtlMillis(Durations.parse(what, text, Duration.ofMillis(1), most).toMillis());
     }
 
-    private Add.Builder sound() {
+    private Add.Builder validated() {
         if (!hasAmount) {
             throw QueryParameters.invalid("The request does not say what to add. Send {\"add\":1}, or ?add=1.");
         }

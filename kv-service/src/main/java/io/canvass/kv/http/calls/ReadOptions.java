@@ -20,7 +20,7 @@ import io.canvass.kv.http.request.QueryParameters;
  * @param maxLag for local reads, the maximum number of missing log entries
  * @param timeout the total time that the read may wait
  */
-public record ReadTerms(
+public record ReadOptions(
         Consistency consistency,
         OptionalLong revision,
         long minRevision,
@@ -37,28 +37,28 @@ public record ReadTerms(
             List.of(Consistency.PARAMETER, MAX_STALENESS, MAX_LAG, MIN_REVISION, REVISION, TIMEOUT);
 
     /** For streams, which do not read at a single revision. */
-    private static final List<String> BUT_REVISION =
+    private static final List<String> STREAM_PARAMETERS =
             PARAMETERS.stream().filter(name -> !name.equals(REVISION)).toList();
 
     private static final Duration LEAST = Duration.ofMillis(1);
     private static final Duration LONGEST_STALENESS = Duration.ofDays(365);
 
     /** The defaults for linearizable reads. */
-    public static ReadTerms plain(KvProperties settings) {
-        return new ReadTerms(
+    public static ReadOptions plain(KvProperties settings) {
+        return new ReadOptions(
                 Consistency.LINEARIZABLE, OptionalLong.empty(), 0, Optional.empty(), OptionalLong.empty(),
                 settings.request().timeout());
     }
 
     /** The defaults for endpoints that read local state. */
-    public static ReadTerms local(KvProperties settings) {
-        return new ReadTerms(
+    public static ReadOptions local(KvProperties settings) {
+        return new ReadOptions(
                 Consistency.LOCAL, OptionalLong.empty(), 0, Optional.empty(), OptionalLong.empty(), settings.request().timeout());
     }
 
     /** Returns the endpoint's own parameters plus all read parameters except {@link #REVISION}. */
-    public static List<String> butRevisionAnd(List<String> own) {
-        return Stream.concat(own.stream(), BUT_REVISION.stream()).toList();
+    public static List<String> streamParametersAnd(List<String> own) {
+        return Stream.concat(own.stream(), STREAM_PARAMETERS.stream()).toList();
     }
 
     /** Returns the endpoint's own parameters plus all read parameters. */
@@ -70,11 +70,11 @@ public record ReadTerms(
      * @param defaults used for absent parameters; its timeout is also the maximum
      * @throws ProblemException 400 {@code invalid-request}
      */
-    public static ReadTerms of(QueryParameters query, ReadTerms plain) {
+    public static ReadOptions of(QueryParameters query, ReadOptions defaults) {
         if (query.isEmpty()) {
-            return plain;
+            return defaults;
         }
-        Consistency consistency = Consistency.of(query, plain.consistency());
+        Consistency consistency = Consistency.of(query, defaults.consistency());
         Optional<Duration> maxStaleness = query.text(MAX_STALENESS)
                 .map(text -> Durations.parse(named(MAX_STALENESS), text, LEAST, LONGEST_STALENESS));
         OptionalLong maxLag = query.number(MAX_LAG, 0);
@@ -82,20 +82,20 @@ public record ReadTerms(
             requireAbsent(MAX_STALENESS, maxStaleness.isPresent());
             requireAbsent(MAX_LAG, maxLag.isPresent());
         }
-        return new ReadTerms(
+        return new ReadOptions(
                 consistency,
                 query.number(REVISION, 1),
                 query.number(MIN_REVISION, 1).orElse(0),
                 maxStaleness,
                 maxLag,
                 query.text(TIMEOUT)
-                        .map(text -> Durations.parse(named(TIMEOUT), text, LEAST, plain.timeout()))
-                        .orElse(plain.timeout()));
+                        .map(text -> Durations.parse(named(TIMEOUT), text, LEAST, defaults.timeout()))
+                        .orElse(defaults.timeout()));
     }
 
     /** Returns a copy that waits for at least this revision. */
-    public ReadTerms atLeast(long least) {
-        return new ReadTerms(consistency, revision, Math.max(minRevision, least), maxStaleness, maxLag, timeout);
+    public ReadOptions atLeast(long least) {
+        return new ReadOptions(consistency, revision, Math.max(minRevision, least), maxStaleness, maxLag, timeout);
     }
 
     private static void requireAbsent(String name, boolean present) {

@@ -10,10 +10,10 @@ import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.replica.Replication.Staleness;
 
 /** Reports the staleness of a local read, and rejects reads that are too stale. */
-final class Stalenesses {
+final class StalenessCheck {
     static final String HEADER = "Kv-Staleness";
 
-    private Stalenesses() {}
+    private StalenessCheck() {}
 
     /** For example {@code contact=41ms, lag=0}. A node that has just started reports {@code contact=never, lag=unknown}. */
     static String format(Staleness staleness) {
@@ -21,29 +21,29 @@ final class Stalenesses {
     }
 
     /** @throws ProblemException 503 {@code too-stale} */
-    static void requireWithin(ReadTerms terms, Staleness staleness) {
-        if (terms.maxStaleness().isPresent()) {
-            Duration most = terms.maxStaleness().get();
+    static void requireWithin(ReadOptions options, Staleness staleness) {
+        if (options.maxStaleness().isPresent()) {
+            Duration most = options.maxStaleness().get();
             OptionalLong contact = staleness.contactMillis();
             if (contact.isEmpty() || contact.getAsLong() > most.toMillis()) {
-                throw tooStale("This node " + heard(contact) + "; " + ReadTerms.MAX_STALENESS + " allows "
+                throw tooStale("This node " + heard(contact) + "; " + ReadOptions.MAX_STALENESS + " allows "
                         + Durations.format(most) + ".", staleness);
             }
         }
-        if (terms.maxLag().isPresent()) {
-            long most = terms.maxLag().getAsLong();
+        if (options.maxLag().isPresent()) {
+            long most = options.maxLag().getAsLong();
             OptionalLong lag = staleness.lag();
             if (lag.isEmpty() || lag.getAsLong() > most) {
                 throw tooStale(
-                        "This node " + missing(lag) + "; " + ReadTerms.MAX_LAG + " allows " + most + ".", staleness);
+                        "This node " + missing(lag) + "; " + ReadOptions.MAX_LAG + " allows " + most + ".", staleness);
             }
         }
     }
 
     /** The problem for a {@code min-revision} that was not reached in time. */
-    static ProblemException behind(ReadTerms terms, String node) {
-        return Problem.of(ProblemType.TOO_STALE, node + " did not reach revision " + terms.minRevision()
-                + " within " + Durations.format(terms.timeout()) + ". Nothing was read. Retry here or on another node, and"
+    static ProblemException behind(ReadOptions options, String node) {
+        return Problem.of(ProblemType.TOO_STALE, node + " did not reach revision " + options.minRevision()
+                + " within " + Durations.format(options.timeout()) + ". Nothing was read. Retry here or on another node, and"
                 + " check that the revision came from this cluster.")
                 .asException();
     }

@@ -13,7 +13,7 @@ import org.apache.catalina.connector.Connector;
  * Closes connections whose request headers take too long to arrive. Tomcat limits only each pause, so a client could keep a
  * connection for days by sending an occasional byte. A background thread checks periodically.
  */
-public final class SlowHeads implements AutoCloseable {
+public final class HeaderTimeouts implements AutoCloseable {
     /** The tag value in {@code kv.limit.refusals}. */
     static final String LIMIT = "kv.request.head-timeout";
 
@@ -27,7 +27,7 @@ public final class SlowHeads implements AutoCloseable {
             1, task -> Thread.ofPlatform().name("kv-slow-heads").daemon(true).unstarted(task));
 
     /** @param limit the time from the first to the last header byte; the connection closes at most a second after that */
-    public SlowHeads(Duration limit, MeterRegistry registry) {
+    public HeaderTimeouts(Duration limit, MeterRegistry registry) {
         this.limit = limit;
         this.registry = registry;
     }

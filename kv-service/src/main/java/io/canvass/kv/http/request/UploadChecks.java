@@ -14,7 +14,7 @@ import jakarta.servlet.http.HttpServletRequest;
  * Detects uploads that the client has altered: {@code curl -F} wraps a file in a form, and {@code curl -d @FILE} removes its
  * line ends. {@code Content-Type} alone is not enough, because {@code curl --data-binary} labels an unchanged file as a form.
  */
-public final class SentFiles {
+public final class UploadChecks {
     /** Advice for error messages. */
     public static final String KEEP_LINES = "curl -d @FILE removes line ends; --data-binary @FILE keeps them.";
 
@@ -25,7 +25,7 @@ public final class SentFiles {
     /** The first bytes of gzip, Zstandard, xz, bzip2 and zip files. */
     private static final List<String> COMPRESSED = List.of("1f8b", "28b52ffd", "fd377a58", "425a68", "504b0304");
 
-    private SentFiles() {}
+    private UploadChecks() {}
 
     /**
      * Rejects a file that is wrapped in a multipart form.

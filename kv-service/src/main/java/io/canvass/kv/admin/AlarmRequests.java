@@ -20,10 +20,10 @@ import tools.jackson.core.JsonGenerator;
 
 /** {@code /v1/alarms}: lists and clears the alarms of all members. */
 @Component
-final class AlarmsController implements Endpoints {
+final class AlarmRequests implements Endpoints {
     private final AdminCalls calls;
 
-    AlarmsController(AdminCalls calls) {
+    AlarmRequests(AdminCalls calls) {
         this.calls = calls;
     }
 
@@ -35,7 +35,7 @@ final class AlarmsController implements Endpoints {
     }
 
     private void list(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        MemberRequests.requireNoParameters(request);
+        MemberRequestParser.requireNoParameters(request);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
         List<Member> members = calls.alarms(false);
         send(request, response, KvJson.object(json -> {
@@ -45,7 +45,7 @@ final class AlarmsController implements Endpoints {
     }
 
     private void disarm(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        MemberRequests.bare(request, List.of());
+        MemberRequestParser.bare(request, List.of());
         List<Member> members = calls.alarms(true);
         send(request, response, KvJson.object(json -> {
             alarms(json, "disarmed", members, Member::disarmed);

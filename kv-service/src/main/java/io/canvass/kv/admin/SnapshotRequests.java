@@ -25,10 +25,10 @@ import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Callers;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
-import io.canvass.kv.http.request.OwnThread;
+import io.canvass.kv.http.request.LongWork;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.SentFiles;
+import io.canvass.kv.http.request.UploadChecks;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.Need;
 import io.canvass.kv.store.Right;
@@ -40,7 +40,7 @@ import tools.jackson.core.JsonGenerator;
 
 /** {@code GET /v1/snapshot} and {@code POST /v1/snapshot/verify}. */
 @Component
-final class Snapshots implements Endpoints {
+final class SnapshotRequests implements Endpoints {
     private static final String VERIFY_LIMIT_PROPERTY = "kv.backup.max-verify-size";
     private static final DateTimeFormatter FILE_TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -52,7 +52,7 @@ final class Snapshots implements Endpoints {
     private final ClusterCalls cluster;
     private final Security security;
 
-    Snapshots(Backups backups, ClusterCalls cluster, Security security) {
+    SnapshotRequests(Backups backups, ClusterCalls cluster, Security security) {
         this.backups = backups;
         this.cluster = cluster;
         this.security = security;
@@ -73,7 +73,7 @@ final class Snapshots implements Endpoints {
         Consistency had = cluster.awaitFreshness(consistency);
         // Check again, so that the rights are as fresh as the data.
         security.require(Callers.of(request, security), Need.of(Right.BACKUP));
-        OwnThread.call("kv-snapshot", () -> {
+        LongWork.call("kv-snapshot", () -> {
             try (Backups.Backup backup = backups.begin()) {
                 describe(request, response, had, backup);
                 // Tomcat would drop the body for HEAD, but the whole snapshot would still be read.
@@ -119,8 +119,8 @@ final class Snapshots implements Endpoints {
     /** Checks a snapshot without keeping it. */
     private void verify(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        RequestHeaders.requireKeepable(request);
-        SnapshotCheck.Verified verified = OwnThread.call("kv-snapshot-verify", () -> read(request));
+        RequestHeaders.requirePlainBody(request);
+        SnapshotCheck.Verified verified = LongWork.call("kv-snapshot-verify", () -> read(request));
         if (!Digests.matches(request, verified.sha256())) {
             throw invalid("its SHA-256 is " + Digests.format(verified.sha256()) + ", which does not match the header "
                     + Digests.HEADER + "; the snapshot is intact, but it is a different one");
@@ -154,12 +154,12 @@ final class Snapshots implements Endpoints {
         upload.mark(START_BYTES);
         byte[] start = upload.readNBytes(START_BYTES);
         upload.reset();
-        SentFiles.requireNoForm(request, start);
+        UploadChecks.requireNoForm(request, start);
         if (SnapshotFormat.hasLostLineEnds(start)) {
             throw QueryParameters.invalid("The snapshot arrived without its line ends, so it was not checked; the file itself"
-                    + " may be valid. " + SentFiles.KEEP_LINES);
+                    + " may be valid. " + UploadChecks.KEEP_LINES);
         }
-        if (SentFiles.isCompressed(start)) {
+        if (UploadChecks.isCompressed(start)) {
             throw QueryParameters.invalid("The body is a compressed file, so it was not checked; the snapshot in it may be valid."
                     + " Decompress it, and send it again.");
         }
