@@ -31,6 +31,7 @@ import org.openapitools.client.model.TakeLockRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
 /** A client that compiles, and returns what a node answers. */
 class GeneratedClientIT {
@@ -83,7 +84,7 @@ class GeneratedClientIT {
         assertThat(cluster.getCluster().getMembers()).hasSize(1);
         Member member = Objects.requireNonNull(cluster.getMembers().getMembers()).getFirst();
         assertThat(cluster.getMember(member.getId()).getVoter()).isTrue();
-        assertThat(new OperationsApi(client).getVersion()).containsKeys("version", "java");
+        assertThat(new OperationsApi(client).getVersion()).asInstanceOf(MAP).containsKeys("version", "java");
         assertThat(new OperationsApi(client).getAlarms().getAlarms()).isEmpty();
     }
 

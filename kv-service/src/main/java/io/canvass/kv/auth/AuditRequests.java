@@ -23,8 +23,6 @@ import tools.jackson.core.JsonGenerator;
 /** {@code GET /v1/audit?after=…}: lists this node's recent audit entries, oldest first. */
 @Component
 final class AuditRequests implements Endpoints {
-    private static final long MOST = 999_999_999_999_999L;
-
     private final AuditLog audit;
     private final ClusterCalls cluster;
 
@@ -40,7 +38,7 @@ final class AuditRequests implements Endpoints {
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of("after", "limit"));
-        long after = query.count("after", 0, MOST);
+        long after = query.number("after", 0).orElse(0);
         int limit = Pages.limit(query);
         AuditLog.Page page = audit.page(after, limit);
         Replies.stamp(request, response, cluster.view());

@@ -16,7 +16,7 @@ public final class MemberForms {
 
     /** {@code host:port}; an IPv6 address in brackets. */
     public static boolean isAddress(String text) {
-        return voter("m@" + text).map(Voter::address).filter(text::equals).isPresent();
+        return voter("m@" + text).filter(voter -> voter.address().equals(text) && !HostNames.isWildcard(voter.host())).isPresent();
     }
 
     /** The base URL of an HTTP API, without a slash at its end; empty if the text is none. */

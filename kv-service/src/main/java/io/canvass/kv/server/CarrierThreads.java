@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
  * <p>A platform thread periodically starts a virtual thread. If that thread does not run in time, the scheduler gets more
  * carriers until they are idle again. This covers every native call and adds no cost to requests.
  */
-public final class CarrierThreads implements AutoCloseable {
+final class CarrierThreads implements AutoCloseable {
     private static final String JDK_LIMIT = "jdk.virtualThreadScheduler.maxPoolSize";
     /** The JDK's default. It is higher than the limit on concurrent reads ({@code StoreReads.MAX_READS}). */
     private static final int DEFAULT_JDK_LIMIT = 256;
@@ -33,7 +33,7 @@ public final class CarrierThreads implements AutoCloseable {
     private final Thread watcher = Thread.ofPlatform().name("kv-carriers").daemon(true).unstarted(this::watch);
     private long starvedNanos = System.nanoTime();
 
-    public void start() {
+    void start() {
         watcher.start();
     }
 

@@ -26,7 +26,7 @@ abstract sealed class Subscription permits ChangeSignal, Buffer {
         from = revision;
     }
 
-    /** Further filters a change that matches the filter. */
+    /** Whether to deliver a change that has already matched the key filter. */
     abstract boolean wants(Change change);
 
     /**

@@ -17,7 +17,7 @@ import io.canvass.kv.store.StoreException;
  * caught up, and then subscribes to the hub. It reads the remaining gap from history and all later changes from its
  * buffer. Not thread-safe.
  */
-public final class Watch implements AutoCloseable {
+final class Watch implements AutoCloseable {
     /** The size of a history page, which bounds the memory used while catching up. */
     private static final long PAGE_BYTES = 64L << 10;
 
@@ -41,7 +41,7 @@ public final class Watch implements AutoCloseable {
     private boolean ended;
 
     /** The kinds of change that a watch can select. */
-    public enum Kind {
+    enum Kind {
         PUT,
         DELETE,
         QUEUE;
@@ -55,7 +55,7 @@ public final class Watch implements AutoCloseable {
         }
 
         /** All changes to keys. */
-        public static final Set<Kind> OF_KEYS = Set.of(PUT, DELETE);
+        static final Set<Kind> OF_KEYS = Set.of(PUT, DELETE);
     }
 
     Watch(WatchHub hub, KvQueries queries, Buffer buffer, long from) {
@@ -74,7 +74,7 @@ public final class Watch implements AutoCloseable {
     }
 
     /** Waits for the next signal. Returns {@link WatchResult.Quiet} early after a history page with no matching change. */
-    public WatchResult next(long timeoutNanos) throws InterruptedException {
+    WatchResult next(long timeoutNanos) throws InterruptedException {
         if (read.isEmpty() && isCatchingUp()) {
             if (hub.isClosed()) {
                 return ended(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN));
@@ -128,12 +128,12 @@ public final class Watch implements AutoCloseable {
      * The revision up to which {@link #next} has returned all changes. It may be reported as progress once they are
      * sent. It never decreases.
      */
-    public long through() {
+    long through() {
         return takenThrough;
     }
 
     /** Whether {@link #next} would return something at once. */
-    public boolean hasNext() {
+    boolean hasNext() {
         return !read.isEmpty() || isCatchingUp() || !buffer.isIdle();
     }
 

@@ -3,7 +3,7 @@ package io.canvass.kv.watch;
 import java.util.concurrent.atomic.LongAdder;
 
 /** Counters for watch metrics. Thread-safe. */
-public final class WatchCounts {
+final class WatchCounts {
     private final LongAdder events = new LongAdder();
     private final LongAdder lagging = new LongAdder();
     private final LongAdder compacted = new LongAdder();
@@ -34,27 +34,27 @@ public final class WatchCounts {
     }
 
     /** Revisions delivered, summed over all streams. */
-    public long events() {
+    long events() {
         return events.sum();
     }
 
     /** Streams that were read too slowly. */
-    public long laggingEnds() {
+    long laggingEnds() {
         return lagging.sum();
     }
 
     /** Streams that ended because their next revision was compacted. */
-    public long compactedEnds() {
+    long compactedEnds() {
         return compacted.sum();
     }
 
     /** Streams that the node ended when it stopped, or could not read its state. */
-    public long goodbyeEnds() {
+    long goodbyeEnds() {
         return goodbyes.sum();
     }
 
     /** Watches and waits rejected because too many were open. */
-    public long refusals() {
+    long refusals() {
         return refused.sum();
     }
 }

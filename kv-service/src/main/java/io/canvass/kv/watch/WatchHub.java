@@ -104,7 +104,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      * @throws StoreException if the state cannot be read
      */
-    public Watch watch(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
+    Watch watch(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
         Watch watch = watchLater(filter, kinds, previous, from);
         try {
             watch.begin();
@@ -119,7 +119,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * Like {@link #watch}, but reads and buffers nothing until first used, for callers that send other data first. The
      * watch ends if its revision is compacted meanwhile.
      */
-    public Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
+    Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
         admit();
         return new Watch(this, queries, new Buffer(filter, kinds, previous, limits), from);
     }
@@ -364,7 +364,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         return limits;
     }
 
-    public WatchCounts counts() {
+    WatchCounts counts() {
         return counts;
     }
 

@@ -8,10 +8,10 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
 /** Publishes the watch metrics. */
-public final class WatchMeters implements MeterBinder {
+final class WatchMeters implements MeterBinder {
     private final WatchHub hub;
 
-    public WatchMeters(WatchHub hub) {
+    WatchMeters(WatchHub hub) {
         this.hub = hub;
     }
 

@@ -130,6 +130,11 @@ class TokensTest {
     }
 
     @Test
+    void theAuditLogCanBeReadAfterSequenceZero() {
+        assertThat(admin("GET", "/v1/audit?after=0", "").status()).isEqualTo(200);
+    }
+
+    @Test
     void anUnauthenticatedCallerLearnsNothingAboutTheCluster() {
         for (Wire.Reply reply : new Wire.Reply[] {http.get("/v1/kv/a"), http.get("/v1/cluster"), http.put("/v1/kv/a", "1")}) {
             assertThat(reply.status()).isEqualTo(401);

@@ -281,7 +281,7 @@ class BatchTest extends ApiTest {
         store.answerWritesBy(() -> CompletableFuture.failedFuture(new ReplicationException(Reason.NO_QUORUM, "It rains.")));
         Wire.Reply reply = imported(entries(0, 4, ""));
         assertProblem(reply, 503, "no-quorum");
-        assertThat(reply.json().path("detail").asString()).startsWith("In lines 1 to 4 the import ended: ");
+        assertThat(reply.json().path("detail").asString()).startsWith("In lines 1 to 4 the import stopped: ");
         assertThat(reply.json().path("line").asInt()).isEqualTo(1);
     }
 }

@@ -115,7 +115,8 @@ class TxnTest extends ApiTest {
         "{'if':[{'key':'a','revision':{'eq':1},'version':{'eq':2}}]}|if[0].version",
         "{'if':[{'key':'a','revision':{'is':1}}]}|if[0].revision", "{'if':[{'key':'a','exists':'yes'}]}|if[0].exists",
         "{'if':[{'key':'a','lease':{'eq':'07'}}]}|if[0].lease.eq", "{'unless':[]}|unless", "{'if':[],'if':[]}|if",
-        "{}|nothing", "[]|object", "7|object", "{'if':[|JSON", "{'if':[{'key':'a','exists':true}]} x|JSON", "{'if':[{'key':'a','exists':true}]}{}|behind",
+        "{}|empty transaction", "[]|object", "7|object", "{'if':[|JSON", "{'if':[{'key':'a','exists':true}]} x|JSON",
+        "{'if':[{'key':'a','exists':true}]}{}|nothing after",
         "{'then':[{'put':{'key':'a','value':''}},{'delete':{'key':'a'}}]}|then[0]",
         "{'then':[{'put':{'key':'a/1','value':''}},{'delete':{'prefix':'a'}}]}|at most once",
         "{'then':[{'delete':{'prefix':'a'}},{'delete':{'start':'aa','end':'b'}}]}|at most once"

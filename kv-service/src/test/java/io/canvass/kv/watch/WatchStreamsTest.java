@@ -289,11 +289,11 @@ class WatchStreamsTest {
     @ParameterizedTest
     @CsvSource({
         "'', not specified", "key=a&prefix=b, in several ways", "key=, is empty", "prefix=a&prefix64=YQ, Both 'prefix'",
-        "start=b&end=b, not after the start", "prefix64=*, not base64url", "prefix=&events=gone, It can be put",
+        "start=b&end=b, not after the start", "prefix64=*, not base64url", "prefix=&events=gone, It must be 'put'",
         "prefix=&from-revision=0, from 1", "prefix=&from-revision=3&initial=true, Both initial",
         "prefix=&initial=maybe, true or false", "prefix=&revision=4, is not known",
         "prefix=&consistency=strong, 'linearizable, lease or local'", "prefix=&min-revision=0, from 1",
-        "prefix=&consistency=linearizable&max-lag=3, bounds a read with consistency=local"
+        "prefix=&consistency=linearizable&max-lag=3, requires consistency=local"
     })
     void invalidParametersAre400WithAReason(String query, String why) {
         Wire.Reply reply = http.get(query.isEmpty() ? "/v1/watch" : url(query));

@@ -112,7 +112,7 @@ class FreshnessTest extends ApiTest {
             assertProblem(reply, 503, "too-stale");
             assertNoOutcome(reply);
             assertThat(reply.json().path("retryable").asBoolean()).isTrue();
-            assertThat(reply.json().path("detail").asString()).contains("kv-1 has not come to revision 6 within 20ms");
+            assertThat(reply.json().path("detail").asString()).contains("kv-1 did not reach revision 6 within 20ms");
         }
     }
 
