@@ -18,6 +18,7 @@ import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.tracing.Spans;
@@ -35,7 +36,7 @@ import org.springframework.stereotype.Component;
  * <p>HEAD runs the GET handler, and Tomcat drops the body.
  */
 @Component
-final class KvRoutes {
+final class KvRoutes implements PendingReply.Handler {
     private static final String UNKNOWN_TEMPLATE = "UNKNOWN";
     private static final String NOT_FOUND_TEMPLATE = "NOT_FOUND";
 
@@ -93,52 +94,93 @@ final class KvRoutes {
 
     private void timed(
             String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
-        long startNanos = System.nanoTime();
-        Access admitted = null;
-        try {
-            if (isData(endpoint, request)) {
-                rates.admit(request);
-                KeyPath.requireNoParameters(path);
-            }
-            Endpoint found = endpoint.orElseThrow(KvRoutes::notFound);
-            String method = handlerMethod(request);
-            Endpoint.@Nullable Handler handler = found.handlers().get(method);
-            if (handler == null) {
-                answerOtherMethod(found, request, response);
-                return;
-            }
-            Access access = Objects.requireNonNull(found.access().get(method));
-            Call call = found.isControl() ? gate.admitControl(request, access) : gate.admit(request, access);
-            admitted = access;
-            if (found.isControl() || Routing.takes(request, response, cluster)) {
-                handle(handler, call, request, response);
-            }
-        } catch (IOException | ProblemException e) {
-            problems.answer(request, response, e);
-        } catch (RuntimeException e) {
-            boolean begun = response.isCommitted();
-            problems.answer(request, response, e);
-            if (begun) {
-                // Rethrowing makes Tomcat close the connection, so the client sees that the response is incomplete.
-                throw e;
-            }
-        } finally {
-            if (admitted != null) {
-                gate.answered(request, admitted, response.getStatus());
-            }
-            String template = uriTag(endpoint, request);
-            timers.record(request.getMethod(), template, response.getStatus(), System.nanoTime() - startNanos);
-        }
+        new Exchange(path, endpoint, request, response).finish();
     }
 
-    /** Binds the caller to this thread, so that the handler's reads and writes are checked against its rights. */
-    private static void handle(
-            Endpoint.Handler handler, Call call, HttpServletRequest request, HttpServletResponse response)
-            throws IOException {
-        ScopedValue.where(Call.CURRENT, call).<@Nullable Void, IOException>call(() -> {
-            handler.handle(request, response);
-            return null;
-        });
+    @Override
+    public PendingReply begin(HttpServletRequest request, HttpServletResponse response) {
+        String path = RawPath.of(request);
+        Exchange exchange = new Exchange(path, find(path, request), request, response);
+        return new PendingReply(exchange.reply.ready(), exchange::isInMemory, exchange::finish);
+    }
+
+    /** One request. Creating it checks the rate limit and the caller's rights, and starts the handler. */
+    private final class Exchange {
+        private final long startNanos = System.nanoTime();
+        private final String template;
+        private final HttpServletRequest request;
+        private final HttpServletResponse response;
+        private PendingReply reply = PendingReply.DONE;
+        private @Nullable Admitted admitted;
+
+        /** @param caller makes the caller known to every read and write of the handler */
+        private record Admitted(Access access, ScopedValue.Carrier caller) {}
+
+        Exchange(String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
+            this.template = uriTag(endpoint, request);
+            this.request = request;
+            this.response = response;
+            try {
+                if (isData(endpoint, request)) {
+                    rates.admit(request);
+                    KeyPath.requireNoParameters(path);
+                }
+                start(endpoint.orElseThrow(KvRoutes::notFound));
+            } catch (IOException | RuntimeException | Error e) {
+                reply = PendingReply.after(reply.ready(), () -> {
+                    throw e;
+                });
+            }
+        }
+
+        private void start(Endpoint endpoint) throws IOException {
+            String method = handlerMethod(request);
+            Endpoint.@Nullable Handler handler = endpoint.handlers().get(method);
+            if (handler == null) {
+                answerOtherMethod(endpoint, request, response);
+                return;
+            }
+            Access access = Objects.requireNonNull(endpoint.access().get(method));
+            Call call = endpoint.isControl() ? gate.admitControl(request, access) : gate.admit(request, access);
+            ScopedValue.Carrier caller = ScopedValue.where(Call.CURRENT, call);
+            admitted = new Admitted(access, caller);
+            if (endpoint.isControl() || Routing.takes(request, response, cluster)) {
+                reply = handler instanceof PendingReply.Handler staged
+                        ? caller.call(() -> staged.begin(request, response))
+                        : PendingReply.blocking(() -> handler.handle(request, response));
+            }
+        }
+
+        boolean isInMemory() {
+            return admitted == null || admitted.caller().call(reply.inMemory()::getAsBoolean);
+        }
+
+        void finish() {
+            try {
+                if (admitted == null) {
+                    reply.finish().run();
+                } else {
+                    admitted.caller().call(() -> {
+                        reply.finish().run();
+                        return true;
+                    });
+                }
+            } catch (IOException | ProblemException e) {
+                problems.answer(request, response, e);
+            } catch (RuntimeException | Error e) {
+                boolean begun = response.isCommitted();
+                problems.answer(request, response, e instanceof RuntimeException failure ? failure : new IllegalStateException(e));
+                if (begun) {
+                    // Tomcat then closes the connection, so that the client cannot mistake the response for a complete one.
+                    throw e;
+                }
+            } finally {
+                if (admitted != null) {
+                    gate.answered(request, admitted.access(), response.getStatus());
+                }
+                timers.record(request.getMethod(), template, response.getStatus(), System.nanoTime() - startNanos);
+            }
+        }
     }
 
     private static List<String> allowed(Endpoint endpoint) {

@@ -74,7 +74,7 @@ public final class HttpCertificates {
     }
 
     /** Sockets without a client certificate. */
-    static SocketFactory sockets(TestAuthority... trusted) {
+    public static SocketFactory sockets(TestAuthority... trusted) {
         return sockets(new KeyManager[0], trusted);
     }
 
