@@ -144,7 +144,8 @@ final class MemberRequestParser {
     }
 
     private static Optional<String> address(JsonBody body) {
-        return body.text(ADDRESS, "host:port of a peer port that other members can reach, not a wildcard such as 0.0.0.0", MemberForms::isAddress);
+        return body.text(ADDRESS, "host:port of a peer port that other members can reach, not a wildcard such as 0.0.0.0",
+                MemberForms::isAddress);
     }
 
     /** An empty string removes the URL. */

@@ -70,7 +70,8 @@ final class Batches implements Endpoints {
             response.setContentType(NdjsonLines.MEDIA_TYPE);
             response.setHeader("X-Content-Type-Options", "nosniff");
             BatchOperations operations = new BatchOperations(settings, protection);
-            new BatchRun(cluster, queries, operations, settings.request().maxSize().toBytes(), key, lines, replies::count, response.getOutputStream()).run();
+            long maxBytes = settings.request().maxSize().toBytes();
+            new BatchRun(cluster, queries, operations, maxBytes, key, lines, replies::count, response.getOutputStream()).run();
         }
     }
 }

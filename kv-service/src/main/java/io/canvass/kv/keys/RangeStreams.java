@@ -160,8 +160,8 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     }
 
     private ProblemException tooMany() {
-        return Problem.of(ProblemType.OVERLOADED, maxOpen + " ranges are being streamed from this node, which is the limit (" + MAX_OPEN_PROPERTY + "). Nothing was read. Retry later, use another node,"
-                        + " or read in pages.")
+        return Problem.of(ProblemType.OVERLOADED, maxOpen + " ranges are being streamed from this node, which is the limit ("
+                        + MAX_OPEN_PROPERTY + "). Nothing was read. Retry later, use another node, or read in pages.")
                 .withMembers(json -> {
                     json.writeNumberProperty("limit", maxOpen);
                     json.writeStringProperty("property", MAX_OPEN_PROPERTY);

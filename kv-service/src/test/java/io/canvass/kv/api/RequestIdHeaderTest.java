@@ -35,7 +35,7 @@ class RequestIdHeaderTest extends ApiTest {
     }
 
     @Test
-    void otherEndpointsReturnTheIdToo() {
+    void springEndpointsReturnTheIdToo() {
         assertThat(http.get("/v3/api-docs", "X-Request-Id: shop-44").header("X-Request-Id")).contains("shop-44");
     }
 

@@ -116,7 +116,8 @@ public final class NdjsonLines {
 
     private ProblemException tooLong() {
         return Problem.of(ProblemType.BODY_TOO_LARGE, "Line " + number + " is longer than " + maxLineBytes
-                        + " bytes, including whitespace and escapes. This line and the following lines were not processed. " + UploadChecks.KEEP_LINES)
+                        + " bytes, including whitespace and escapes. This line and the following lines were not processed. "
+                        + UploadChecks.KEEP_LINES)
                 .withMembers(json -> json.writeNumberProperty("limit", maxLineBytes))
                 .asException();
     }

@@ -98,7 +98,8 @@ public final class QueryParameters {
         }
         long number = NUMBER.matcher(text).matches() ? Long.parseLong(text) : -1;
         if (number < least) {
-            throw invalid("The query parameter '" + name + "' is '" + Excerpt.of(text) + "'. It must be a whole number from " + least + " to " + MAX_NUMBER + ".");
+            throw invalid("The query parameter '" + name + "' is '" + Excerpt.of(text)
+                    + "'. It must be a whole number from " + least + " to " + MAX_NUMBER + ".");
         }
         return OptionalLong.of(number);
     }
