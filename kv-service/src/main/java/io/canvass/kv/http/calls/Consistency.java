@@ -39,11 +39,11 @@ public enum Consistency {
     }
 
     /**
-     * @param defaults the level to use if the parameter is absent
+     * @param fallback the level to use if the parameter is absent
      * @throws ProblemException 400 {@code invalid-request} for an unknown level
      */
-    static Consistency of(QueryParameters query, Consistency plain) {
-        String word = query.text(PARAMETER).orElse(plain.word);
+    static Consistency of(QueryParameters query, Consistency fallback) {
+        String word = query.text(PARAMETER).orElse(fallback.word);
         for (Consistency consistency : values()) {
             if (consistency.word.equals(word)) {
                 return consistency;
