@@ -112,7 +112,7 @@ public final class KvJson {
         versions(json, item);
     }
 
-    /** Each folder ends with the separator. Folders that are not UTF-8 go into {@code folders64} as base64url. */
+    /** Each folder ends with the separator. Folders that are not UTF-8 are listed separately, as base64url. */
     public static void folders(JsonGenerator json, List<Bytes> folders) {
         List<Bytes> binary = new ArrayList<>();
         json.writeArrayPropertyStart("folders");
