@@ -6,8 +6,8 @@ import java.util.List;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
+import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.http.json.SmallJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
@@ -23,7 +23,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** {@code POST /v1/compact} (KV-API.md, section 7): history below a revision goes, for good. */
+/** {@code POST /v1/compact}: permanently deletes the history below a revision. */
 @Component
 final class Compactions implements Endpoints {
     private static final String REVISION = "revision";
@@ -41,9 +41,9 @@ final class Compactions implements Endpoints {
 
     private void compact(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        RequestHeaders.requireKeepable(request);
+        RequestHeaders.requirePlainBody(request);
         long[] revision = {0};
-        SmallJson.read(request, List.of(REVISION), (_, json) -> {
+        JsonBody.read(request, List.of(REVISION), (_, json) -> {
             long number = json.number(Long.MIN_VALUE, Long.MAX_VALUE);
             if (number < 1) {
                 throw QueryParameters.invalid("The body's member 'revision' is " + number + "; revisions begin at 1.");
@@ -66,7 +66,7 @@ final class Compactions implements Endpoints {
                 }));
             }
             case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            default -> throw new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
         }
     }
 }

@@ -8,9 +8,9 @@ import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.store.Right;
@@ -20,19 +20,15 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code GET /v1/audit?after=…}: the newest changes and refusals of this node, oldest first. */
+/** {@code GET /v1/audit?after=…}: lists this node's recent audit entries, oldest first. */
 @Component
 final class AuditRequests implements Endpoints {
-    private static final long MOST = 999_999_999_999_999L;
-
     private final AuditLog audit;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
 
-    AuditRequests(AuditLog audit, ClusterCalls cluster, ApiLimits limits) {
+    AuditRequests(AuditLog audit, ClusterCalls cluster) {
         this.audit = audit;
         this.cluster = cluster;
-        this.limits = limits;
     }
 
     @Override
@@ -42,8 +38,8 @@ final class AuditRequests implements Endpoints {
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of("after", "limit"));
-        long after = query.count("after", 0, MOST);
-        int limit = (int) query.count("limit", limits.defaultPageItems(), limits.maxPageItems());
+        long after = query.number("after", 0).orElse(0);
+        int limit = Pages.limit(query);
         AuditLog.Page page = audit.page(after, limit);
         Replies.stamp(request, response, cluster.view());
         response.setHeader("Cache-Control", "no-store");

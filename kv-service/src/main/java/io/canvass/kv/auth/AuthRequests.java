@@ -21,10 +21,10 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Caller;
@@ -55,8 +55,8 @@ import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
 /**
- * {@code /v1/auth}: roles, tokens and certificates. All that changes them is an entry of the log, and judged there. What is
- * listed is as the leader has it, not older.
+ * {@code /v1/auth}: manages roles, tokens and certificates. Changes go through the log and are authorized when applied.
+ * Listings are linearizable.
  */
 @Component
 final class AuthRequests implements Endpoints {
@@ -66,23 +66,21 @@ final class AuthRequests implements Endpoints {
     private static final String ROTATE = "/rotate";
     private static final String LIMIT = "limit";
     private static final String AFTER = "after";
-    private static final Duration LEAST_TTL = Duration.ofSeconds(1);
-    private static final Duration MOST_TTL = Duration.ofDays(3650);
-    /** So long the secret before counts if the request does not say. */
+    private static final Duration MIN_TTL = Duration.ofSeconds(1);
+    private static final Duration MAX_TTL = Duration.ofDays(3650);
+    /** How long the previous secret stays valid by default. */
     private static final Duration OVERLAP = Duration.ofDays(1);
 
     private static final Access ADMIN = Access.to(Right.ADMIN);
 
     private final ClusterCalls cluster;
     private final Security security;
-    private final ApiLimits limits;
     private final LastAdmin lastAdmin;
     private final SecureRandom random = new SecureRandom();
 
-    AuthRequests(ClusterCalls cluster, Security security, ApiLimits limits) {
+    AuthRequests(ClusterCalls cluster, Security security) {
         this.cluster = cluster;
         this.security = security;
-        this.limits = limits;
         this.lastAdmin = new LastAdmin(cluster, security);
     }
 
@@ -153,7 +151,7 @@ final class AuthRequests implements Endpoints {
             BiConsumer<JsonGenerator, T> write)
             throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(LIMIT, AFTER));
-        int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
+        int limit = Pages.limit(query);
         String after = query.text(AFTER).orElse("");
         AuthState state = fresh();
         List<T> found = all.apply(state)
@@ -175,7 +173,7 @@ final class AuthRequests implements Endpoints {
         });
     }
 
-    /** As the leader had it when this was asked; and the caller is an admin by that, too. */
+    /** Returns the latest committed rights, after checking that the caller is still an admin. */
     private AuthState fresh() {
         cluster.awaitFreshness(Consistency.LINEARIZABLE);
         security.requireCurrent(Need.of(Right.ADMIN));
@@ -238,7 +236,7 @@ final class AuthRequests implements Endpoints {
 
     private void makeToken(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        requireNotKept(request, "If its answer is lost, revoke the token and make another one.");
+        requireNoIdempotencyKey(request, "If the response is lost, revoke the token and create a new one.");
         AuthJson.Wanted wanted = AuthJson.wanted(request, List.of("name", "roles", "ttl"));
         String name = wanted.name().orElseThrow(() -> QueryParameters.invalid("The body must have the member 'name'."));
         requireName(name);
@@ -261,11 +259,11 @@ final class AuthRequests implements Endpoints {
         });
     }
 
-    /** @param otherwise what to do when the answer is lost */
-    private static void requireNotKept(HttpServletRequest request, String otherwise) {
+    /** @param otherwise advice for when the response is lost */
+    private static void requireNoIdempotencyKey(HttpServletRequest request, String otherwise) {
         if (request.getHeader("Idempotency-Key") != null) {
-            throw QueryParameters.invalid("A token is shown once and kept nowhere, so the answer cannot be given again: send the"
-                    + " request without Idempotency-Key. " + otherwise);
+            throw QueryParameters.invalid("A token is shown once and never stored, so the response cannot be replayed. Send"
+                    + " the request without Idempotency-Key. " + otherwise);
         }
     }
 
@@ -274,10 +272,10 @@ final class AuthRequests implements Endpoints {
         String name = path.substring(TOKENS.length() + 1, path.length() - ROTATE.length());
         requireName(name);
         QueryParameters.parse(request.getQueryString(), List.of());
-        requireNotKept(request, "If its answer is lost, rotate the token again.");
+        requireNoIdempotencyKey(request, "If the response is lost, rotate the token again.");
         AuthJson.Rotation wanted = AuthJson.rotation(request);
         Duration overlap = wanted.overlap()
-                .map(text -> Durations.parse("The body's member 'overlap'", text, Duration.ZERO, MOST_TTL))
+                .map(text -> Durations.parse("The body's member 'overlap'", text, Duration.ZERO, MAX_TTL))
                 .orElse(OVERLAP);
         long expires = existing(fresh(), TOKENS, name).expiresMillis();
         long until = System.currentTimeMillis() + overlap.toMillis();
@@ -320,7 +318,10 @@ final class AuthRequests implements Endpoints {
         changed(request, response, name, result, state);
     }
 
-    /** While a member is of an earlier release, without what that does not know: a name is enough for it to tell principals apart. */
+    /**
+     * Retries without {@code own_leases} if a member runs a release that lacks the field. Such releases identify principals
+     * by name only.
+     */
     private Result put(PrincipalPut put, Problem.Repeat repeat) {
         try {
             return change(Command.newBuilder().setPrincipalPut(put.toBuilder().setOwnLeases(true)).build(), repeat);
@@ -335,7 +336,7 @@ final class AuthRequests implements Endpoints {
     private static long expiry(Optional<String> ttl) {
         return ttl
                 .map(text -> System.currentTimeMillis()
-                        + Durations.parse("The body's member 'ttl'", text, LEAST_TTL, MOST_TTL).toMillis())
+                        + Durations.parse("The body's member 'ttl'", text, MIN_TTL, MAX_TTL).toMillis())
                 .orElse(0L);
     }
 
@@ -382,8 +383,8 @@ final class AuthRequests implements Endpoints {
     /** @throws ProblemException 400 {@code invalid-request} */
     private static void requireName(String name) {
         if (!AuthValidity.isName(name)) {
-            throw QueryParameters.invalid("A role, a token or a certificate is named by 1 to 63 letters, digits, '.', '_' or '-',"
-                    + " the first a letter or digit.");
+            throw QueryParameters.invalid("The name of a role, token or certificate must be 1 to 63 letters, digits, '.', '_'"
+                    + " or '-', and start with a letter or digit.");
         }
     }
 

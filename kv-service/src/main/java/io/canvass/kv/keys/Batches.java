@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.KeysInFlight;
@@ -12,42 +13,38 @@ import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** {@code POST /v1/batch} (KV-API.md, section 6): single operations, one on a line, each of which succeeds or fails by itself. */
+/** {@code POST /v1/batch}: runs one operation per line. Each succeeds or fails independently. */
 @Component
 final class Batches implements Endpoints {
     private final KvQueries queries;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WriteLimits bounds;
-    private final Protection protection;
+    private final KvProperties settings;
+    private final ProtectedPrefixes protection;
     private final KeysInFlight inFlight;
     private final ProblemReplies replies;
 
     Batches(
             KvQueries queries,
             ClusterCalls cluster,
-            ApiLimits limits,
-            WriteLimits bounds,
-            Protection protection,
+            KvProperties settings,
+            ProtectedPrefixes protection,
             KeysInFlight inFlight,
             ProblemReplies replies) {
         this.queries = queries;
         this.cluster = cluster;
-        this.limits = limits;
-        this.bounds = bounds;
+        this.settings = settings;
         this.protection = protection;
         this.inFlight = inFlight;
         this.replies = replies;
@@ -60,20 +57,21 @@ final class Batches implements Endpoints {
 
     private void post(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        RequestHeaders.requireKeepable(request);
-        if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("If-Match and If-None-Match are of one key. In a batch each line has its own"
-                    + " ifRevision or ifExists.");
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
+            throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. In a batch, use ifRevision or"
+                    + " ifExists on each line.");
         }
-        NdjsonLines.requireType(request);
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_NDJSON);
         Optional<ByteString> key = IdempotencyKeys.of(request);
         try (KeysInFlight.Hold _ = inFlight.hold(key)) {
-            NdjsonLines lines = new NdjsonLines(request, limits);
+            NdjsonLines lines = new NdjsonLines(request, settings);
             Replies.stamp(request, response, cluster.view());
             response.setContentType(NdjsonLines.MEDIA_TYPE);
             response.setHeader("X-Content-Type-Options", "nosniff");
-            BatchOperations operations = new BatchOperations(limits, protection);
-            new BatchRun(cluster, queries, operations, bounds.maxRequestBytes(), key, lines, replies::count, response.getOutputStream()).run();
+            BatchOperations operations = new BatchOperations(settings, protection);
+            long maxBytes = settings.request().maxSize().toBytes();
+            new BatchRun(cluster, queries, operations, maxBytes, key, lines, replies::count, response.getOutputStream()).run();
         }
     }
 }

@@ -14,8 +14,7 @@ import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
@@ -38,8 +37,8 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /**
- * Counters (KV-API.md, section 6). A counter is the key of its name, whose value is a decimal 64-bit number: a PUT sets it, a
- * watch sees it, and it may have a TTL.
+ * {@code /v1/counters}. A counter is an ordinary key whose value is a decimal 64-bit number. It can be set with PUT, watched
+ * and given a TTL.
  */
 @Component
 final class CounterRequests implements Endpoints {
@@ -47,12 +46,10 @@ final class CounterRequests implements Endpoints {
 
     private final KvQueries queries;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
 
-    CounterRequests(KvQueries queries, ClusterCalls cluster, ApiLimits limits) {
+    CounterRequests(KvQueries queries, ClusterCalls cluster) {
         this.queries = queries;
         this.cluster = cluster;
-        this.limits = limits;
     }
 
     @Override
@@ -72,7 +69,7 @@ final class CounterRequests implements Endpoints {
         response.setHeader("Kv-Store-Revision", Long.toString(lookup.revision()));
         StoredValue entry = lookup.value()
                 .orElseThrow(() -> Problem.of(ProblemType.KEY_NOT_FOUND, "There is no such counter at revision "
-                                + lookup.revision() + " of the store. Nothing was read. The first POST makes it, from 0.")
+                                + lookup.revision() + " of the store. Nothing was read. The first POST creates it, starting from 0.")
                         .asException());
         OptionalLong value = Counters.parse(UnsafeByteOperations.unsafeWrap(entry.value().array()));
         if (value.isEmpty()) {
@@ -87,7 +84,7 @@ final class CounterRequests implements Endpoints {
 
     private void add(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Bytes key = key(request);
-        Add.Builder add = Addition.read(request).setKey(unsafe(key));
+        Add.Builder add = CounterUpdate.read(request).setKey(unsafe(key));
         requireNoCondition(request);
         Result result = cluster.write(request, Command.newBuilder().setAdd(add).build(), Problem.Repeat.UNSAFE);
         switch (result.getOutcomeCase()) {
@@ -119,14 +116,14 @@ final class CounterRequests implements Endpoints {
     }
 
     private Bytes key(HttpServletRequest request) {
-        return KeyPath.text(RawPath.of(request).substring(ROOT.length()), limits.maxKeyBytes());
+        return KeyPath.text(RawPath.of(request).substring(ROOT.length()), KeyPath.MAX_KEY_BYTES);
     }
 
     private static void requireNoCondition(HttpServletRequest request) {
-        RequestHeaders.requireKeepable(request);
-        if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("A counter is changed without If-Match and If-None-Match; min and max bound it. With"
-                    + " conditions, use its key under " + KeyPath.TEXT_ROOT + ".");
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
+            throw QueryParameters.invalid("Counters do not support If-Match or If-None-Match. Use min and max, or write the"
+                    + " key conditionally under " + KeyPath.TEXT_ROOT + ".");
         }
     }
 
@@ -138,7 +135,7 @@ final class CounterRequests implements Endpoints {
     }
 
     private static IllegalStateException unexpected(Result result) {
-        return new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+        return new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
     }
 
     private static ByteString unsafe(Bytes bytes) {

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.KeysInFlight;
@@ -15,33 +16,29 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** {@code POST /v1/import} (KV-API.md, section 6): the entries that {@code GET /v1/export} gives, in transactions. */
+/** {@code POST /v1/import}: writes the output of {@code GET /v1/export} as a series of transactions. */
 @Component
 final class Imports implements Endpoints {
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WriteLimits bounds;
-    private final Protection protection;
+    private final KvProperties settings;
+    private final ProtectedPrefixes protection;
     private final KeysInFlight inFlight;
 
     Imports(
-            ClusterCalls cluster, ApiLimits limits, WriteLimits bounds, Protection protection, KeysInFlight inFlight) {
+            ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection, KeysInFlight inFlight) {
         this.cluster = cluster;
-        this.limits = limits;
-        this.bounds = bounds;
+        this.settings = settings;
         this.protection = protection;
         this.inFlight = inFlight;
     }
@@ -53,16 +50,16 @@ final class Imports implements Endpoints {
 
     private void post(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        RequestHeaders.requireKeepable(request);
-        if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("If-Match and If-None-Match are of one key; an import overwrites. A batch (POST"
-                    + " /v1/batch) has conditions.");
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
+            throw QueryParameters.invalid("An import always overwrites, and does not support If-Match or If-None-Match. For"
+                    + " conditional writes, use POST /v1/batch.");
         }
-        NdjsonLines.requireType(request);
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_NDJSON);
         Optional<ByteString> key = IdempotencyKeys.of(request);
         try (KeysInFlight.Hold _ = inFlight.hold(key)) {
             ImportRun run = new ImportRun(
-                    cluster, limits, bounds, protection, key, new NdjsonLines(request, limits));
+                    cluster, settings, protection, key, new NdjsonLines(request, settings));
             try {
                 run.run();
             } catch (ProblemException e) {
@@ -77,14 +74,14 @@ final class Imports implements Endpoints {
         }
     }
 
-    /** What was written before stays, so the import as a whole is not one that was not applied. */
+    /** Earlier transactions are not rolled back, so the outcome of a partial import is {@code unknown}. */
     private static ProblemException broken(Problem problem, ImportRun run) {
         ProblemType.Outcome outcome = run.imported() > 0 ? ProblemType.Outcome.UNKNOWN : problem.outcome();
-        String detail = run.place() + " the import ended: " + problem.detail() + " "
+        String detail = run.place() + " the import stopped: " + problem.detail() + " "
                 + (run.imported() == 0
-                        ? "No entry before was written."
-                        : "The first " + run.imported() + " entries were written and stay.")
-                + " The import can be sent again as a whole: it writes the same once more.";
+                        ? "No earlier entries were written."
+                        : "The first " + run.imported() + " entries were written and remain.")
+                + " You can safely send the whole import again.";
         return new Problem(
                         problem.reference(), problem.status(), problem.title(), detail, outcome, problem.retryable(),
                         problem.headers(), json -> {

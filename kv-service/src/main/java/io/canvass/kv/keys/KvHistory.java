@@ -4,12 +4,12 @@ import java.io.IOException;
 
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.ApiLimits;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.KvQueries;
@@ -19,7 +19,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import tools.jackson.core.JsonGenerator;
 
-/** {@code GET /v1/kv/{key}?history=true}: what a key held, newest first, as far as it is kept (KV-API.md, section 3). */
+/** {@code GET /v1/kv/{key}?history=true}: lists a key's retained versions, newest first. */
 final class KvHistory {
     static final String PARAMETER = "history";
     static final String LIMIT = "limit";
@@ -27,24 +27,22 @@ final class KvHistory {
 
     private final KvQueries reader;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
 
-    KvHistory(KvQueries reader, ClusterCalls cluster, ApiLimits limits) {
+    KvHistory(KvQueries reader, ClusterCalls cluster) {
         this.reader = reader;
         this.cluster = cluster;
-        this.limits = limits;
     }
 
     void get(
-            Bytes key, QueryParameters query, ReadTerms terms, HttpServletRequest request, HttpServletResponse response)
+            Bytes key, QueryParameters query, ReadOptions options, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         query.requireAbsent("a history is always JSON", "format");
-        query.requireAbsent("a history is of all revisions; before says where it begins", ReadTerms.REVISION);
-        int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
+        query.requireAbsent("use 'before' to choose where the history starts", ReadOptions.REVISION);
+        int limit = Pages.limit(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
 
-        Freshness freshness = cluster.awaitFreshness(request, terms);
-        KvQueries.History history = reader.history(key, query.number(BEFORE, 1), limit, limits.maxPageBytes());
+        Freshness freshness = cluster.awaitFreshness(request, options);
+        KvQueries.History history = reader.history(key, query.number(BEFORE, 1), limit, Pages.MAX_BYTES);
 
         Replies.stamp(request, response, cluster.view());
         Replies.label(response, freshness, history.revision());

@@ -6,16 +6,17 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.http.json.NdJson;
+import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.KvQueries;
@@ -27,10 +28,7 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
 
-/**
- * {@code GET /v1/kv?prefix=}: a page of keys and values, as one consistent view; how many there are; or, as {@code
- * application/x-ndjson}, all of them (KV-API.md, section 3).
- */
+/** {@code GET /v1/kv?prefix=}: returns a consistent page of a range, its key count, or the whole range as NDJSON. */
 @Component
 final class KvPages implements Endpoints {
     static final String PATH = "/v1/kv";
@@ -41,24 +39,22 @@ final class KvPages implements Endpoints {
 
     private final KvQueries reader;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
     private final RangeStreams streams;
     private final RangeCounts counts;
-    private final ReadTerms plain;
+    private final ReadOptions plain;
 
-    KvPages(KvQueries reader, ClusterCalls cluster, ApiLimits limits, RangeStreams streams) {
+    KvPages(KvQueries reader, ClusterCalls cluster, KvProperties settings, RangeStreams streams) {
         this.reader = reader;
         this.cluster = cluster;
-        this.limits = limits;
         this.streams = streams;
         counts = new RangeCounts(reader, System::nanoTime);
-        plain = ReadTerms.plain(limits);
+        plain = ReadOptions.plain(settings);
     }
 
     private static List<String> parameters() {
         List<String> names = new ArrayList<>(RangeRequest.PARAMETERS);
         names.addAll(List.of(LIMIT, MAX_BYTES, PageCursor.PARAMETER));
-        names.addAll(ReadTerms.PARAMETERS);
+        names.addAll(ReadOptions.PARAMETERS);
         return List.copyOf(names);
     }
 
@@ -69,41 +65,41 @@ final class KvPages implements Endpoints {
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
-        RangeRequest range = RangeRequest.of(query, limits.maxKeyBytes());
-        ReadTerms terms = ReadTerms.of(query, plain);
+        RangeRequest range = RangeRequest.of(query);
+        ReadOptions options = ReadOptions.of(query, plain);
         response.setHeader("Vary", "Accept");
-        if (RequestHeaders.prefers(request, NdJson.MEDIA_TYPE, MediaType.APPLICATION_JSON_VALUE)) {
-            stream(query, range, terms, request, response);
+        if (RequestHeaders.prefers(request, NdjsonFormats.MEDIA_TYPE, MediaType.APPLICATION_JSON_VALUE)) {
+            stream(query, range, options, request, response);
             return;
         }
         RequestHeaders.requireAccepts(
-                request, MediaType.APPLICATION_JSON_VALUE, "Accept it, " + NdJson.MEDIA_TYPE + " or */*.");
+                request, MediaType.APPLICATION_JSON_VALUE, "Accept it, " + NdjsonFormats.MEDIA_TYPE + " or */*.");
         if (range.content() == RangeQuery.Content.COUNT) {
-            count(query, range, terms, request, response);
+            count(query, range, options, request, response);
         } else {
-            page(query, range, terms, request, response);
+            page(query, range, options, request, response);
         }
     }
 
     private void page(
             QueryParameters query,
             RangeRequest range,
-            ReadTerms terms,
+            ReadOptions options,
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
-        int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
-        long maxBytes = query.count(MAX_BYTES, limits.maxPageBytes(), limits.maxPageBytes());
+        int limit = Pages.limit(query);
+        long maxBytes = query.count(MAX_BYTES, Pages.MAX_BYTES, Pages.MAX_BYTES);
         Optional<PageCursor> cursor =
                 query.text(PageCursor.PARAMETER).map(text -> PageCursor.parse(text, range));
-        cursor.ifPresent(given -> requireSame(terms.revision(), given));
+        cursor.ifPresent(given -> requireSame(options.revision(), given));
 
-        // A node that is behind the one that gave the cursor catches up first.
+        // If this node is behind the one that issued the cursor, it catches up first.
         Freshness freshness = cluster.awaitFreshness(
-                request, cursor.map(given -> terms.atLeast(given.revision())).orElse(terms));
+                request, cursor.map(given -> options.atLeast(given.revision())).orElse(options));
         KvQueries.RangePage page = reader.range(cursor
                 .map(given -> range.query(limit, maxBytes, OptionalLong.of(given.revision())).after(given.last()))
-                .orElseGet(() -> range.query(limit, maxBytes, terms.revision())));
+                .orElseGet(() -> range.query(limit, maxBytes, options.revision())));
 
         Optional<String> next = page.more()
                 ? page.last().map(last -> new PageCursor(page.revision(), last).encode(range))
@@ -117,8 +113,8 @@ final class KvPages implements Endpoints {
 
     private static void requireSame(OptionalLong revision, PageCursor cursor) {
         if (revision.isPresent() && revision.getAsLong() != cursor.revision()) {
-            throw QueryParameters.invalid("The cursor is of revision " + cursor.revision() + ", and the parameter '"
-                    + ReadTerms.REVISION + "' is " + revision.getAsLong() + ". All pages are of one revision.");
+            throw QueryParameters.invalid("The cursor is for revision " + cursor.revision() + ", but the parameter '"
+                    + ReadOptions.REVISION + "' is " + revision.getAsLong() + ". All pages must use the same revision.");
         }
     }
 
@@ -143,14 +139,14 @@ final class KvPages implements Endpoints {
     private void count(
             QueryParameters query,
             RangeRequest range,
-            ReadTerms terms,
+            ReadOptions options,
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
         query.requireAbsent("count-only counts the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
         long startNanos = System.nanoTime();
-        Freshness freshness = cluster.awaitFreshness(request, terms);
-        RangeCounts.Count count = counts.count(range, terms, startNanos);
+        Freshness freshness = cluster.awaitFreshness(request, options);
+        RangeCounts.Count count = counts.count(range, options, startNanos);
         label(freshness, count.revision(), request, response);
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
             json.writeNumberProperty("revision", count.revision());
@@ -161,16 +157,16 @@ final class KvPages implements Endpoints {
     private void stream(
             QueryParameters query,
             RangeRequest range,
-            ReadTerms terms,
+            ReadOptions options,
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
-        query.requireAbsent("a stream is of the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
-        query.requireAbsent("it is for pages", RangeRequest.COUNT_ONLY, RangeRequest.SEPARATOR);
-        Freshness freshness = cluster.awaitFreshness(request, terms);
+        query.requireAbsent("a stream returns the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
+        query.requireAbsent("it applies only to pages", RangeRequest.COUNT_ONLY, RangeRequest.SEPARATOR);
+        Freshness freshness = cluster.awaitFreshness(request, options);
         streams.send(
-                range.query(limits.maxPageItems(), limits.maxPageBytes(), terms.revision()),
-                new NdJson.Range(range.content()),
+                range.query(Pages.MAX_ITEMS, Pages.MAX_BYTES, options.revision()),
+                new NdjsonFormats.Range(range.content()),
                 revision -> label(freshness, revision, request, response),
                 request,
                 response);

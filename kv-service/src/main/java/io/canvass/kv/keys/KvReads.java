@@ -9,11 +9,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
 import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Excerpt;
@@ -21,9 +22,8 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.EntityTags;
@@ -45,34 +45,32 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code GET} and {@code HEAD} of one key (KV-API.md, section 3). The body is the value; {@code format=json} is another
- * URL and so another representation, which is why both may have the same strong ETag.
+ * {@code GET} and {@code HEAD} for one key. The body is the raw value. {@code format=json} has a different URL, so both
+ * representations may share a strong ETag.
  */
 @Component
 final class KvReads implements Endpoints {
     private static final String FORMAT = "format";
-    private static final List<String> PARAMETERS = ReadTerms.parametersAnd(
+    private static final List<String> PARAMETERS = ReadOptions.parametersAnd(
             FORMAT, KvHistory.PARAMETER, KvHistory.LIMIT, KvHistory.BEFORE, LongPoll.PARAMETER);
 
     private final KvQueries reader;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
     private final KvHistory history;
-    private final ReadTerms plain;
+    private final ReadOptions plain;
     private final LongPoll longPoll;
 
-    KvReads(KvQueries reader, ClusterCalls cluster, ApiLimits limits, LongPoll longPoll) {
+    KvReads(KvQueries reader, ClusterCalls cluster, KvProperties settings, LongPoll longPoll) {
         this.reader = reader;
         this.cluster = cluster;
-        this.limits = limits;
-        history = new KvHistory(reader, cluster, limits);
-        plain = ReadTerms.plain(limits);
+        history = new KvHistory(reader, cluster);
+        plain = ReadOptions.plain(settings);
         this.longPoll = longPoll;
     }
 
     @Override
     public List<Endpoint> endpoints() {
-        Access access = Access.toKey(Right.READ, limits.maxKeyBytes());
+        Access access = Access.toKey(Right.READ);
         PendingReply.Handler get = (request, response) -> request.getQueryString() == null && request.getHeader("Prefer") == null
                 ? getPlain(request, response)
                 : PendingReply.blocking(() -> get(request, response));
@@ -83,9 +81,9 @@ final class KvReads implements Endpoints {
 
     /** A read without parameters: linearizable, of the current value. */
     private PendingReply getPlain(HttpServletRequest request, HttpServletResponse response) {
-        Bytes key = KeyPath.parse(RawPath.of(request), limits.maxKeyBytes());
+        Bytes key = KeyPath.parse(RawPath.of(request));
         RequestHeaders.requireAccepts(request, Format.RAW.mediaType, Format.RAW.advice);
-        Condition condition = Condition.of(request);
+        ETagCondition condition = ETagCondition.of(request);
         CompletableFuture<Void> confirmed = ReadGroup.confirm(request, cluster::beginRead);
         AtomicReference<Optional<KvReader.Lookup>> cached = new AtomicReference<>(Optional.empty());
         BooleanSupplier inMemory = () -> {
@@ -103,28 +101,28 @@ final class KvReads implements Endpoints {
     }
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        Bytes key = KeyPath.parse(RawPath.of(request), limits.maxKeyBytes());
+        Bytes key = KeyPath.parse(RawPath.of(request));
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
-        ReadTerms terms = ReadTerms.of(query, plain);
+        ReadOptions options = ReadOptions.of(query, plain);
         if (query.flag(KvHistory.PARAMETER)) {
-            history.get(key, query, terms, request, response);
+            history.get(key, query, options, request, response);
             return;
         }
-        query.requireAbsent("it belongs to history=true", KvHistory.LIMIT, KvHistory.BEFORE);
+        query.requireAbsent("it requires history=true", KvHistory.LIMIT, KvHistory.BEFORE);
         Format format = Format.of(query);
         RequestHeaders.requireAccepts(request, format.mediaType, format.advice);
-        Condition condition = Condition.of(request);
+        ETagCondition condition = ETagCondition.of(request);
         Optional<LongPoll.Wait> wait = Optional.empty();
-        if (terms.revision().isEmpty()) {
+        if (options.revision().isEmpty()) {
             wait = longPoll.of(request, query);
         } else {
-            query.requireAbsent("what stood at a revision never changes", LongPoll.PARAMETER);
+            query.requireAbsent("a past revision never changes", LongPoll.PARAMETER);
         }
 
-        Freshness freshness = cluster.awaitFreshness(request, terms);
+        Freshness freshness = cluster.awaitFreshness(request, options);
         wait.ifPresent(asked -> longPoll.await(asked, key, request, response));
         KvReader.Lookup lookup =
-                terms.revision().isEmpty() ? reader.get(key) : reader.get(key, terms.revision().getAsLong());
+                options.revision().isEmpty() ? reader.get(key) : reader.get(key, options.revision().getAsLong());
 
         Replies.stamp(request, response, cluster.view());
         Replies.label(response, freshness, lookup.revision());
@@ -132,7 +130,7 @@ final class KvReads implements Endpoints {
     }
 
     private void reply(
-            Condition condition,
+            ETagCondition condition,
             Format format,
             KvReader.Lookup lookup,
             HttpServletRequest request,
@@ -149,17 +147,17 @@ final class KvReads implements Endpoints {
         Replies.mustRevalidate(response);
         if (!condition.holds(OptionalLong.of(entry.modRevision()))) {
             switch (condition) {
-                case Condition.MustNotExist unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
-                case Condition.NoneOf unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
-                case Condition.None unmet -> throw new IllegalStateException("No condition always holds");
-                case Condition.MustExist unmet -> throw conflict(entry, request);
-                case Condition.AnyOf unmet -> throw conflict(entry, request);
+                case ETagCondition.MustNotExist unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
+                case ETagCondition.NoneOf unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
+                case ETagCondition.None unmet -> throw new IllegalStateException("An empty condition cannot fail");
+                case ETagCondition.MustExist unmet -> throw conflict(entry, request);
+                case ETagCondition.AnyOf unmet -> throw conflict(entry, request);
             }
             return;
         }
         switch (format) {
             case RAW -> {
-                // Whoever stores HTML here must not get it run in this service's origin (CVE-2020-25864).
+                // Browsers must not run stored HTML in this service's origin (CVE-2020-25864).
                 response.setHeader("Content-Security-Policy", "sandbox");
                 Replies.send(response, format.mediaType, entry.value().array());
             }
@@ -168,7 +166,7 @@ final class KvReads implements Endpoints {
         }
     }
 
-    /** As it was granted or last set: only the leader knows what is left of it. It may be gone by now. */
+    /** Reports the full TTL, because only the leader knows the remaining time. The lease may have expired since the read. */
     private void describeLease(long lease, HttpServletResponse response) {
         reader.lease(lease).ifPresent(info -> response.setHeader(
                 "Kv-Ttl", Durations.format(Duration.ofMillis(info.getTtlMillis()))));
@@ -176,9 +174,8 @@ final class KvReads implements Endpoints {
 
     private static ProblemException notFound(long revision) {
         return Problem.of(ProblemType.KEY_NOT_FOUND, "There is no such key at revision " + revision
-                + " of the store. Nothing was read. Write it with PUT, or list what exists with GET"
-                + " /v1/kv?prefix=.")
-                // With it, a long poll waits for the key.
+                + " of the store. Nothing was read. Create it with PUT, or list the keys with GET /v1/kv?prefix=.")
+                // A long poll can use this tag to wait for the key to be created.
                 .withHeader("ETag", EntityTags.format(0))
                 .asException();
     }
@@ -208,7 +205,7 @@ final class KvReads implements Endpoints {
                 return JSON;
             }
             throw QueryParameters.invalid("The query parameter 'format' is '" + Excerpt.of(word.get())
-                    + "'. It can be json; without it the answer is the value itself.");
+                    + "'. Use format=json, or omit it to get the raw value.");
         }
     }
 }

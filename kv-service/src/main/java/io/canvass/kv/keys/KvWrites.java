@@ -7,6 +7,7 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
 import io.canvass.kv.http.calls.Replies;
@@ -16,17 +17,16 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.Condition;
 import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
+import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.ValueBody;
 import io.canvass.kv.lease.LeaseIds;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.kv.store.Right;
@@ -46,10 +46,10 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code PUT} and {@code DELETE} of one key (KV-API.md, section 3). Everything that the headers and the URL can be
- * refused for is refused before the body is read, so a client that waits for {@code 100 Continue} need not send it.
+ * {@code PUT} and {@code DELETE} for one key. The URL and headers are validated before the body is read, so a client that
+ * waits for {@code 100 Continue} does not upload a value in vain.
  *
- * <p>A created key is answered 201 without {@code Location}: the key's URL is the request's (RFC 9110, section 15.3.2).
+ * <p>A 201 response has no {@code Location}, because the key's URL is the request's URL (RFC 9110, section 15.3.2).
  */
 @Component
 final class KvWrites implements Endpoints {
@@ -60,18 +60,18 @@ final class KvWrites implements Endpoints {
     private static final List<String> DELETE_PARAMETERS = List.of(PREV);
 
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final Protection protection;
+    private final KvProperties settings;
+    private final ProtectedPrefixes protection;
 
-    KvWrites(ClusterCalls cluster, ApiLimits limits, Protection protection) {
+    KvWrites(ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection) {
         this.cluster = cluster;
-        this.limits = limits;
+        this.settings = settings;
         this.protection = protection;
     }
 
     @Override
     public List<Endpoint> endpoints() {
-        Access access = Access.toKey(Right.WRITE, limits.maxKeyBytes());
+        Access access = Access.toKey(Right.WRITE);
         PendingReply.Handler put = this::put;
         PendingReply.Handler delete = this::delete;
         return KeyPath.TEMPLATES.stream()
@@ -83,11 +83,11 @@ final class KvWrites implements Endpoints {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PUT_PARAMETERS);
         Ask ask = ask(request, query);
         Put.Builder put = Put.newBuilder().setKey(unsafe(ask.key)).setReturnPrevious(ask.wantsPrevious);
-        if (!(ask.condition instanceof Condition.None)) {
+        if (!(ask.condition instanceof ETagCondition.None)) {
             put.setPrecondition(ask.condition.toPrecondition());
         }
         live(put, query);
-        put.setValue(unsafe(ValueBody.read(request, limits.maxValueBytes())));
+        put.setValue(unsafe(RequestBody.value(request, settings.value().maxBytes())));
 
         ClusterCalls.Write write = cluster.beginWrite(request, Command.newBuilder().setPut(put).build(), ask.condition.repeat());
         return PendingReply.after(write.done(), () -> {
@@ -104,7 +104,7 @@ final class KvWrites implements Endpoints {
     private PendingReply delete(HttpServletRequest request, HttpServletResponse response) {
         Ask ask = ask(request, QueryParameters.parse(request.getQueryString(), DELETE_PARAMETERS));
         Delete.Builder delete = Delete.newBuilder().setKey(unsafe(ask.key)).setReturnPrevious(ask.wantsPrevious);
-        if (!(ask.condition instanceof Condition.None)) {
+        if (!(ask.condition instanceof ETagCondition.None)) {
             delete.setPrecondition(ask.condition.toPrecondition());
         }
 
@@ -120,13 +120,13 @@ final class KvWrites implements Endpoints {
         });
     }
 
-    /** How long the key lives. */
+    /** Sets the key's TTL or lease. */
     private static void live(Put.Builder put, QueryParameters query) {
         Optional<String> ttl = query.text(TTL);
         Optional<String> lease = query.text(LEASE);
         if (ttl.isPresent() && lease.isPresent()) {
-            throw QueryParameters.invalid("The query has both 'ttl' and 'lease'. ttl grants the key a lease of its own, so"
-                    + " only one of them can count.");
+            throw QueryParameters.invalid("The query has both 'ttl' and 'lease'. Use only one, because 'ttl' creates a new"
+                    + " lease for the key.");
         }
         ttl.ifPresent(text -> put.setTtlMillis(Durations.parse(
                         "The query parameter 'ttl'", text, Duration.ofMillis(1),
@@ -138,13 +138,13 @@ final class KvWrites implements Endpoints {
     }
 
     private Ask ask(HttpServletRequest request, QueryParameters query) {
-        Bytes key = KeyPath.parse(RawPath.of(request), limits.maxKeyBytes());
-        RequestHeaders.requireKeepable(request);
+        Bytes key = KeyPath.parse(RawPath.of(request));
+        RequestHeaders.requirePlainBody(request);
         boolean wantsPrevious = query.flag(PREV);
-        // Both at once cannot be had; a preference may be passed over (RFC 7240), what the URL asks for may not.
+        // prev=true needs a body. It wins, because a server may ignore a preference (RFC 7240).
         boolean minimal = !wantsPrevious && RequestHeaders.prefersMinimal(request);
-        Condition condition = Condition.of(request);
-        if (condition instanceof Condition.None) {
+        ETagCondition condition = ETagCondition.of(request);
+        if (condition instanceof ETagCondition.None) {
             protection.require(key, "Send If-Match with the ETag that you read, or If-None-Match: * to create the key.");
         }
         return new Ask(key, condition, wantsPrevious, minimal);
@@ -198,10 +198,10 @@ final class KvWrites implements Endpoints {
     }
 
     private static IllegalStateException unexpected(Result result) {
-        return new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+        return new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
     }
 
-    /** Protobuf's pair of {@code has} and {@code get} as one value. */
+    /** Combines protobuf's {@code has} and {@code get} into an Optional. */
     private static Optional<StoredValue> stored(boolean present, KeyValue entry) {
         return present ? Optional.of(stored(entry)) : Optional.empty();
     }
@@ -210,11 +210,11 @@ final class KvWrites implements Endpoints {
         return WriteRefusals.stored(entry);
     }
 
-    /** Without a copy: {@link Bytes} promises that nobody writes to the array. */
+    /** Avoids a copy. The array inside {@link Bytes} is never modified. */
     private static ByteString unsafe(Bytes bytes) {
         return UnsafeByteOperations.unsafeWrap(bytes.array());
     }
 
-    /** @param minimal whether the answer is to be 204 */
-    private record Ask(Bytes key, Condition condition, boolean wantsPrevious, boolean minimal) {}
+    /** @param minimal whether to respond with 204 */
+    private record Ask(Bytes key, ETagCondition condition, boolean wantsPrevious, boolean minimal) {}
 }

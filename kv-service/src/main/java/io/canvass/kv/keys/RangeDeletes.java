@@ -11,8 +11,7 @@ import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.Condition;
+import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
@@ -31,7 +30,10 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** {@code DELETE} of a range of keys, in one revision or, with {@code partial}, as many as one entry may. */
+/**
+ * {@code DELETE /v1/kv}: deletes a range in one revision. With {@code partial}, it deletes as many keys as one log entry
+ * allows.
+ */
 @Component
 final class RangeDeletes implements Endpoints {
     private static final String DRY_RUN = "dry-run";
@@ -41,13 +43,11 @@ final class RangeDeletes implements Endpoints {
 
     private final KvQueries queries;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final Protection protection;
+    private final ProtectedPrefixes protection;
 
-    RangeDeletes(KvQueries queries, ClusterCalls cluster, ApiLimits limits, Protection protection) {
+    RangeDeletes(KvQueries queries, ClusterCalls cluster, ProtectedPrefixes protection) {
         this.queries = queries;
         this.cluster = cluster;
-        this.limits = limits;
         this.protection = protection;
     }
 
@@ -58,13 +58,13 @@ final class RangeDeletes implements Endpoints {
 
     private void delete(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
-        KeyRange range = KeyRanges.of(query, limits.maxKeyBytes());
-        RequestHeaders.requireKeepable(request);
+        KeyRange range = KeyRanges.of(query);
+        RequestHeaders.requirePlainBody(request);
         boolean dryRun = query.flag(DRY_RUN);
         boolean partial = query.flag(PARTIAL);
-        if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("If-Match and If-None-Match are of one key, and this is a range. A transaction"
-                    + " (POST /v1/txn) can compare keys and delete a range.");
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
+            throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. To delete a range conditionally,"
+                    + " use a transaction (POST /v1/txn).");
         }
         if (dryRun) {
             count(range, request, response);
@@ -78,7 +78,7 @@ final class RangeDeletes implements Endpoints {
         switch (result.getOutcomeCase()) {
             case DELETED -> deleted(result, partial, request, response);
             case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            default -> throw new IllegalStateException("The store answered a write with " + result.getOutcomeCase());
+            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
         }
     }
 
@@ -96,7 +96,7 @@ final class RangeDeletes implements Endpoints {
         }));
     }
 
-    /** Counts as far as one entry may delete, and says whether there are more. */
+    /** Counts up to the limit for one delete, and reports whether there are more keys. */
     private void count(KeyRange range, HttpServletRequest request, HttpServletResponse response) throws IOException {
         cluster.awaitFreshness(Consistency.LINEARIZABLE);
         KvQueries.RangePage page = queries.range(RangeQuery.of(KeyRanges.span(range), ApplyLimits.MAX_DELETED_KEYS, 0)

@@ -6,6 +6,7 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.store.KeySpan;
@@ -14,7 +15,7 @@ import io.canvass.kv.store.RangeQuery.Content;
 import io.canvass.kv.store.RangeQuery.Order;
 import io.canvass.raft.core.Bytes;
 
-/** Which keys are asked for and what is shown of them; not how many at once, and not of which revision. Immutable. */
+/** The keys, order and content of a range read, without its page size and revision. */
 record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> separator) {
     static final String REVERSE = "reverse";
     static final String KEYS_ONLY = "keys-only";
@@ -25,12 +26,12 @@ record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> 
             .toList();
 
     /** @throws ProblemException 400 {@code invalid-request} */
-    static RangeRequest of(QueryParameters query, int maxKeyBytes) {
+    static RangeRequest of(QueryParameters query) {
         return new RangeRequest(
-                KeySpans.of(query, maxKeyBytes),
+                KeySpans.of(query),
                 query.flag(REVERSE) ? Order.DESCENDING : Order.ASCENDING,
                 content(query),
-                query.text(SEPARATOR).map(text -> separator(text, maxKeyBytes)));
+                query.text(SEPARATOR).map(text -> separator(text, KeyPath.MAX_KEY_BYTES)));
     }
 
     private static Content content(QueryParameters query) {
@@ -40,7 +41,7 @@ record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> 
         }
         if (keys) {
             throw QueryParameters.invalid("The query parameters '" + KEYS_ONLY + "' and '" + COUNT_ONLY
-                    + "' are both true; one answer is keys, or how many.");
+                    + "' cannot both be true.");
         }
         return Content.COUNT;
     }
@@ -49,12 +50,12 @@ record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> 
         Bytes separator = Bytes.ofUtf8(text);
         if (separator.size() == 0 || separator.size() > maxBytes) {
             throw QueryParameters.invalid("The query parameter '" + SEPARATOR + "' is " + separator.size()
-                    + " bytes long. It can have 1 to " + maxBytes + ".");
+                    + " bytes long. Its length must be 1 to " + maxBytes + ".");
         }
         return separator;
     }
 
-    /** @param revision empty: as it stands */
+    /** @param revision empty for the latest revision */
     RangeQuery query(int limit, long maxBytes, OptionalLong revision) {
         return new RangeQuery(span, limit, maxBytes, order, content, separator, revision, Optional.empty());
     }

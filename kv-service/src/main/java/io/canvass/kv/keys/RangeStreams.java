@@ -5,14 +5,15 @@ import java.io.OutputStream;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
-import io.canvass.kv.http.json.NdJson;
+import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.LongWork;
 import io.canvass.kv.http.request.OpenStreams;
-import io.canvass.kv.http.request.OwnThread;
 import io.canvass.kv.http.request.RequestIds;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
@@ -29,18 +30,19 @@ import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.stereotype.Component;
 
 /**
- * Sends whole ranges, of whatever size, line by line: page after page at the first page's revision, so that memory is
- * constant and the store goes on meanwhile. A client that takes nothing for {@code server.tomcat.connection-timeout} is
- * hung up on. What goes wrong after the beginning is the last line; one that is neither that nor the end was cut off.
+ * Streams a range of any size as NDJSON. It reads page by page at one revision, so memory is constant and writes continue. A
+ * client that reads nothing for {@code server.tomcat.connection-timeout} is disconnected. The last line is a trailer or an
+ * error. A stream with neither was cut off.
  */
 @Component
 final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
+    private static final String MAX_OPEN_PROPERTY = "kv.stream.max-open";
     private static final Logger log = LoggerFactory.getLogger(RangeStreams.class);
 
     private final KvQueries reader;
     private final ProblemResolver problems;
     private final ProblemReplies replies;
-    private final StreamLimits limits;
+    private final int maxOpen;
     private final OpenStreams streams;
     private final Semaphore free;
     private volatile boolean closing;
@@ -49,47 +51,47 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
             KvQueries reader,
             ProblemResolver problems,
             ProblemReplies replies,
-            StreamLimits limits,
+            KvProperties settings,
             OpenStreams streams,
             ObjectProvider<MeterRegistry> registry) {
         this.streams = streams;
         this.reader = reader;
         this.problems = problems;
         this.replies = replies;
-        this.limits = limits;
-        free = new Semaphore(limits.maxOpen());
+        this.maxOpen = settings.stream().maxOpen();
+        free = new Semaphore(maxOpen);
         registry.ifAvailable(meters -> Gauge.builder("kv.stream.open", this, RangeStreams::open)
                 .description("Ranges and exports that are being streamed")
                 .register(meters));
     }
 
-    /** Before the web server waits for the requests under way. */
+    /** Runs before the web server waits for requests in progress. */
     @Override
     public void onApplicationEvent(ContextClosedEvent event) {
         close();
     }
 
-    /** Those under way end with a problem once their clients have taken what is written; further ones are refused. */
+    /** Rejects new streams. Open streams end with a problem after their current page. */
     void close() {
         closing = true;
     }
 
     int open() {
-        return limits.maxOpen() - free.availablePermits();
+        return maxOpen - free.availablePermits();
     }
 
     /**
-     * Returns when the last line is sent.
+     * Sends the whole range.
      *
-     * @param first the first page
-     * @param headers sets those that depend on the revision
-     * @throws ProblemException 503 {@code overloaded} or {@code draining} before anything is sent, or what reading the
-     *     first page throws
-     * @throws IOException if the client has gone
+     * @param first the query for the first page
+     * @param headers sets the headers that depend on the revision
+     * @throws ProblemException before anything is sent: 503 {@code overloaded} or {@code draining}, or an error from the
+     *     first page
+     * @throws IOException if the client disconnects
      */
     void send(
             RangeQuery first,
-            NdJson.Lines lines,
+            NdjsonFormats.Lines lines,
             LongConsumer headers,
             HttpServletRequest request,
             HttpServletResponse response)
@@ -97,13 +99,13 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
         if (!free.tryAcquire()) {
             throw tooMany();
         }
-        try (OpenStreams.Stay _ = streams.enter(request)) {
+        try (OpenStreams.Registration _ = streams.enter(request)) {
             requireNotClosing();
             KvQueries.RangePage page = reader.range(first);
             headers.accept(page.revision());
-            response.setContentType(NdJson.MEDIA_TYPE);
+            response.setContentType(NdjsonFormats.MEDIA_TYPE);
             response.setHeader("X-Content-Type-Options", "nosniff");
-            // Tomcat would leave the body out, but only once all of it has been read.
+            // Tomcat would drop the body for HEAD, but the whole range would still be read.
             if (!request.getMethod().equals("HEAD")) {
                 write(first, page, lines, request, response.getOutputStream());
             }
@@ -115,7 +117,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     private void write(
             RangeQuery query,
             KvQueries.RangePage first,
-            NdJson.Lines lines,
+            NdjsonFormats.Lines lines,
             HttpServletRequest request,
             OutputStream out)
             throws IOException {
@@ -128,7 +130,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
                 out.write(lines.item(item));
                 count++;
             }
-            // Here a client that has gone is noticed, however little there was to send.
+            // Flushing detects a disconnected client, even if the page was small.
             out.flush();
             if (!page.more()) {
                 out.write(lines.last(first.revision(), count));
@@ -136,7 +138,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
             }
             try {
                 requireNotClosing();
-                OwnThread.giveWay();
+                LongWork.yieldCarrier();
                 page = reader.range(rest.after(page.last().orElseThrow()));
             } catch (RuntimeException e) {
                 breakOff(e, request, out);
@@ -146,26 +148,25 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     }
 
     private void breakOff(RuntimeException failure, HttpServletRequest request, OutputStream out) throws IOException {
-        log.debug("Request {}: the stream was broken off", RequestIds.of(request), failure);
+        log.debug("Request {}: the stream was aborted", RequestIds.of(request), failure);
         out.write(replies.errorLine(request, problems.problemOf(request, failure)));
     }
 
     private void requireNotClosing() {
         if (closing) {
-            throw Problem.of(ProblemType.DRAINING, "This node is stopping. What was sent is incomplete. Send the request"
-                            + " to another node.").asException();
+            throw Problem.of(ProblemType.DRAINING, "This node is stopping, so the response is incomplete. Send the request to"
+                    + " another node.").asException();
         }
     }
 
     private ProblemException tooMany() {
-        return Problem.of(ProblemType.OVERLOADED, limits.maxOpen() + " ranges are being streamed from this node, as many"
-                        + " as may (" + StreamLimits.MAX_OPEN_PROPERTY + "). Nothing was read. Send the request again"
-                        + " later or to another node, or take pages.")
+        return Problem.of(ProblemType.OVERLOADED, maxOpen + " ranges are being streamed from this node, which is the limit ("
+                        + MAX_OPEN_PROPERTY + "). Nothing was read. Retry later, use another node, or read in pages.")
                 .withMembers(json -> {
-                    json.writeNumberProperty("limit", limits.maxOpen());
-                    json.writeStringProperty("property", StreamLimits.MAX_OPEN_PROPERTY);
+                    json.writeNumberProperty("limit", maxOpen);
+                    json.writeStringProperty("property", MAX_OPEN_PROPERTY);
                 })
-                .ofLimit(StreamLimits.MAX_OPEN_PROPERTY)
+                .ofLimit(MAX_OPEN_PROPERTY)
                 .asException();
     }
 }

@@ -7,16 +7,15 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Compare.Relation;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;
 
-/** A transaction as JSON has it (KV-API.md, section 6): {@code if}, {@code then} and {@code else}. For one thread. */
+/** Parses a transaction: {@code if}, {@code then} and {@code else}. Not thread-safe. */
 final class TxnJson {
     private static final List<String> MEMBERS = List.of("if", "then", "else");
     private static final List<String> COMPARE = List.of("key", "key64", "revision", "createRevision", "version", "value",
@@ -25,18 +24,18 @@ final class TxnJson {
 
     private final JsonReader json;
     private final OperationJson operations;
-    private final Budget budget;
+    private final RequestBudget budget;
 
-    private TxnJson(JsonReader json, ApiLimits limits, WriteLimits bounds) {
+    private TxnJson(JsonReader json, KvProperties settings) {
         this.json = json;
-        this.budget = new Budget(bounds);
-        this.operations = new OperationJson(json, limits, budget);
+        this.budget = RequestBudget.ofTransaction(settings);
+        this.operations = new OperationJson(json, settings, budget);
     }
 
     /** @throws ProblemException 400 {@code invalid-request}, 413 */
-    static Txn read(InputStream body, ApiLimits limits, WriteLimits bounds) {
-        try (JsonReader json = new JsonReader("The body", body, OperationJson.maxTextChars(limits))) {
-            return new TxnJson(json, limits, bounds).txn();
+    static Txn read(InputStream body, KvProperties settings) {
+        try (JsonReader json = new JsonReader("The body", body, OperationJson.maxTextChars(settings))) {
+            return new TxnJson(json, settings).txn();
         }
     }
 
@@ -51,7 +50,7 @@ final class TxnJson {
             }
         });
         if (txn.getCompareCount() + txn.getThenCount() + txn.getOtherwiseCount() == 0) {
-            throw json.invalid("asks for nothing: give then, or if, or both");
+            throw json.invalid("is an empty transaction; add 'if', 'then' or both");
         }
         json.end();
         return txn.build();
@@ -65,7 +64,7 @@ final class TxnJson {
                 ByteString key = operation.hasPut() ? operation.getPut().getKey() : operation.getDelete().getKey();
                 String before = written.putIfAbsent(key, json.subject());
                 if (before != null) {
-                    throw json.invalid("writes a key that is written before, by t" + before.substring(1)
+                    throw json.invalid("writes the same key as t" + before.substring(1)
                             + "; a transaction writes each key at most once");
                 }
             }
@@ -92,7 +91,7 @@ final class TxnJson {
 
     private void target(Compare.Builder compare, String name) {
         if (compare.getTargetCase() != Compare.TargetCase.TARGET_NOT_SET) {
-            throw json.invalid("is a second comparison; each is an element of its own");
+            throw json.invalid("is a second comparison; put each in its own array element");
         }
         if (name.equals("exists")) {
             compare.setRelation(Relation.EQUAL).setExists(json.flag());
@@ -100,7 +99,7 @@ final class TxnJson {
         }
         json.object(RELATIONS, relation -> {
             if (compare.getRelation() != Relation.UNKNOWN) {
-                throw json.invalid("is a second relation; each comparison is an element of its own");
+                throw json.invalid("is a second relation; put each comparison in its own array element");
             }
             compare.setRelation(relation(relation));
             switch (name) {

@@ -1,16 +1,17 @@
 package io.canvass.kv.lease;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.OptionalLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
@@ -22,16 +23,15 @@ import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.Need;
 import io.canvass.kv.store.Right;
-import io.canvass.kv.watch.Bell;
+import io.canvass.kv.watch.ChangeSignal;
 import io.canvass.kv.watch.EventFormat;
 import io.canvass.kv.watch.EventWriter;
-import io.canvass.kv.watch.Interest;
-import io.canvass.kv.watch.StreamLife;
+import io.canvass.kv.watch.StreamMonitor;
 import io.canvass.kv.watch.WatchEnd;
+import io.canvass.kv.watch.WatchFilter;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.kv.watch.WatchProblems;
 import io.canvass.kv.watch.WatchRefusedException;
-import io.canvass.kv.watch.WatchTimes;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -51,8 +51,7 @@ final class QueueWatches implements Endpoints {
     private final KvQueries queries;
     private final WatchHub hub;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WatchTimes times;
+    private final KvProperties settings;
     private final OpenStreams open;
     private final Security security;
     private final Waits waits;
@@ -61,8 +60,7 @@ final class QueueWatches implements Endpoints {
             KvQueries queries,
             WatchHub hub,
             ClusterCalls cluster,
-            ApiLimits limits,
-            WatchTimes times,
+            KvProperties settings,
             OpenStreams open,
             Security security,
             Waits waits) {
@@ -71,8 +69,7 @@ final class QueueWatches implements Endpoints {
         this.queries = queries;
         this.hub = hub;
         this.cluster = cluster;
-        this.limits = limits;
-        this.times = times;
+        this.settings = settings;
         this.security = security;
     }
 
@@ -85,22 +82,22 @@ final class QueueWatches implements Endpoints {
         return Endpoint.of(kind.root() + "{name}" + SUFFIX, "GET", Access.to(Right.LOCK), (request, response) -> {
             String path = RawPath.of(request);
             String name = path.substring(kind.root().length(), path.length() - SUFFIX.length());
-            watch(kind, KeyPath.text(name, limits.maxKeyBytes()), request, response);
+            watch(kind, KeyPath.text(name, KeyPath.MAX_KEY_BYTES), request, response);
         });
     }
 
     private void watch(QueueKind kind, Bytes name, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
-        Interest.Queue queue = new Interest.Queue(kind.space(), name);
+        WatchFilter.Queue queue = new WatchFilter.Queue(kind.space(), name);
         EventFormat format = EventFormat.of(request);
-        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(REQUIRE_LEADER, WatchTimes.PROGRESS));
+        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(REQUIRE_LEADER, StreamMonitor.PROGRESS));
         boolean requireLeader = query.flag(REQUIRE_LEADER);
-        WatchTimes asked = times.askedFor(query);
+        Duration asked = StreamMonitor.progressInterval(query, settings);
         security.requireCurrent(Need.on(Right.LOCK, name));
         cluster.awaitFreshness(Consistency.LOCAL);
         Replies.stamp(request, response, cluster.view());
         response.setHeader("Kv-Consistency", Consistency.LOCAL.word());
-        try (Bell bell = hub.bell(queue); OpenStreams.Stay _ = open.enter(request)) {
+        try (ChangeSignal changeSignal = hub.changeSignal(queue); OpenStreams.Registration _ = open.enter(request)) {
             LockQueue first = look(queue);
             if (request.getMethod().equals("HEAD")) {
                 EventWriter.describe(response, format);
@@ -108,7 +105,7 @@ final class QueueWatches implements Endpoints {
             }
             EventWriter out = new EventWriter(response, format);
             out.connected(cluster.view(), OptionalLong.empty());
-            follow(kind, queue, first, bell, out, life(out, queue, asked, requireLeader, request));
+            follow(kind, queue, first, changeSignal, out, life(out, queue, asked, requireLeader, request));
         } catch (WatchRefusedException e) {
             throw WatchProblems.refused(hub, e);
         } catch (InterruptedException e) {
@@ -117,29 +114,29 @@ final class QueueWatches implements Endpoints {
         }
     }
 
-    private StreamLife life(
-            EventWriter out, Interest.Queue queue, WatchTimes asked, boolean requireLeader, HttpServletRequest request) {
+    private StreamMonitor life(
+            EventWriter out, WatchFilter.Queue queue, Duration asked, boolean requireLeader, HttpServletRequest request) {
         Waits.Wait wait = waits.begin(request, Need.on(Right.LOCK, queue.name()));
-        return new StreamLife(out, cluster, asked, requireLeader, wait);
+        return new StreamMonitor(out, cluster, settings, asked, requireLeader, wait);
     }
 
-    private LockQueue look(Interest.Queue queue) {
+    private LockQueue look(WatchFilter.Queue queue) {
         return queries.lock(queue.space(), queue.name(), SHOWN);
     }
 
     private void follow(
-            QueueKind kind, Interest.Queue queue, LockQueue first, Bell bell, EventWriter out, StreamLife life)
+            QueueKind kind, WatchFilter.Queue queue, LockQueue first, ChangeSignal changeSignal, EventWriter out, StreamMonitor life)
             throws IOException, InterruptedException {
         LockQueue shown = first;
         write(out, kind, queue.name(), shown);
         while (true) {
-            Bell.Ring ring = bell.await(life.waitNanos());
+            ChangeSignal.Outcome ring = changeSignal.await(life.waitNanos());
             if (!life.isAllowed()) {
                 life.revoked();
                 return;
             }
             switch (ring) {
-                case RUNG -> {
+                case CHANGED -> {
                     LockQueue now = look(queue);
                     if (differs(now, shown)) {
                         shown = now;
@@ -148,7 +145,7 @@ final class QueueWatches implements Endpoints {
                 }
                 case QUIET -> {}
                 case ENDED -> {
-                    life.goodbye(bell.end().orElseThrow() instanceof WatchEnd.Goodbye(WatchEnd.Reason reason)
+                    life.goodbye(changeSignal.end().orElseThrow() instanceof WatchEnd.Goodbye(WatchEnd.Reason reason)
                             ? reason.word()
                             : WatchEnd.Reason.SHUTDOWN.word());
                     return;

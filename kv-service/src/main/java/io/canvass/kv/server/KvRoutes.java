@@ -30,13 +30,15 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /**
- * Which request of the key-value API goes where, by the raw path and the method; whatever is thrown becomes a problem.
+ * Dispatches every API request. It finds the endpoint, applies the rate limit, checks rights, runs the handler and records
+ * the time. Exceptions become problems.
  *
- * <p>Tomcat leaves out the body of an answer to HEAD, which is otherwise a GET.
+ * <p>HEAD runs the GET handler, and Tomcat drops the body.
  */
 @Component
 final class KvRoutes implements PendingReply.Handler {
     private static final String UNKNOWN_TEMPLATE = "UNKNOWN";
+    private static final String NOT_FOUND_TEMPLATE = "NOT_FOUND";
 
     private final RouteTable table;
     private final ProblemResolver problems;
@@ -64,14 +66,13 @@ final class KvRoutes implements PendingReply.Handler {
         this.spans = spans.getIfAvailable(() -> Spans.OFF);
     }
 
-    /** All that are served here. */
     List<Endpoint> endpoints() {
         return table.endpoints();
     }
 
     void route(HttpServletRequest request, HttpServletResponse response) {
         String path = RawPath.of(request);
-        Optional<Endpoint> endpoint = table.find(path);
+        Optional<Endpoint> endpoint = find(path, request);
         if (spans.areOn()) {
             traced(path, endpoint, request, response);
         } else {
@@ -79,10 +80,10 @@ final class KvRoutes implements PendingReply.Handler {
         }
     }
 
-    /** In a span of the name that Spring gives to those of its own requests. */
+    /** Names the span as Spring would. */
     private void traced(
             String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
-        String template = endpoint.map(Endpoint::template).orElse(UNKNOWN_TEMPLATE);
+        String template = uriTag(endpoint, request);
         Spans.Work work = spans.serve("http " + request.getMethod().toLowerCase(Locale.ROOT) + " " + template, request::getHeader);
         try (Tracer.SpanInScope _ = work.enter()) {
             timed(path, endpoint, request, response);
@@ -99,7 +100,7 @@ final class KvRoutes implements PendingReply.Handler {
     @Override
     public PendingReply begin(HttpServletRequest request, HttpServletResponse response) {
         String path = RawPath.of(request);
-        Exchange exchange = new Exchange(path, table.find(path), request, response);
+        Exchange exchange = new Exchange(path, find(path, request), request, response);
         return new PendingReply(exchange.reply.ready(), exchange::isInMemory, exchange::finish);
     }
 
@@ -116,12 +117,14 @@ final class KvRoutes implements PendingReply.Handler {
         private record Admitted(Access access, ScopedValue.Carrier caller) {}
 
         Exchange(String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
-            this.template = endpoint.map(Endpoint::template).orElse(UNKNOWN_TEMPLATE);
+            this.template = uriTag(endpoint, request);
             this.request = request;
             this.response = response;
             try {
-                rates.admit(request);
-                KeyPath.requireNoParameters(path);
+                if (isData(endpoint, request)) {
+                    rates.admit(request);
+                    KeyPath.requireNoParameters(path);
+                }
                 start(endpoint.orElseThrow(KvRoutes::notFound));
             } catch (IOException | RuntimeException | Error e) {
                 reply = PendingReply.after(reply.ready(), () -> {
@@ -131,20 +134,17 @@ final class KvRoutes implements PendingReply.Handler {
         }
 
         private void start(Endpoint endpoint) throws IOException {
-            String method = request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+            String method = handlerMethod(request);
             Endpoint.@Nullable Handler handler = endpoint.handlers().get(method);
             if (handler == null) {
-                gate.admit(request, Access.KNOWN);
-                if (!method.equals("OPTIONS")) {
-                    throw ContainerProblems.methodNotAllowed(request.getMethod(), List.copyOf(endpoint.handlers().keySet())).asException();
-                }
-                response.setHeader("Allow", String.join(", ", allowed(endpoint)));
+                answerOtherMethod(endpoint, request, response);
                 return;
             }
             Access access = Objects.requireNonNull(endpoint.access().get(method));
-            ScopedValue.Carrier caller = ScopedValue.where(Call.CURRENT, gate.admit(request, access));
+            Call call = endpoint.isControl() ? gate.admitControl(request, access) : gate.admit(request, access);
+            ScopedValue.Carrier caller = ScopedValue.where(Call.CURRENT, call);
             admitted = new Admitted(access, caller);
-            if (Routing.takes(request, response, cluster)) {
+            if (endpoint.isControl() || Routing.takes(request, response, cluster)) {
                 reply = handler instanceof PendingReply.Handler staged
                         ? caller.call(() -> staged.begin(request, response))
                         : PendingReply.blocking(() -> handler.handle(request, response));
@@ -196,8 +196,45 @@ final class KvRoutes implements PendingReply.Handler {
     }
 
     private static ProblemException notFound() {
-        return Problem.of(ProblemType.NOT_FOUND, "Nothing is served under this path, or it is spelt with"
-                + " percent-encoding before the name. Nothing was done. Keys are under " + KeyPath.TEXT_ROOT
+        return Problem.of(ProblemType.NOT_FOUND, "Nothing is served under this path. Only keys and names may be"
+                + " percent-encoded. Nothing was done. Keys are under " + KeyPath.TEXT_ROOT
                 + "{key}.").asException();
+    }
+
+    private Optional<Endpoint> find(String path, HttpServletRequest request) {
+        // The root exists only for health checks, so its other methods get 404 instead of 405.
+        return path.equals("/") && !request.getMethod().equals("OPTIONS") ? Optional.empty() : table.find(path);
+    }
+
+    /** Whether the request is for a data endpoint, or for an unknown path under the prefix of one. */
+    private boolean isData(Optional<Endpoint> endpoint, HttpServletRequest request) {
+        return endpoint.isPresent()
+                ? !endpoint.get().isControl()
+                : table.isUnderDataRoot(request.getServletPath() + Objects.requireNonNullElse(request.getPathInfo(), ""));
+    }
+
+    /** The route's name in metrics and spans. Outside the data API, unmatched requests get the same names as in Spring. */
+    private String uriTag(Optional<Endpoint> endpoint, HttpServletRequest request) {
+        if (endpoint.isEmpty()) {
+            return isData(endpoint, request) ? UNKNOWN_TEMPLATE : NOT_FOUND_TEMPLATE;
+        }
+        Endpoint found = endpoint.get();
+        return found.isControl() && !found.handlers().containsKey(handlerMethod(request)) ? UNKNOWN_TEMPLATE : found.template();
+    }
+
+    private static String handlerMethod(HttpServletRequest request) {
+        return request.getMethod().equals("HEAD") ? "GET" : request.getMethod();
+    }
+
+    /** Answers OPTIONS, and rejects any other method that has no handler. */
+    private void answerOtherMethod(Endpoint endpoint, HttpServletRequest request, HttpServletResponse response) {
+        boolean options = request.getMethod().equals("OPTIONS");
+        if (options || !endpoint.isControl()) {
+            gate.admit(request, Access.KNOWN);
+        }
+        if (!options) {
+            throw ContainerProblems.methodNotAllowed(request.getMethod(), List.copyOf(endpoint.handlers().keySet())).asException();
+        }
+        response.setHeader("Allow", String.join(", ", allowed(endpoint)));
     }
 }

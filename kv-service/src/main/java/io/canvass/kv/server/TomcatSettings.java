@@ -2,7 +2,6 @@ package io.canvass.kv.server;
 
 import io.canvass.kv.http.error.ProblemErrorReportValve;
 import io.canvass.kv.http.error.ProblemReplies;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.http.request.OpenStreams;
 import org.apache.catalina.Host;
@@ -25,22 +24,19 @@ import org.springframework.stereotype.Component;
 @Order(Ordered.LOWEST_PRECEDENCE)
 final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTomcatWebServerFactory> {
     private final ObjectProvider<ProblemReplies> replies;
-    private final ApiLimits limits;
     private final ObjectProvider<LameDuck> lameDuck;
-    private final ObjectProvider<SlowHeads> slowHeads;
+    private final ObjectProvider<HeaderTimeouts> headerTimeouts;
     private final OpenStreams streams;
 
     /** @param replies asked for at the first error only: the server is configured before the cluster's beans exist */
     TomcatSettings(
             ObjectProvider<ProblemReplies> replies,
-            ApiLimits limits,
             ObjectProvider<LameDuck> lameDuck,
-            ObjectProvider<SlowHeads> slowHeads,
+            ObjectProvider<HeaderTimeouts> headerTimeouts,
             OpenStreams streams) {
-        this.slowHeads = slowHeads;
+        this.headerTimeouts = headerTimeouts;
         this.streams = streams;
         this.replies = replies;
-        this.limits = limits;
         this.lameDuck = lameDuck;
     }
 
@@ -53,7 +49,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
 
     /** What holds of the actuator's own port, too: it stays open while a node waits for its clients to leave. */
     void customizeManagement(ConfigurableTomcatWebServerFactory factory) {
-        slowHeads.ifAvailable(slow -> factory.addConnectorCustomizers(slow::watch));
+        headerTimeouts.ifAvailable(slow -> factory.addConnectorCustomizers(slow::watch));
         if (factory instanceof TomcatWebServerFactory tomcat) {
             tomcat.setProtocol(OpenHttp11Protocol.class.getName());
         }
@@ -80,7 +76,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
         }
         pipeline.addValve(new UnreadBodies());
         pipeline.addValve(new RequestScopes());
-        pipeline.addValve(new ProblemErrorReportValve(replies::getObject, limits));
+        pipeline.addValve(new ProblemErrorReportValve(replies::getObject));
         pipeline.addValve(new ClientConnection.Known());
         if (host instanceof StandardHost standard) {
             // Otherwise the host adds the default one when it starts.

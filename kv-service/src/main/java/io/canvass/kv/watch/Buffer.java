@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
@@ -16,7 +17,7 @@ import io.canvass.kv.store.KvQueries.RevisionChanges;
 final class Buffer extends Subscription {
     private final Set<Watch.Kind> kinds;
     private final Previous previous;
-    private final WatchLimits limits;
+    private final KvProperties.Watch limits;
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
@@ -27,8 +28,8 @@ final class Buffer extends Subscription {
 
     private record Waiting(SharedRevision shared, List<Change> changes, long bytes) {}
 
-    Buffer(Interest interest, Set<Watch.Kind> kinds, Previous previous, WatchLimits limits) {
-        super(interest);
+    Buffer(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, KvProperties.Watch limits) {
+        super(filter);
         this.kinds = Set.copyOf(kinds);
         this.previous = previous;
         this.limits = limits;
@@ -57,7 +58,7 @@ final class Buffer extends Subscription {
                 return false;
             }
             // Check before adding, so that a single large revision does not end a watch that is keeping up.
-            if (bytes >= limits.bufferBytes() || waiting.size() == limits.bufferRevisions()) {
+            if (bytes >= limits.bufferSize().toBytes() || waiting.size() == limits.bufferRevisions()) {
                 finish(new WatchEnd.Lagging());
                 return false;
             }
@@ -76,7 +77,7 @@ final class Buffer extends Subscription {
     boolean isLagging() {
         lock.lock();
         try {
-            return bytes > limits.bufferBytes() / 2 || waiting.size() > limits.bufferRevisions() / 2;
+            return bytes > limits.bufferSize().toBytes() / 2 || waiting.size() > limits.bufferRevisions() / 2;
         } finally {
             lock.unlock();
         }
@@ -138,23 +139,23 @@ final class Buffer extends Subscription {
     }
 
     /** Waits for the next revision, the end of the watch or the timeout. */
-    Signal take(long timeoutNanos) throws InterruptedException {
+    WatchResult take(long timeoutNanos) throws InterruptedException {
         long left = timeoutNanos;
         lock.lockInterruptibly();
         try {
             while (waiting.isEmpty() && end.isEmpty()) {
                 if (left <= 0) {
-                    return new Signal.Quiet();
+                    return new WatchResult.Quiet();
                 }
                 left = changed.awaitNanos(left);
             }
             if (waiting.isEmpty()) {
-                return new Signal.Ended(end.orElseThrow());
+                return new WatchResult.Ended(end.orElseThrow());
             }
             Waiting next = waiting.remove();
             bytes -= next.bytes;
             next.shared.release();
-            return new Signal.Changed(
+            return new WatchResult.Changed(
                     new RevisionChanges(next.shared.revision(), next.changes, next.shared.isComplete()));
         } finally {
             lock.unlock();

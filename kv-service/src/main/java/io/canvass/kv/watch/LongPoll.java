@@ -4,18 +4,19 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.Need;
 import io.canvass.kv.store.Right;
@@ -26,45 +27,46 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code GET /v1/kv/x?wait=30s} with {@code If-None-Match} (KV-API.md, section 5): waits while the key is as the client
- * knows it, and then the read is answered as it would be without. The tag {@code "0"} stands for a key that is not there.
+ * {@code GET /v1/kv/x?wait=30s} with {@code If-None-Match}: delays a read until the key differs from the client's version.
+ * The tag {@code "0"} stands for a missing key.
  */
 @Component
 public final class LongPoll {
-    /** The query parameter that says how long to wait at most. */
     public static final String PARAMETER = "wait";
 
     private static final String NONE_MATCH = "If-None-Match";
     private static final String MISSING = "0";
-    /** A deadline is later by up to this part of the wait, so that those who began together do not end so. */
+    /** Waits are extended randomly by up to 1/16, so that polls that start together do not end together. */
     private static final int JITTER = 16;
-    /** Of the preference: no unit, as RFC 7240 has it. */
+    /** {@code Prefer: wait} is in seconds and has no unit (RFC 7240). */
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
 
     private final KvQueries queries;
     private final WatchHub hub;
-    private final WatchTimes times;
+    private final Duration maxWait;
     private final Waits waits;
 
-    LongPoll(KvQueries queries, WatchHub hub, WatchTimes times, Waits waits) {
+    LongPoll(KvQueries queries, WatchHub hub, KvProperties settings, Waits waits) {
         this.waits = waits;
         this.queries = queries;
         this.hub = hub;
-        this.times = times;
+        this.maxWait = settings.watch().maxWait();
     }
 
     /**
-     * How long, and while what.
+     * A requested wait.
      *
-     * @param known how the client knows the key
-     * @param preferred whether it was asked for by {@code Prefer}, in seconds
+     * @param known the client's version of the key
+     * @param preferred whether the wait came from the {@code Prefer} header
      */
     public record Wait(Duration duration, Known known, boolean preferred) {}
 
     /**
-     * @param revisions at one of which the key is as known
-     * @param any whether it is at each
-     * @param missing whether it is when it does not exist
+     * The states of a key in which the poll keeps waiting.
+     *
+     * @param revisions wait while the key has one of these revisions
+     * @param any wait while the key exists
+     * @param missing wait while the key does not exist
      */
     record Known(Set<Long> revisions, boolean any, boolean missing) {
         boolean holds(Optional<StoredValue> found) {
@@ -73,37 +75,32 @@ public final class LongPoll {
     }
 
     /**
-     * What the request asks for; empty: not to wait.
+     * Parses the requested wait, if there is one.
      *
-     * @param query with {@link #PARAMETER} among its names
-     * @throws ProblemException 400 {@code invalid-request} if it asks to wait without saying for what, or for too long
+     * @throws ProblemException 400 {@code invalid-request} if the wait is too long or has no {@code If-None-Match}
      */
     public Optional<Wait> of(HttpServletRequest request, QueryParameters query) {
         Optional<String> text = query.text(PARAMETER);
         boolean conditional = request.getHeader(NONE_MATCH) != null;
         if (text.isPresent()) {
             Duration wait = Durations.parse(
-                    "The query parameter 'wait'", text.get(), Duration.ZERO, times.maxWait());
+                    "The query parameter 'wait'", text.get(), Duration.ZERO, maxWait);
             if (!conditional) {
-                throw QueryParameters.invalid("The query parameter 'wait' is given without the header If-None-Match, so"
-                        + " it is not clear what to wait for. Send the ETag that you know, or \"0\" for a key that is"
-                        + " not there.");
+                throw QueryParameters.invalid("The query parameter 'wait' requires the header If-None-Match. Send the key's"
+                        + " last ETag, or \"0\" to wait for the key to be created.");
             }
             return Optional.of(new Wait(wait, known(request), false));
         }
         return conditional ? preferred(request).map(wait -> new Wait(wait, known(request), true)) : Optional.empty();
     }
 
-    /** A preference may be kept in part: a longer one than the bound is cut. */
+    /** A server may honour a preference in part, so a wait above the limit is shortened. */
     private Optional<Duration> preferred(HttpServletRequest request) {
-        for (String preference : String.join(",", Collections.list(request.getHeaders("Prefer"))).split(",", -1)) {
-            String word = preference.split(";", 2)[0].replaceAll("[ \t\"]", "").toLowerCase(Locale.ROOT);
-            if (word.startsWith("wait=") && SECONDS.matcher(word.substring("wait=".length())).matches()) {
-                Duration asked = Duration.ofSeconds(Long.parseLong(word.substring("wait=".length())));
-                return Optional.of(asked.compareTo(times.maxWait()) > 0 ? times.maxWait() : asked);
-            }
-        }
-        return Optional.empty();
+        return RequestHeaders.preferences(request, "wait")
+                .filter(SECONDS.asMatchPredicate())
+                .findFirst()
+                .map(seconds -> Duration.ofSeconds(Long.parseLong(seconds)))
+                .map(asked -> asked.compareTo(maxWait) > 0 ? maxWait : asked);
     }
 
     private static Known known(HttpServletRequest request) {
@@ -123,15 +120,14 @@ public final class LongPoll {
     }
 
     private static boolean isOfMissingKey(EntityTags.Tag tag) {
-        // A proxy that compresses may add the name of the coding.
+        // A compressing proxy may append the encoding's name.
         return tag.opaque().equals(MISSING) || tag.opaque().startsWith(MISSING + "-");
     }
 
     /**
-     * Returns when the key is not as known, when the time is over, or when the node stops; what a read finds then is the
-     * answer.
+     * Waits until the key changes, the time is up or the node stops. The caller then reads the key as usual.
      *
-     * @throws ProblemException 429 {@code too-many-watches}; 401, 403 or 503 if the wait is of no use any more
+     * @throws ProblemException 429 {@code too-many-watches}; 401, 403 or 503 if {@link Waits} ends the wait
      */
     public void await(Wait wait, Bytes key, HttpServletRequest request, HttpServletResponse response) {
         if (wait.preferred()) {
@@ -142,8 +138,8 @@ public final class LongPoll {
         if (!wait.known().holds(queries.get(key).value())) {
             return;
         }
-        try (Bell bell = hub.bell(new Interest.Key(key))) {
-            if (await(wait.known(), key, bell, deadline, waits.begin(request, Need.on(Right.READ, key)))) {
+        try (ChangeSignal changeSignal = hub.changeSignal(new WatchFilter.Key(key))) {
+            if (await(wait.known(), key, changeSignal, deadline, waits.begin(request, Need.on(Right.READ, key)))) {
                 return;
             }
         } catch (WatchRefusedException e) {
@@ -153,14 +149,14 @@ public final class LongPoll {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        // The node stops: what it answers is right, and the next request must go to another one.
+        // The node is stopping. This response is still valid, but the next request must go to another node.
         response.setHeader("Connection", "close");
     }
 
     /** @return false if the node stops */
-    private boolean await(Known known, Bytes key, Bell bell, long deadline, Waits.Wait rule) throws InterruptedException {
-        Bell.Ring ring = Bell.Ring.RUNG;
-        while (ring == Bell.Ring.QUIET || known.holds(queries.get(key).value())) {
+    private boolean await(Known known, Bytes key, ChangeSignal changeSignal, long deadline, Waits.Wait rule) throws InterruptedException {
+        ChangeSignal.Outcome outcome = ChangeSignal.Outcome.CHANGED;
+        while (outcome == ChangeSignal.Outcome.QUIET || known.holds(queries.get(key).value())) {
             long left = deadline - System.nanoTime();
             if (left <= 0) {
                 return true;
@@ -173,8 +169,8 @@ public final class LongPoll {
                     case RIGHT_LOST, NOT_A_MEMBER -> throw rule.problem(end.get());
                 };
             }
-            ring = bell.await(rule.step(left));
-            if (ring == Bell.Ring.ENDED) {
+            outcome = changeSignal.await(rule.step(left));
+            if (outcome == ChangeSignal.Outcome.ENDED) {
                 return false;
             }
         }

@@ -17,7 +17,7 @@ import io.canvass.kv.store.StoreException;
  * caught up, and then subscribes to the hub. It reads the remaining gap from history and all later changes from its
  * buffer. Not thread-safe.
  */
-public final class Watch implements AutoCloseable {
+final class Watch implements AutoCloseable {
     /** The size of a history page, which bounds the memory used while catching up. */
     private static final long PAGE_BYTES = 64L << 10;
 
@@ -41,7 +41,7 @@ public final class Watch implements AutoCloseable {
     private boolean ended;
 
     /** The kinds of change that a watch can select. */
-    public enum Kind {
+    enum Kind {
         PUT,
         DELETE,
         QUEUE;
@@ -55,7 +55,7 @@ public final class Watch implements AutoCloseable {
         }
 
         /** All changes to keys. */
-        public static final Set<Kind> OF_KEYS = Set.of(PUT, DELETE);
+        static final Set<Kind> OF_KEYS = Set.of(PUT, DELETE);
     }
 
     Watch(WatchHub hub, KvQueries queries, Buffer buffer, long from) {
@@ -73,8 +73,8 @@ public final class Watch implements AutoCloseable {
         readPage();
     }
 
-    /** Waits for the next signal. Returns {@link Signal.Quiet} early after a history page with no matching change. */
-    public Signal next(long timeoutNanos) throws InterruptedException {
+    /** Waits for the next signal. Returns {@link WatchResult.Quiet} early after a history page with no matching change. */
+    WatchResult next(long timeoutNanos) throws InterruptedException {
         if (read.isEmpty() && isCatchingUp()) {
             if (hub.isClosed()) {
                 return ended(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN));
@@ -88,13 +88,13 @@ public final class Watch implements AutoCloseable {
             }
             if (read.isEmpty()) {
                 takenThrough = readThrough;
-                return new Signal.Quiet();
+                return new WatchResult.Quiet();
             }
         }
         return read.isEmpty() ? live(timeoutNanos) : taken(read.remove());
     }
 
-    private Signal live(long timeoutNanos) throws InterruptedException {
+    private WatchResult live(long timeoutNanos) throws InterruptedException {
         takenThrough = Math.max(takenThrough, readThrough);
         // Read the hub's position first. If the buffer is idle after that, nothing up to the position is pending.
         long through = hub.through();
@@ -102,38 +102,38 @@ public final class Watch implements AutoCloseable {
             takenThrough = Math.max(takenThrough, through);
         }
         return switch (buffer.take(timeoutNanos)) {
-            case Signal.Changed(RevisionChanges revision) -> taken(revision);
-            case Signal.Ended(WatchEnd end) -> ended(end);
-            case Signal.Quiet quiet -> quiet;
+            case WatchResult.Changed(RevisionChanges revision) -> taken(revision);
+            case WatchResult.Ended(WatchEnd end) -> ended(end);
+            case WatchResult.Quiet quiet -> quiet;
         };
     }
 
-    private Signal taken(RevisionChanges revision) {
+    private WatchResult taken(RevisionChanges revision) {
         if (revision.complete()) {
             takenThrough = Math.max(takenThrough, revision.revision());
         }
         hub.counts().event();
-        return new Signal.Changed(revision);
+        return new WatchResult.Changed(revision);
     }
 
-    private Signal ended(WatchEnd end) {
+    private WatchResult ended(WatchEnd end) {
         if (!ended) {
             ended = true;
             hub.counts().ended(end);
         }
-        return new Signal.Ended(end);
+        return new WatchResult.Ended(end);
     }
 
     /**
      * The revision up to which {@link #next} has returned all changes. It may be reported as progress once they are
      * sent. It never decreases.
      */
-    public long through() {
+    long through() {
         return takenThrough;
     }
 
     /** Whether {@link #next} would return something at once. */
-    public boolean hasNext() {
+    boolean hasNext() {
         return !read.isEmpty() || isCatchingUp() || !buffer.isIdle();
     }
 
@@ -162,7 +162,7 @@ public final class Watch implements AutoCloseable {
 
     private void keep(RevisionChanges revision) {
         List<Change> wanted = revision.changes().stream()
-                .filter(change -> buffer.interest().includes(change) && buffer.wants(change))
+                .filter(change -> buffer.filter().includes(change) && buffer.wants(change))
                 .toList();
         if (!wanted.isEmpty() || (inPart && revision.complete())) {
             read.add(new RevisionChanges(revision.revision(), wanted, revision.complete()));

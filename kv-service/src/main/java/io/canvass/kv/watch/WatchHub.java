@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
@@ -41,7 +42,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     private static final long PAGE_BYTES = 1L << 20;
 
     private final KvQueries queries;
-    private final WatchLimits limits;
+    private final KvProperties.Watch limits;
     private final FeedReader feed;
     private final Thread reader = Thread.ofPlatform().name("kv-watch").daemon(true).unstarted(this::run);
 
@@ -67,7 +68,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     /** How often the feed was read, for tests. */
     private final LongAdder pages = new LongAdder();
 
-    public WatchHub(KvQueries queries, WatchLimits limits) {
+    public WatchHub(KvQueries queries, KvProperties.Watch limits) {
         this.queries = queries;
         this.limits = limits;
         this.feed = new FeedReader(queries, PAGE_CHANGES, PAGE_BYTES);
@@ -103,8 +104,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      * @throws StoreException if the state cannot be read
      */
-    public Watch watch(Interest interest, Set<Watch.Kind> kinds, Previous previous, long from) {
-        Watch watch = watchLater(interest, kinds, previous, from);
+    Watch watch(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
+        Watch watch = watchLater(filter, kinds, previous, from);
         try {
             watch.begin();
             return watch;
@@ -118,9 +119,9 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * Like {@link #watch}, but reads and buffers nothing until first used, for callers that send other data first. The
      * watch ends if its revision is compacted meanwhile.
      */
-    public Watch watchLater(Interest interest, Set<Watch.Kind> kinds, Previous previous, long from) {
+    Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
         admit();
-        return new Watch(this, queries, new Buffer(interest, kinds, previous, limits), from);
+        return new Watch(this, queries, new Buffer(filter, kinds, previous, limits), from);
     }
 
     /**
@@ -138,23 +139,23 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      *
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      */
-    public Bell bell(Interest interest) {
+    public ChangeSignal changeSignal(WatchFilter filter) {
         admit();
-        Bell bell = new Bell(interest, this);
+        ChangeSignal changeSignal = new ChangeSignal(filter, this);
         lock.lock();
         try {
-            join(bell);
+            join(changeSignal);
             // Earlier changes that are not dispatched yet also fire the signal. A spurious wakeup is harmless.
-            bell.beginAt(0);
+            changeSignal.beginAt(0);
         } finally {
             lock.unlock();
         }
-        return bell;
+        return changeSignal;
     }
 
     private void admit() {
         if (closed) {
-            throw new WatchRefusedException(WatchRefusedException.Why.CLOSED, "This node stops.");
+            throw new WatchRefusedException(WatchRefusedException.Why.CLOSED, "This node is stopping.");
         }
         if (open.incrementAndGet() > limits.maxStreams()) {
             open.decrementAndGet();
@@ -198,7 +199,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         }
     }
 
-    /** Call this exactly once for each result of {@link #bell} or {@link #watch}. */
+    /** Call this exactly once for each result of {@link #changeSignal} or {@link #watch}. */
     void release(Subscription subscription) {
         open.decrementAndGet();
         leave(subscription);
@@ -225,7 +226,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
                 }
             } catch (RuntimeException e) {
                 // End the watches on any error, so that clients do not wait forever.
-                LOG.error("The change feed cannot be read; all watches of this node end", e);
+                LOG.error("Cannot read the change feed, ending all watches on this node", e);
                 endAll(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
             }
         }
@@ -254,7 +255,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
             skipTo(e.compactRevision());
             return true;
         } catch (StoreException e) {
-            LOG.warn("The change feed cannot be read; all watches of this node end: {}", e.getMessage());
+            LOG.warn("Cannot read the change feed, ending all watches on this node: {}", e.getMessage());
             endAll(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
             return false;
         } finally {
@@ -294,7 +295,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     /** Enforces the total buffer limit by ending the slowest watches first. */
     private void bound() {
-        while (bufferedBytes.get() > limits.totalBytes()) {
+        while (bufferedBytes.get() > limits.maxBufferedSize().toBytes()) {
             Optional<Buffer> slowest = Optional.empty();
             long least = Long.MAX_VALUE;
             for (Subscription subscription : index.all()) {
@@ -359,11 +360,11 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         return through;
     }
 
-    public WatchLimits limits() {
+    public KvProperties.Watch limits() {
         return limits;
     }
 
-    public WatchCounts counts() {
+    WatchCounts counts() {
         return counts;
     }
 

@@ -1,5 +1,6 @@
 package io.canvass.kv.watch;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -8,8 +9,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.problem.Excerpt;
+import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.store.KeySpan;
@@ -18,68 +21,68 @@ import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * What a request for a stream asks for (KV-API.md, section 5).
+ * The parsed options of a watch.
  *
- * @param span the same keys as the interest
- * @param from the first revision; empty: from now on
- * @param initial whether all that is there comes first; then from is empty
- * @param terms how fresh this node must be when the stream begins
+ * @param span the watched keys as a range
+ * @param from the first revision; empty to start now
+ * @param initial whether to send the existing keys first; if so, {@code from} is empty
+ * @param options how fresh this node must be when the stream begins
  */
 record WatchRequest(
-        Interest interest,
+        WatchFilter filter,
         KeySpan span,
         OptionalLong from,
         boolean initial,
         Previous previous,
         Set<Watch.Kind> kinds,
         boolean requireLeader,
-        WatchTimes times,
-        ReadTerms terms) {
+        Duration progressInterval,
+        ReadOptions options) {
     static final String LAST_EVENT_ID = "Last-Event-ID";
 
     private static final long MAX_REVISION = 999_999_999_999_999_999L;
     private static final Pattern REVISION = Pattern.compile("0|[1-9][0-9]{0,17}");
     private static final List<String> PARAMETERS = List.of(
             "prefix", "prefix64", "key", "key64", "start", "start64", "end", "end64", "from-revision", "initial", "prev",
-            "events", "require-leader", WatchTimes.PROGRESS);
-    private static final List<String> KNOWN = ReadTerms.butRevisionAnd(PARAMETERS);
+            "events", "require-leader", StreamMonitor.PROGRESS);
+    private static final List<String> KNOWN = ReadOptions.streamParametersAnd(PARAMETERS);
 
-    static WatchRequest of(HttpServletRequest request, int maxKeyBytes, WatchTimes times, ReadTerms plain) {
+    static WatchRequest of(HttpServletRequest request, KvProperties settings, ReadOptions plain) {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), KNOWN);
-        Interest interest = new Range(query, maxKeyBytes).interest();
+        WatchFilter filter = new Range(query).filter();
         OptionalLong resumed = lastEventId(request);
         long from = query.count("from-revision", 0, MAX_REVISION);
         boolean initial = query.flag("initial");
         if (initial && from > 0) {
-            throw QueryParameters.invalid("Both initial=true and from-revision are given: a stream begins with what is"
-                    + " there, or with history.");
+            throw QueryParameters.invalid("Both initial=true and from-revision are given. A stream starts with either the"
+                    + " current keys or the history.");
         }
-        // An EventSource that connects again sends the URL that it was given, and where it was.
+        // A reconnecting EventSource sends its original URL, so Last-Event-ID takes precedence.
         OptionalLong first = resumed.isPresent()
                 ? OptionalLong.of(resumed.getAsLong() + 1)
                 : from > 0 ? OptionalLong.of(from) : OptionalLong.empty();
         return new WatchRequest(
-                interest,
-                spanOf(interest),
+                filter,
+                spanOf(filter),
                 first,
                 initial && resumed.isEmpty(),
                 query.flag("prev") ? Previous.WITH : Previous.WITHOUT,
                 kinds(query),
                 query.flag("require-leader"),
-                times.askedFor(query),
-                ReadTerms.of(query, plain));
+                StreamMonitor.progressInterval(query, settings),
+                ReadOptions.of(query, plain));
     }
 
-    private static KeySpan spanOf(Interest interest) {
-        return switch (interest) {
-            case Interest.Key(Bytes key) -> KeySpan.between(key, successor(key));
-            case Interest.Prefix(Bytes prefix) -> KeySpan.prefix(prefix);
-            case Interest.Span(KeySpan span) -> span;
-            case Interest.Queue queue -> throw new IllegalArgumentException("A queue is no range of keys");
+    private static KeySpan spanOf(WatchFilter filter) {
+        return switch (filter) {
+            case WatchFilter.Key(Bytes key) -> KeySpan.between(key, successor(key));
+            case WatchFilter.Prefix(Bytes prefix) -> KeySpan.prefix(prefix);
+            case WatchFilter.Span(KeySpan span) -> span;
+            case WatchFilter.Queue queue -> throw new IllegalArgumentException("A lock queue has no key range");
         };
     }
 
-    /** The next key after it. */
+    /** The smallest key that is greater than this one. */
     private static Bytes successor(Bytes key) {
         byte[] next = new byte[key.size() + 1];
         System.arraycopy(key.array(), 0, next, 0, key.size());
@@ -93,7 +96,7 @@ record WatchRequest(
         }
         if (!REVISION.matcher(text.strip()).matches()) {
             throw QueryParameters.invalid("The header " + LAST_EVENT_ID + " is '" + Excerpt.of(text)
-                    + "'. It must be the id of an event of such a stream, which is a revision.");
+                    + "'. It must be the ID of a watch event, which is a revision.");
         }
         return OptionalLong.of(Long.parseLong(text.strip()));
     }
@@ -106,38 +109,37 @@ record WatchRequest(
                 case "put" -> Watch.Kind.PUT;
                 case "delete" -> Watch.Kind.DELETE;
                 default -> throw QueryParameters.invalid("The query parameter 'events' is '" + Excerpt.of(text)
-                        + "'. It can be put, delete, or put,delete, which is meant without it.");
+                        + "'. It must be 'put', 'delete' or 'put,delete' (the default).");
             };
             kinds.add(kind);
         }
         return kinds;
     }
 
-    /** Which of the ways to name keys is used. */
-    private record Range(QueryParameters query, int maxKeyBytes) {
-        Interest interest() {
-            Optional<Bytes> key = KeySpans.bytes(query, "key", maxKeyBytes);
-            Optional<Bytes> prefix = KeySpans.bytes(query, KeySpans.PREFIX, maxKeyBytes);
-            // One byte more: behind the longest key there is still a place.
-            Optional<Bytes> start = KeySpans.bytes(query, KeySpans.START, maxKeyBytes + 1);
-            Optional<Bytes> end = KeySpans.bytes(query, KeySpans.END, maxKeyBytes + 1);
+    /** Parses the watched keys: a key, a prefix, or a start and an end. */
+    private record Range(QueryParameters query) {
+        WatchFilter filter() {
+            Optional<Bytes> key = KeySpans.bytes(query, "key", KeyPath.MAX_KEY_BYTES);
+            Optional<Bytes> prefix = KeySpans.bytes(query, KeySpans.PREFIX, KeyPath.MAX_KEY_BYTES);
+            // Allow one extra byte, so that a bound can lie just after the longest key.
+            Optional<Bytes> start = KeySpans.bytes(query, KeySpans.START, KeyPath.MAX_KEY_BYTES + 1);
+            Optional<Bytes> end = KeySpans.bytes(query, KeySpans.END, KeyPath.MAX_KEY_BYTES + 1);
             List<String> ways = new ArrayList<>();
             key.ifPresent(_ -> ways.add("key"));
             prefix.ifPresent(_ -> ways.add("prefix"));
             start.or(() -> end).ifPresent(_ -> ways.add("start and end"));
             if (ways.size() != 1) {
-                throw QueryParameters.invalid("What to watch is named "
-                        + (ways.isEmpty() ? "in no way" : "in several ways: " + String.join(", ", ways))
-                        + ". Give key, or prefix (empty: all keys), or start and end; each with 64 behind its name for"
-                        + " base64url.");
+                throw QueryParameters.invalid("The keys to watch are "
+                        + (ways.isEmpty() ? "not specified" : "specified in several ways: " + String.join(", ", ways))
+                        + ". Use key, prefix (empty for all keys), or start and end. Append 64 to a parameter's name for base64url.");
             }
             if (key.isPresent()) {
                 if (key.get().size() == 0) {
                     throw QueryParameters.invalid("The key is empty; a key has at least one byte.");
                 }
-                return new Interest.Key(key.get());
+                return new WatchFilter.Key(key.get());
             }
-            return prefix.<Interest>map(Interest.Prefix::new).orElseGet(() -> new Interest.Span(span(start, end)));
+            return prefix.<WatchFilter>map(WatchFilter.Prefix::new).orElseGet(() -> new WatchFilter.Span(span(start, end)));
         }
 
         private static KeySpan span(Optional<Bytes> start, Optional<Bytes> end) {

@@ -5,16 +5,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadTerms;
+import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.OpenStreams;
@@ -31,8 +31,8 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code GET /v1/watch}: from this node's applied state, written by the request's own thread. When a stream ends, {@link Waits}
- * says.
+ * {@code GET /v1/watch}: streams this node's applied changes on the request's thread. {@link Waits} decides when a stream
+ * must end.
  */
 @Component
 final class WatchStreams implements Endpoints {
@@ -42,19 +42,17 @@ final class WatchStreams implements Endpoints {
     private final KvQueries queries;
     private final WatchHub hub;
     private final ClusterCalls cluster;
-    private final ApiLimits limits;
-    private final WatchTimes times;
+    private final KvProperties settings;
     private final OpenStreams open;
     private final Security security;
     private final Waits waits;
-    private final ReadTerms plain;
+    private final ReadOptions plain;
 
     WatchStreams(
             KvQueries queries,
             WatchHub hub,
             ClusterCalls cluster,
-            ApiLimits limits,
-            WatchTimes times,
+            KvProperties settings,
             OpenStreams open,
             Security security,
             Waits waits) {
@@ -64,10 +62,9 @@ final class WatchStreams implements Endpoints {
         this.queries = queries;
         this.hub = hub;
         this.cluster = cluster;
-        this.limits = limits;
-        this.times = times;
+        this.settings = settings;
         this.security = security;
-        this.plain = ReadTerms.local(limits);
+        this.plain = ReadOptions.local(settings);
     }
 
     @Override
@@ -77,11 +74,11 @@ final class WatchStreams implements Endpoints {
 
     private void watch(HttpServletRequest request, HttpServletResponse response) throws IOException {
         EventFormat format = EventFormat.of(request);
-        WatchRequest wanted = WatchRequest.of(request, limits.maxKeyBytes(), times, plain);
-        // Of the whole range, also where it has no end: what is outside is not left out in silence.
+        WatchRequest wanted = WatchRequest.of(request, settings, plain);
+        // Require the right on the whole range, even an unbounded one. Forbidden keys are never silently filtered out.
         security.requireCurrent(Need.on(Right.READ, wanted.span()));
-        Freshness freshness = cluster.awaitFreshness(request, wanted.terms());
-        requireOwn(wanted.from());
+        Freshness freshness = cluster.awaitFreshness(request, wanted.options());
+        requireReached(wanted.from());
         Replies.stamp(request, response, cluster.view());
         Replies.label(response, freshness, queries.revision());
         try {
@@ -91,16 +88,16 @@ final class WatchStreams implements Endpoints {
         } catch (WatchRefusedException e) {
             throw WatchProblems.refused(hub, e);
         } catch (InterruptedException e) {
-            // Nobody but the server's end does that.
+            // Only server shutdown interrupts this thread.
             Thread.currentThread().interrupt();
         }
     }
 
     /**
-     * A place that this node has not come to is one that another node showed, or none of this cluster: the leader knows.
-     * Without one, the stream waits.
+     * Rejects a start revision that the cluster has not reached. This node may just be behind, so it checks with the leader.
+     * Without a leader, the stream starts and waits.
      */
-    private void requireOwn(OptionalLong from) {
+    private void requireReached(OptionalLong from) {
         if (from.isEmpty() || from.getAsLong() <= queries.revision() + 1) {
             return;
         }
@@ -119,7 +116,7 @@ final class WatchStreams implements Endpoints {
             WatchRequest wanted, EventFormat format, HttpServletRequest request, HttpServletResponse response)
             throws IOException, InterruptedException {
         RangeQuery all = RangeQuery.of(wanted.span(), PAGE_ITEMS, PAGE_BYTES);
-        // Before the first page is read, too: a refusal should cost little.
+        // Check the limit before reading the first page, to keep rejections cheap.
         hub.requireRoom();
         RangePage first = wanted.initial()
                 ? queries.range(all)
@@ -130,11 +127,11 @@ final class WatchStreams implements Endpoints {
             return;
         }
         try (Watch watch = wanted.initial()
-                        ? hub.watchLater(wanted.interest(), wanted.kinds(), wanted.previous(), from)
-                        : hub.watch(wanted.interest(), wanted.kinds(), wanted.previous(), from);
-                OpenStreams.Stay _ = open.enter(request)) {
+                        ? hub.watchLater(wanted.filter(), wanted.kinds(), wanted.previous(), from)
+                        : hub.watch(wanted.filter(), wanted.kinds(), wanted.previous(), from);
+                OpenStreams.Registration _ = open.enter(request)) {
             EventWriter out = new EventWriter(response, format);
-            Stream stream = new Stream(watch, out, wanted, life(out, wanted, request));
+            Stream stream = new Stream(watch, out, wanted, monitor(out, wanted, request));
             out.connected(cluster.view(), wanted.initial() ? OptionalLong.empty() : OptionalLong.of(from - 1));
             if (!wanted.initial() || stream.items(all, first)) {
                 stream.follow(from - 1);
@@ -142,26 +139,26 @@ final class WatchStreams implements Endpoints {
         }
     }
 
-    private StreamLife life(EventWriter out, WatchRequest wanted, HttpServletRequest request) {
+    private StreamMonitor monitor(EventWriter out, WatchRequest wanted, HttpServletRequest request) {
         Waits.Wait wait = waits.begin(request, Need.on(Right.READ, wanted.span()));
-        return new StreamLife(out, cluster, wanted.times(), wanted.requireLeader(), wait);
+        return new StreamMonitor(out, cluster, settings, wanted.progressInterval(), wanted.requireLeader(), wait);
     }
 
-    /** One that has begun. */
+    /** An open stream. */
     private final class Stream {
         private final Watch watch;
         private final EventWriter out;
         private final WatchRequest wanted;
-        private final StreamLife life;
+        private final StreamMonitor monitor;
 
-        Stream(Watch watch, EventWriter out, WatchRequest wanted, StreamLife life) {
+        Stream(Watch watch, EventWriter out, WatchRequest wanted, StreamMonitor monitor) {
             this.watch = watch;
             this.out = out;
             this.wanted = wanted;
-            this.life = life;
+            this.monitor = monitor;
         }
 
-        /** @return whether all of them were sent */
+        /** Sends the existing keys. Returns false if the stream ended early. */
         boolean items(RangeQuery all, RangePage first) throws IOException {
             RangePage page = first;
             while (true) {
@@ -171,8 +168,8 @@ final class WatchStreams implements Endpoints {
                 if (!page.more()) {
                     break;
                 }
-                if (!life.isAllowed()) {
-                    life.revoked();
+                if (!monitor.isAllowed()) {
+                    monitor.revoked();
                     return false;
                 }
                 if (hub.isClosed()) {
@@ -193,43 +190,43 @@ final class WatchStreams implements Endpoints {
         }
 
         void follow(long before) throws IOException, InterruptedException {
-            long told = before;
+            long sent = before;
             boolean pending = false;
             while (true) {
-                Signal signal = watch.next(life.waitNanos());
-                if (!life.isAllowed()) {
-                    life.revoked();
+                WatchResult signal = watch.next(monitor.waitNanos());
+                if (!monitor.isAllowed()) {
+                    monitor.revoked();
                     return;
                 }
                 switch (signal) {
-                    case Signal.Changed(KvQueries.RevisionChanges revision) -> {
+                    case WatchResult.Changed(KvQueries.RevisionChanges revision) -> {
                         ChangeJson.write(out, revision, wanted.previous());
-                        told = revision.complete() ? revision.revision() : told;
+                        sent = revision.complete() ? revision.revision() : sent;
                         pending = true;
                     }
-                    case Signal.Ended(WatchEnd end) -> {
-                        end(end, told);
+                    case WatchResult.Ended(WatchEnd end) -> {
+                        end(end, sent);
                         return;
                     }
-                    case Signal.Quiet quiet -> told = Math.max(told, watch.through());
+                    case WatchResult.Quiet quiet -> sent = Math.max(sent, watch.through());
                 }
                 if (pending && !watch.hasNext()) {
                     out.flush();
                     pending = false;
                 }
-                if (life.mustEnd(told)) {
+                if (monitor.mustEnd(sent)) {
                     return;
                 }
             }
         }
 
-        private void end(WatchEnd end, long told) throws IOException {
+        private void end(WatchEnd end, long sent) throws IOException {
             switch (end) {
                 case WatchEnd.Compacted(long compactRevision) -> out.event("compacted", OptionalLong.empty(), json ->
                         json.writeNumberProperty("compactRevision", compactRevision));
                 case WatchEnd.Lagging lagging -> out.event("lagging", OptionalLong.empty(), json ->
-                        json.writeNumberProperty("revision", told));
-                case WatchEnd.Goodbye(WatchEnd.Reason reason) -> life.goodbye(reason.word());
+                        json.writeNumberProperty("revision", sent));
+                case WatchEnd.Goodbye(WatchEnd.Reason reason) -> monitor.goodbye(reason.word());
             }
             out.flush();
         }

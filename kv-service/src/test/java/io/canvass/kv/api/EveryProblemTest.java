@@ -16,7 +16,6 @@ import io.canvass.kv.backup.Copies;
 import io.canvass.kv.http.calls.KeysInFlight;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.store.Right;
@@ -33,11 +32,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * KV-API.md, section 8: each type of problem is produced by a request, with its status and its outcome. The switch has a line for
- * each, or this does not compile. What else is to be said of a type is with the tests of what produces it.
+ * Produces each problem type with a request, and checks its status and outcome. The switch is exhaustive, so a new type does
+ * not compile until it has a case.
  */
 class EveryProblemTest extends ApiTest {
-    /** The types and statuses of KV-API.md's table, but for those of access, which {@code docs/api.md} speaks of. */
+    /** Types and statuses that clients depend on. Authorization problems are not listed. */
     private static final List<String> TABLE = List.of(
             "400 invalid-key", "400 invalid-request", "400 revision-in-future", "404 key-not-found", "404 lease-not-found",
             "404 member-not-found", "409 lock-held", "409 idempotency-in-flight", "409 would-lose-quorum",
@@ -57,21 +56,21 @@ class EveryProblemTest extends ApiTest {
     }
 
     @Test
-    void theTableOfTheSpecificationIsThere() {
+    void theCoreTypesKeepTheirNamesAndStatuses() {
         List<String> types = Arrays.stream(ProblemType.values()).map(type -> type.status() + " " + type.slug()).toList();
         assertThat(types).containsAll(TABLE);
     }
 
     @ParameterizedTest
     @EnumSource(ProblemType.class)
-    void isProducedByARequest(ProblemType type) throws Exception {
+    void everyTypeIsProducedByARequest(ProblemType type) throws Exception {
         Wire.Reply reply = produced(type);
         assertThat(reply.status()).as(reply.text()).isEqualTo(type.status());
         assertThat(reply.header("Content-Type")).contains("application/problem+json");
         assertThat(reply.json().path("type").asString()).isEqualTo(type.reference());
         assertThat(reply.json().path("title").asString()).isEqualTo(type.title());
         assertThat(reply.json().path("detail").asString()).isNotBlank();
-        // A read that fails has no outcome, whatever its type would say of a write.
+        // A failed read never has an outcome.
         Optional<String> outcome = Optional.of(reply.json().path("outcome").asString("")).filter(word -> !word.isEmpty());
         assertThat(outcome).satisfiesAnyOf(
                 word -> assertThat(word).isEmpty(), word -> assertThat(word).contains(type.outcome().word()));
@@ -79,9 +78,9 @@ class EveryProblemTest extends ApiTest {
     }
 
     @Test
-    void whatMeetsALimitIsCountedByItsName() throws Exception {
+    void refusalsAreCountedByTheNameOfTheirLimit() throws Exception {
         double before = refusals("kv.value.max-size");
-        http.put(KEY, "x".repeat(TestServer.SMALL.maxValueBytes()));
+        http.put(KEY, "x".repeat(TestServer.SMALL.value().maxBytes()));
         assertThat(refusals("kv.value.max-size")).as("the longest that is allowed").isEqualTo(before);
         produced(ProblemType.VALUE_TOO_LARGE);
         assertThat(refusals("kv.value.max-size")).isEqualTo(before + 1);
@@ -120,7 +119,7 @@ class EveryProblemTest extends ApiTest {
             case SNAPSHOT_RUNNING -> whileAnotherRuns();
             case REVISION_COMPACTED -> compacted();
             case PRECONDITION_FAILED -> http.put(KEY, "1", "If-Match: \"99\"");
-            case VALUE_TOO_LARGE -> http.put(KEY, "x".repeat(TestServer.SMALL.maxValueBytes() + 1));
+            case VALUE_TOO_LARGE -> http.put(KEY, "x".repeat(TestServer.SMALL.value().maxBytes() + 1));
             case TOO_MANY_OPERATIONS -> http.json(
                     "/v1/txn", "{\"then\":[" + "{\"get\":{\"key\":\"a\"}},".repeat(512) + "{\"get\":{\"key\":\"a\"}}]}");
             case BODY_TOO_LARGE -> http.json("/v1/cluster/members", "{\"id\":\"" + "x".repeat(JsonBody.MAX_BYTES) + "\"}");
@@ -265,7 +264,7 @@ class EveryProblemTest extends ApiTest {
             for (Socket socket : open) {
                 socket.close();
             }
-            // A change that cannot be written is what tells the node.
+            // The node notices the disconnect when it fails to send a change.
             await().until(() -> {
                 http.put(KEY, "1");
                 return server.hub().openCount() == 0;
@@ -285,7 +284,7 @@ class EveryProblemTest extends ApiTest {
     }
 
     private static Wire.Reply tooOften() {
-        TestServer bounded = TestServer.start(TestServer.SMALL, List.of(new WriteLimits(10, 512, 1 << 20, 1, List.of())));
+        TestServer bounded = TestServer.start(TestServer.settings("request.max-rate=1"));
         try {
             Wire wire = new Wire(bounded.port());
             return IntStream.range(0, 200)

@@ -9,7 +9,6 @@ import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.raft.core.Bytes;
@@ -19,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** KV-API.md, sections 1 and 3: what a write may ask for beside its value. */
+/** The options of a write: TTL, lease and routing, and the operator's restrictions. */
 class PutOptionsTest extends ApiTest {
     @Test
     void aTtlGrantsALeaseInTheSameEntry() {
@@ -34,7 +33,7 @@ class PutOptionsTest extends ApiTest {
     }
 
     @Test
-    void aKeyIsAttachedToALeaseAsKvLeaseShowsIt() {
+    void aKeyIsAttachedByTheLeaseIdFromTheHeader() {
         String lease = KvJson.lease(store.seedLeased(Bytes.ofUtf8("a"), new byte[0]).lease());
         Wire.Reply reply = http.put("/v1/kv/b?lease=" + lease, "1");
         assertThat(reply.status()).isEqualTo(201);
@@ -56,7 +55,7 @@ class PutOptionsTest extends ApiTest {
     @ParameterizedTest
     @ValueSource(strings = {"ttl=30s&lease=7f3a", "ttl=", "ttl=0s", "ttl=-1s", "ttl=30", "ttl=1.5s", "ttl=3651d", "lease=",
             "lease=7F3A", "lease=007f", "lease=x", "lease=10000000000000000", "ttl=1s&ttl=1s"})
-    void whatIsNoLifetimeIsRefusedBeforeAnythingIsWritten(String query) {
+    void anInvalidTtlOrLeaseIsRejectedBeforeWriting(String query) {
         Wire.Reply reply = http.put("/v1/kv/a?" + query, "1");
         assertProblem(reply, 400, "invalid-request");
         assertOutcome(reply, "not-applied");
@@ -73,7 +72,7 @@ class PutOptionsTest extends ApiTest {
     }
 
     @Test
-    void routingIsForwardUnlessAskedFor() {
+    void writesAreForwardedByDefault() {
         for (String header : List.of("Kv-Routing: forward", "X: y")) {
             assertThat(http.put("/v1/kv/a", "1", header).status()).isLessThan(300);
         }
@@ -82,7 +81,7 @@ class PutOptionsTest extends ApiTest {
     }
 
     @Test
-    void localIs421WithTheLeaderWhereAnotherOneLeads() {
+    void localRoutingOnAFollowerIs421AndNamesTheLeader() {
         Wire.Reply reply = http.put("/v1/kv/a", "1", "Kv-Routing: local");
         assertProblem(reply, 421, "not-leader");
         assertOutcome(reply, "not-applied");
@@ -112,8 +111,7 @@ class PutOptionsTest extends ApiTest {
 
     @Test
     void aProtectedKeyIsNotOverwrittenBlindly() {
-        TestServer guarded = TestServer.start(
-                TestServer.SMALL, List.of(new WriteLimits(10, 512, 1 << 20, 0, List.of("config/", "ünï"))));
+        TestServer guarded = TestServer.start(TestServer.settings("require-precondition-prefixes=config/,ünï"));
         try {
             Wire wire = new Wire(guarded.port());
             for (Wire.Reply reply : List.of(
@@ -141,10 +139,9 @@ class PutOptionsTest extends ApiTest {
     }
 
     @Test
-    void aClientAddressHasAsManyRequestsAsTheOperatorAllows() {
+    void theRateLimitAppliesOnlyToDataEndpoints() {
         int rate = 1;
-        TestServer bounded = TestServer.start(
-                TestServer.SMALL, List.of(new WriteLimits(10, 512, 1 << 20, rate, List.of())));
+        TestServer bounded = TestServer.start(TestServer.settings("request.max-rate=" + rate));
         try {
             Wire wire = new Wire(bounded.port());
             List<Wire.Reply> replies = IntStream.range(0, 200)
@@ -157,6 +154,10 @@ class PutOptionsTest extends ApiTest {
             assertThat(refused.json().path("property").asString()).isEqualTo("kv.request.max-rate");
             long writes = replies.stream().filter(reply -> reply.json().has("version")).count();
             assertThat((long) bounded.store().commands().size()).isEqualTo(writes);
+            for (String path : List.of("/v1/cluster", "/v1/alarms", "/v1/version", "/problems")) {
+                assertThat(wire.get(path).status()).as(path).isEqualTo(200);
+            }
+            assertProblem(wire.get("/v1/unknown"), 404, "not-found");
         } finally {
             bounded.stop();
         }

@@ -1,23 +1,22 @@
 package io.canvass.kv.server;
 
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.api.TestServer;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
-import io.canvass.kv.http.request.WriteLimits;
 import io.github.bucket4j.TimeMeter;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code kv.request.max-rate}, by a clock of the test's own. */
+/** Tests {@code kv.request.max-rate} with a fake clock. */
 class RateLimitsTest {
     private final Clock clock = new Clock();
 
     @Test
-    void asManyAtOnceAsInASecondAndThenEvenly() {
+    void aBurstOfOneSecondIsFollowedByASteadyRate() {
         RateLimits rates = rates(4);
         assertThat(admitted(rates, "10.0.0.1", 10)).isEqualTo(4);
         clock.pass(250);
@@ -27,7 +26,7 @@ class RateLimitsTest {
     }
 
     @Test
-    void eachAddressHasItsOwnAndZeroIsNoBound() {
+    void theLimitIsPerAddressAndZeroDisablesIt() {
         RateLimits rates = rates(2);
         assertThat(admitted(rates, "10.0.0.1", 5)).isEqualTo(2);
         assertThat(admitted(rates, "10.0.0.2", 5)).isEqualTo(2);
@@ -35,7 +34,7 @@ class RateLimitsTest {
     }
 
     private RateLimits rates(int perSecond) {
-        return new RateLimits(new WriteLimits(1, 1, 1, perSecond, List.of()), clock);
+        return new RateLimits(TestServer.settings("request.max-rate=" + perSecond), clock);
     }
 
     private static int admitted(RateLimits rates, String address, int requests) {

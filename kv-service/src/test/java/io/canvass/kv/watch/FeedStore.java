@@ -1,10 +1,12 @@
 package io.canvass.kv.watch;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
@@ -18,8 +20,9 @@ import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
+import org.springframework.util.unit.DataSize;
 
-/** A real store, and short words for what is written to it. */
+/** A real store with helpers for writing to it. */
 final class FeedStore implements AutoCloseable {
     private static final long EPOCH = 3;
     private static final long TIME_MILLIS = 1_700_000_000_000L;
@@ -34,7 +37,7 @@ final class FeedStore implements AutoCloseable {
         return store;
     }
 
-    /** @return the store's revision after it */
+    /** Applies a command and returns the new revision. */
     long apply(Command command) {
         Entry entry = new Entry(
                 store.state().appliedIndex() + 1, EPOCH, EntryKind.COMMAND, TIME_MILLIS,
@@ -54,7 +57,7 @@ final class FeedStore implements AutoCloseable {
         return apply(Command.newBuilder().setDelete(Delete.newBuilder().setKey(ByteString.copyFromUtf8(key))).build());
     }
 
-    /** All in one revision. */
+    /** Writes all keys in one revision. */
     long putAll(Stream<String> keys, String value) {
         Txn.Builder txn = Txn.newBuilder();
         keys.forEach(key -> txn.addThen(Operation.newBuilder().setPut(putOf(key, value))));
@@ -86,5 +89,11 @@ final class FeedStore implements AutoCloseable {
     @Override
     public void close() {
         store.close();
+    }
+
+    static KvProperties.Watch limits(int maxStreams, long bufferBytes, int bufferRevisions, long totalBytes) {
+        return new KvProperties.Watch(
+                maxStreams, DataSize.ofBytes(bufferBytes), bufferRevisions, DataSize.ofBytes(totalBytes),
+                Duration.ofSeconds(15), Duration.ofMinutes(10));
     }
 }

@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.Previous;
@@ -18,12 +19,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class SubscriptionIndexTest {
-    private static final WatchLimits LIMITS = new WatchLimits(10, 10, 10, 10);
+    private static final KvProperties.Watch LIMITS = FeedStore.limits(10, 10, 10, 10);
 
     private final SubscriptionIndex index = new SubscriptionIndex();
 
-    private static Buffer buffer(Interest interest) {
-        return new Buffer(interest, Watch.Kind.OF_KEYS, Previous.WITHOUT, LIMITS);
+    private static Buffer buffer(WatchFilter filter) {
+        return new Buffer(filter, Watch.Kind.OF_KEYS, Previous.WITHOUT, LIMITS);
     }
 
     private static Change deletionOf(Bytes key) {
@@ -36,7 +37,7 @@ class SubscriptionIndexTest {
         return found;
     }
 
-    /** Of few letters, so that many share prefixes and ends. */
+    /** Uses a small alphabet, so that many keys share prefixes and bounds. */
     private static Bytes randomKey(Random random, int least) {
         byte[] key = new byte[least + random.nextInt(4)];
         byte[] letters = {0, 1, 'a', (byte) 0xff};
@@ -46,18 +47,18 @@ class SubscriptionIndexTest {
         return Bytes.wrap(key);
     }
 
-    private static Interest randomInterest(Random random) {
+    private static WatchFilter randomInterest(Random random) {
         return switch (random.nextInt(5)) {
-            case 0 -> new Interest.Key(randomKey(random, 1));
-            case 1 -> new Interest.Prefix(randomKey(random, 0));
-            case 2 -> new Interest.Span(KeySpan.between(randomKey(random, 0), randomKey(random, 0)));
-            case 3 -> new Interest.Span(KeySpan.from(randomKey(random, 0)));
-            default -> new Interest.Queue(LockSpace.LOCK, randomKey(random, 1));
+            case 0 -> new WatchFilter.Key(randomKey(random, 1));
+            case 1 -> new WatchFilter.Prefix(randomKey(random, 0));
+            case 2 -> new WatchFilter.Span(KeySpan.between(randomKey(random, 0), randomKey(random, 0)));
+            case 3 -> new WatchFilter.Span(KeySpan.from(randomKey(random, 0)));
+            default -> new WatchFilter.Queue(LockSpace.LOCK, randomKey(random, 1));
         };
     }
 
     @Test
-    void findsExactlyThoseWhoseInterestIncludesTheChange() {
+    void findsExactlyTheMatchingSubscriptions() {
         for (long seed = 0; seed < 300; seed++) {
             Random random = new Random(seed);
             SubscriptionIndex mixed = new SubscriptionIndex();
@@ -76,7 +77,7 @@ class SubscriptionIndexTest {
                 List<Subscription> found = new ArrayList<>();
                 mixed.find(change, found::add);
                 Set<Buffer> expected = there.stream()
-                        .filter(buffer -> buffer.interest().includes(change))
+                        .filter(buffer -> buffer.filter().includes(change))
                         .collect(Collectors.toSet());
                 assertThat(found).as("seed %s, step %s", seed, step).doesNotHaveDuplicates();
                 assertThat(Set.copyOf(found)).as("seed %s, step %s", seed, step).isEqualTo(expected);
@@ -86,8 +87,8 @@ class SubscriptionIndexTest {
     }
 
     @Test
-    void whatSomebodyIsRemovedFromIsNotFoundAgainAndTwiceIsTold() {
-        Buffer one = buffer(new Interest.Prefix(Bytes.ofUtf8("a")));
+    void aSubscriptionCanBeRemovedOnlyOnce() {
+        Buffer one = buffer(new WatchFilter.Prefix(Bytes.ofUtf8("a")));
         index.add(one);
         assertThat(index.remove(one)).isTrue();
         assertThat(index.remove(one)).isFalse();
@@ -95,19 +96,19 @@ class SubscriptionIndexTest {
     }
 
     @Test
-    void theCostOfAChangeDoesNotGrowWithThoseWhomItDoesNotConcern() {
+    void unrelatedSubscriptionsDoNotSlowALookup() {
         IntStream.range(0, 10_000).forEach(n -> {
             String tenant = String.format("tenant-%05d", n);
-            index.add(buffer(new Interest.Key(Bytes.ofUtf8(tenant + "/one"))));
-            index.add(buffer(new Interest.Prefix(Bytes.ofUtf8(tenant + "/"))));
-            index.add(buffer(new Interest.Span(
+            index.add(buffer(new WatchFilter.Key(Bytes.ofUtf8(tenant + "/one"))));
+            index.add(buffer(new WatchFilter.Prefix(Bytes.ofUtf8(tenant + "/"))));
+            index.add(buffer(new WatchFilter.Span(
                     KeySpan.between(Bytes.ofUtf8(tenant + "/a"), Bytes.ofUtf8(tenant + "/m")))));
         });
         found(deletionOf(Bytes.ofUtf8("the tree is built by the first search")));
 
         long before = index.visited();
         assertThat(found(deletionOf(Bytes.ofUtf8("tenant-00500/b")))).hasSize(2);
-        // The key's row and that of one length of prefixes, two subscriptions, and a way down a tree of 10,000.
+        // One key lookup, one prefix lookup, two subscriptions, and one descent through a tree of 10,000 spans.
         assertThat(index.visited() - before).isLessThan(60);
 
         before = index.visited();

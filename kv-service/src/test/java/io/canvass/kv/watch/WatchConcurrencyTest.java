@@ -24,8 +24,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Streams of random ranges begin at random places of history while it is written, are ended for being slow, or by
- * themselves, and go on where they ended: each must see each revision of its range once, whole and in order.
+ * Watches random ranges from random revisions during writes. Streams that lag or close are resumed. Each must see every
+ * revision of its range exactly once, complete and in order.
  */
 @Timeout(300)
 class WatchConcurrencyTest {
@@ -39,7 +39,7 @@ class WatchConcurrencyTest {
     @ValueSource(longs = {1, 2, 3})
     void everyStreamSeesEachRevisionOfItsRangeOnceInOrder(long seed) {
         try (FeedStore feed = new FeedStore(directory.resolve("store"));
-                WatchHub hub = new WatchHub(feed.store().queries(), new WatchLimits(STREAMS, 64 << 10, 40, 256 << 10))) {
+                WatchHub hub = new WatchHub(feed.store().queries(), FeedStore.limits(STREAMS, 64 << 10, 40, 256 << 10))) {
             feed.store().observe(hub);
             hub.start();
             Executor threads = task -> Thread.ofVirtual().start(task);
@@ -80,9 +80,9 @@ class WatchConcurrencyTest {
         private final WatchHub hub;
         private final AtomicBoolean written;
         private final Random random;
-        private final Interest interest;
+        private final WatchFilter filter;
         private final List<String> seen = new ArrayList<>();
-        /** Everything up to it is accounted for. */
+        /** The last revision that has been checked. */
         private long through;
 
         Reader(FeedStore feed, WatchHub hub, AtomicBoolean written, Random random) {
@@ -90,16 +90,16 @@ class WatchConcurrencyTest {
             this.hub = hub;
             this.written = written;
             this.random = random;
-            this.interest = interest(random);
+            this.filter = filter(random);
         }
 
-        private static Interest interest(Random random) {
+        private static WatchFilter filter(Random random) {
             Bytes letter = Bytes.ofUtf8("" + (char) ('a' + random.nextInt(4)));
             return switch (random.nextInt(4)) {
-                case 0 -> new Interest.Prefix(letter);
-                case 1 -> new Interest.Span(KeySpan.between(letter, Bytes.ofUtf8("d/2")));
-                case 2 -> new Interest.Key(Bytes.ofUtf8(key(random)));
-                default -> new Interest.Prefix(Bytes.EMPTY);
+                case 0 -> new WatchFilter.Prefix(letter);
+                case 1 -> new WatchFilter.Span(KeySpan.between(letter, Bytes.ofUtf8("d/2")));
+                case 2 -> new WatchFilter.Key(Bytes.ofUtf8(key(random)));
+                default -> new WatchFilter.Prefix(Bytes.EMPTY);
             };
         }
 
@@ -113,24 +113,24 @@ class WatchConcurrencyTest {
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
-            assertThat(seen).as("%s from revision %s", interest, begin).isEqualTo(expected(begin));
+            assertThat(seen).as("%s from revision %s", filter, begin).isEqualTo(expected(begin));
         }
 
         private void follow() throws InterruptedException {
-            try (Watch watch = hub.watch(interest, Watch.Kind.OF_KEYS, Previous.WITHOUT, through + 1)) {
+            try (Watch watch = hub.watch(filter, Watch.Kind.OF_KEYS, Previous.WITHOUT, through + 1)) {
                 int patience = 1 + random.nextInt(300);
                 for (int i = 0; i < patience; i++) {
                     if (random.nextInt(50) == 0) {
                         Thread.sleep(random.nextInt(20));
                     }
                     switch (watch.next(TimeUnit.MILLISECONDS.toNanos(5))) {
-                        case Signal.Changed(RevisionChanges revision) -> {
+                        case WatchResult.Changed(RevisionChanges revision) -> {
                             assertThat(revision.complete()).isTrue();
                             assertThat(revision.revision()).isGreaterThan(through);
                             seen.add(word(revision.revision(), revision.changes()));
                         }
-                        case Signal.Quiet quiet -> {}
-                        case Signal.Ended(WatchEnd end) -> {
+                        case WatchResult.Quiet quiet -> {}
+                        case WatchResult.Ended(WatchEnd end) -> {
                             assertThat(end).isEqualTo(new WatchEnd.Lagging());
                             return;
                         }
@@ -147,7 +147,7 @@ class WatchConcurrencyTest {
                     .queries()
                     .changes(FeedPosition.at(begin), Integer.MAX_VALUE, Long.MAX_VALUE, Previous.WITHOUT)
                     .revisions()) {
-                List<Change> own = revision.changes().stream().filter(interest::includes).toList();
+                List<Change> own = revision.changes().stream().filter(filter::includes).toList();
                 if (!own.isEmpty()) {
                     expected.add(word(revision.revision(), own));
                 }

@@ -10,11 +10,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.calls.ClusterProblems.Attempt;
 import io.canvass.kv.http.problem.Denials;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.ResultHolds;
 import io.canvass.kv.replica.Replication;
@@ -34,13 +35,13 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.stereotype.Component;
 
 /**
- * Waits for the cluster on behalf of a request, on the request's own virtual thread, and turns its failures into
- * problems (KV-API.md, section 8): 503 says that a write was surely not applied, 504 that nobody knows.
+ * Runs a request's writes and reads against the cluster, blocking the request's virtual thread. {@link ClusterProblems} turns
+ * failures into problems.
  */
 @Component
 public final class ClusterCalls {
     private final Replication replication;
-    private final ApiLimits limits;
+    private final KvProperties settings;
     private final KeysInFlight inFlight;
     private final Security security;
     private final ResultSizes sizes;
@@ -49,14 +50,14 @@ public final class ClusterCalls {
 
     ClusterCalls(
             Replication replication,
-            ApiLimits limits,
+            KvProperties settings,
             KeysInFlight inFlight,
             Security security,
             ResultSizes sizes,
             ResultMemory results,
             Waits waits) {
         this.replication = replication;
-        this.limits = limits;
+        this.settings = settings;
         this.inFlight = inFlight;
         this.security = security;
         this.sizes = sizes;
@@ -64,17 +65,15 @@ public final class ClusterCalls {
         this.waits = waits;
     }
 
-    /** Who leads, as this node knows it at the moment; asks nobody. */
+    /** This node's current view of the leader. Makes no network call. */
     public ClusterView view() {
         return replication.view();
     }
 
     /**
-     * What apply made of the command that a request asks for; of one with an {@code Idempotency-Key}, what it made of it the
-     * first time.
+     * Replicates a command and returns its result. A retry with the same {@code Idempotency-Key} returns the first result.
      *
-     * @param repeat whether the same request could be sent again without harm, told if its outcome is not known; with an
-     *     {@code Idempotency-Key} it always can
+     * @param repeat whether a retry is safe if the outcome is unknown; with an {@code Idempotency-Key} it always is
      * @throws ProblemException 503 or 504; 409 {@code idempotency-in-flight}, 422 {@code idempotency-key-reused}
      */
     public Result write(HttpServletRequest request, Command command, Problem.Repeat repeat) {
@@ -116,13 +115,13 @@ public final class ClusterCalls {
         }
     }
 
-    /** Waits while the results of other requests take all the memory that there is for them. */
+    /** Reserves memory for the result, and waits if other requests are using all of it. */
     private void reserveResult(HttpServletRequest request, Command command) {
-        Duration longest = limits.requestTimeout().dividedBy(2);
+        Duration longest = settings.request().timeout().dividedBy(2);
         try {
             ResultMemory.Hold hold = results.reserve(sizes.of(command), longest)
-                    .orElseThrow(() -> writeFailed(Reason.OVERLOADED, "The results of other requests take all "
-                            + results.maxBytes() + " bytes that this node has for results.", Problem.Repeat.SAFE));
+                    .orElseThrow(() -> writeFailed(Reason.OVERLOADED, "Other requests are using all "
+                            + results.maxBytes() + " bytes of this node's result memory.", Problem.Repeat.SAFE));
             ResultHolds.keep(request, hold);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -131,16 +130,16 @@ public final class ClusterCalls {
     }
 
     /**
-     * The same for a command that is idempotent by itself, or one of several of a request: an {@code Idempotency-Key} of the
-     * request does not stand for it.
+     * Replicates a command and ignores the request's {@code Idempotency-Key}. Use it for idempotent commands and for requests
+     * that issue several commands.
      */
     public Result write(Command command, Problem.Repeat repeat) {
         return await(begin(command), repeat);
     }
 
     /**
-     * Takes a place out of the queue of a lock or an election, in the name of this node: a caller that has lost its right must not
-     * keep the place.
+     * Removes a waiter from a lock or election queue. Skips authorization, because a caller that has lost its right must
+     * still leave the queue.
      */
     public Result giveUp(LockRelease place) {
         Command command = Command.newBuilder().setLockRelease(place).build();
@@ -148,8 +147,8 @@ public final class ClusterCalls {
     }
 
     /**
-     * A command of a request that makes several: without its {@code Idempotency-Key}, which stands for one. Who begins more than
-     * one bounds how many. All writes of this API go through here, and none without the right to it.
+     * Authorizes a command and starts replicating it. Ignores the request's {@code Idempotency-Key}. The caller must limit
+     * how many commands it has in flight.
      */
     public CompletableFuture<Result> begin(Command command) {
         try {
@@ -161,14 +160,14 @@ public final class ClusterCalls {
 
     private CompletableFuture<Result> replicated(Command command) {
         try {
-            return replication.write(command, limits.requestTimeout());
+            return replication.write(command, settings.request().timeout());
         } catch (ReplicationException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
     /**
-     * Asks for the rights that a command needs, before it is proposed as part of another one.
+     * Authorizes a command that will be proposed as part of a larger one.
      *
      * @throws ProblemException 401, 403
      */
@@ -181,9 +180,9 @@ public final class ClusterCalls {
     }
 
     /**
-     * What apply made of a command that was begun.
+     * Waits for the result of {@link #begin}.
      *
-     * @throws ProblemException as {@link #write}
+     * @throws ProblemException see {@link #write}
      */
     public Result await(CompletableFuture<Result> begun, Problem.Repeat repeat) {
         try {
@@ -199,18 +198,18 @@ public final class ClusterCalls {
             throw writeFailed(e.reason(), message(e), repeat);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw writeFailed(Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the answer.", repeat);
+            throw writeFailed(Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the result.", repeat);
         }
     }
 
     /**
-     * Returns once a read of the local store is as fresh as asked for.
+     * Waits until the local store is fresh enough for the requested consistency.
      *
-     * @return what to label the answer with: a lease read that had to be confirmed is linearizable
-     * @throws ProblemException 503; 400 where lease reads are off
+     * @return the consistency achieved; a lease read may fall back to linearizable
+     * @throws ProblemException 503; 400 if lease reads are disabled
      */
     public Consistency awaitFreshness(Consistency consistency) {
-        return awaitFreshness(consistency, limits.requestTimeout());
+        return awaitFreshness(consistency, settings.request().timeout());
     }
 
     private Consistency awaitFreshness(Consistency consistency, Duration timeout) {
@@ -238,9 +237,9 @@ public final class ClusterCalls {
         }
     }
 
-    /** Begins what {@link #awaitFreshness} of a linearizable read waits for. */
+    /** Starts a linearizable read. Pass the result to {@link #awaitRead}. */
     public CompletableFuture<Void> beginRead() {
-        return beginRead(limits.requestTimeout());
+        return beginRead(settings.request().timeout());
     }
 
     private CompletableFuture<Void> beginRead(Duration timeout) {
@@ -252,7 +251,7 @@ public final class ClusterCalls {
     }
 
     /**
-     * Returns once a read that was begun may look at the local store.
+     * Waits until a started read may query the local store.
      *
      * @throws ProblemException 503
      */
@@ -268,34 +267,34 @@ public final class ClusterCalls {
     }
 
     /**
-     * Returns once a read of the local store is as fresh as asked for.
+     * Waits until the local store satisfies the read options.
      *
-     * @return what to label the answer with
+     * @return the freshness to report in the response
      * @throws ProblemException 503
      */
-    public Freshness awaitFreshness(HttpServletRequest request, ReadTerms terms) {
+    public Freshness awaitFreshness(HttpServletRequest request, ReadOptions options) {
         Consistency had;
-        if (terms.minRevision() == 0) {
-            had = awaitFreshness(terms.consistency(), terms.timeout());
+        if (options.minRevision() == 0) {
+            had = awaitFreshness(options.consistency(), options.timeout());
         } else {
             long startNanos = System.nanoTime();
-            had = awaitFreshness(terms.consistency(), terms.timeout());
-            awaitRevision(request, terms, terms.timeout().minusNanos(System.nanoTime() - startNanos));
+            had = awaitFreshness(options.consistency(), options.timeout());
+            awaitRevision(request, options, options.timeout().minusNanos(System.nanoTime() - startNanos));
         }
-        if (terms.consistency() != Consistency.LOCAL) {
+        if (options.consistency() != Consistency.LOCAL) {
             return new Freshness(had, Optional.empty());
         }
         Staleness staleness = replication.staleness();
-        Stalenesses.requireWithin(terms, staleness);
+        StalenessCheck.requireWithin(options, staleness);
         return new Freshness(had, Optional.of(staleness));
     }
 
-    private void awaitRevision(HttpServletRequest request, ReadTerms terms, Duration left) {
+    private void awaitRevision(HttpServletRequest request, ReadOptions options, Duration left) {
         try {
             CompletableFuture<Boolean> reached =
-                    replication.awaitRevision(terms.minRevision(), left.isNegative() ? Duration.ZERO : left);
+                    replication.awaitRevision(options.minRevision(), left.isNegative() ? Duration.ZERO : left);
             if (!isReached(reached, waits.begin(request))) {
-                throw Stalenesses.behind(terms, replication.view().nodeId());
+                throw StalenessCheck.behind(options, replication.view().nodeId());
             }
         } catch (ReplicationException e) {
             throw readFailed(e.reason(), message(e));
@@ -309,7 +308,7 @@ public final class ClusterCalls {
         while (!reached.isDone()) {
             Optional<Waits.End> end = wait.end();
             if (end.isPresent()) {
-                // Frees its place among the requests in progress.
+                // Cancelling frees the request's in-flight slot.
                 reached.cancel(false);
                 if (end.get() == Waits.End.CLIENT_LEFT) {
                     return false;
@@ -319,7 +318,7 @@ public final class ClusterCalls {
             try {
                 reached.get(wait.step(Long.MAX_VALUE), TimeUnit.NANOSECONDS);
             } catch (TimeoutException | ExecutionException _) {
-                // Another look, or the end, which join tells.
+                // After a timeout the loop checks again. After a failure, join() throws it.
             }
         }
         return join(reached);
@@ -327,13 +326,12 @@ public final class ClusterCalls {
 
     private void requireLeaseReads() {
         if (!replication.offersLeaseReads()) {
-            throw QueryParameters.invalid("The query parameter 'consistency' is 'lease', and lease reads are off on this"
-                    + " node: kv.read.lease.enabled is false. Ask for consistency=linearizable, or turn them on on all"
-                    + " nodes.");
+            throw QueryParameters.invalid("Lease reads are disabled on this node (kv.read.lease.enabled is false). Use"
+                    + " consistency=linearizable, or enable them on all nodes.");
         }
     }
 
-    /** Waits on the request's virtual thread, without a limit: replication keeps the deadline that it is given. */
+    /** Needs no timeout, because replication enforces the deadline that it was given. */
     private static <T> T join(CompletableFuture<T> future) throws InterruptedException {
         try {
             return future.get();
@@ -347,66 +345,17 @@ public final class ClusterCalls {
     }
 
     private ProblemException writeFailed(Reason reason, String message, Problem.Repeat repeat) {
-        String undone = "The write was not applied. Send it again after a second.";
-        Problem problem = switch (reason) {
-            case NO_QUORUM -> Problem.of(ProblemType.NO_QUORUM, sentences(votersSeen(), message, undone));
-            case OVERLOADED -> Problem.of(ProblemType.OVERLOADED, sentences("Too many writes wait.", message, undone));
-            case QUOTA_EXCEEDED -> Problem.of(ProblemType.QUOTA_EXCEEDED, sentences(
-                    "A disk is nearly full.", message,
-                    "The write was not applied. Reads and deletes work; writes are taken again when there is room."));
-            case READ_ONLY -> Problem.of(ProblemType.READ_ONLY_ALARM, sentences(
-                    "The cluster takes no writes that need room.", message,
-                    "The write was not applied. Reads and deletes work; writes are taken again when there is room."));
-            case DAMAGED -> Problem.of(ProblemType.REPLICA_DAMAGED, sentences("This node's data is damaged.", message,
-                    "The write was not applied. Send it to another node."));
-            case STARTING -> Problem.of(ProblemType.STARTING, sentences("This node is starting.", message, undone));
-            case DRAINING -> Problem.of(ProblemType.DRAINING, sentences("This node is stopping.", message,
-                    "The write was not applied. Send it to another node."));
-            case REMOVED -> removed(message);
-            case UNSUPPORTED -> Problem.of(ProblemType.NOT_IMPLEMENTED, sentences(
-                    "This cluster does not take this kind of write yet.", message,
-                    "The write was not applied. Send it again when all nodes are upgraded."));
-            case OUTCOME_UNKNOWN -> Problem.of(ProblemType.OUTCOME_UNKNOWN, sentences(
-                            "The write was handed to the cluster, and its outcome is not known.", message,
-                            "It may have been applied, or still be. "
-                                    + (repeat == Problem.Repeat.SAFE
-                                            ? "Send the very same request again: it is not applied twice."
-                                            : "Read the key to learn it, or repeat the write with a precondition.")))
-                    .whenRepeated(repeat);
-        };
-        return problem.asException();
+        return failed(repeat == Problem.Repeat.SAFE ? Attempt.REPEATABLE_WRITE : Attempt.WRITE, reason, message);
     }
 
     private ProblemException readFailed(Reason reason, String message) {
-        String advice = "Nothing was read. Send the request again after a second, or read with consistency=local.";
-        Problem problem = switch (reason) {
-            // A read has no outcome: whatever became of it, no leader confirmed it in time.
-            case NO_QUORUM, OUTCOME_UNKNOWN, UNSUPPORTED ->
-                Problem.of(ProblemType.NO_QUORUM, sentences(votersSeen(), message, advice));
-            case OVERLOADED -> Problem.of(ProblemType.OVERLOADED, sentences("Too many reads wait.", message, advice));
-            case QUOTA_EXCEEDED, READ_ONLY -> throw new IllegalStateException("A read needs no room on a disk");
-            case DAMAGED -> damaged(message);
-            case STARTING -> Problem.of(ProblemType.STARTING, sentences("This node is starting.", message, advice));
-            case DRAINING -> Problem.of(ProblemType.DRAINING, sentences("This node is stopping.", message,
-                    "Nothing was read. Send the request to another node."));
-            case REMOVED -> removed(message);
-        };
-        return problem.asException();
+        return failed(Attempt.READ, reason, message);
     }
 
-    /** Of a read. */
-    public static Problem damaged(String message) {
-        return Problem.of(ProblemType.REPLICA_DAMAGED, sentences("This node's data is damaged.", message,
-                "Nothing was read. Send the request to another node."));
-    }
-
-    /** Of what waits on a node that does not belong to its cluster any more. */
-    static Problem noMember(ReplicationException why) {
-        return why.reason() == Reason.DAMAGED ? damaged(message(why)) : removed(message(why));
-    }
-
-    private static Problem removed(String message) {
-        return Problem.of(ProblemType.REMOVED, sentences(message + ".", "Nothing was done.", "Send the request to a member."));
+    private ProblemException failed(Attempt attempt, Reason reason, String message) {
+        Problem problem = ClusterProblems.of(attempt, reason, message);
+        boolean noQuorum = problem.reference().equals(ProblemType.NO_QUORUM.reference());
+        return (noQuorum ? problem.withDetail(votersSeen() + " " + problem.detail()) : problem).asException();
     }
 
     private String votersSeen() {
@@ -415,19 +364,10 @@ public final class ClusterCalls {
                 + voters.needed() + " needed.";
         return voters.reachable() < voters.needed()
                 ? seen + " Writes and linearizable reads are refused."
-                : seen + " No leader answered within " + limits.requestTimeout().toMillis() + " ms.";
+                : seen + " No leader answered within " + settings.request().timeout().toMillis() + " ms.";
     }
 
     private static String message(ReplicationException e) {
         return Objects.requireNonNullElse(e.getMessage(), "");
-    }
-
-    private static String sentences(String what, String more, String advice) {
-        String said = more.strip();
-        if (said.isEmpty()) {
-            return what + " " + advice;
-        }
-        // What a part of the cluster says of itself is often half a sentence.
-        return what + " " + said + (said.endsWith(".") ? " " : ". ") + advice;
     }
 }

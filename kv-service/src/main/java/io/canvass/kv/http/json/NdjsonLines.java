@@ -5,31 +5,29 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
-import io.canvass.kv.http.problem.Excerpt;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.http.request.BodyStream;
-import io.canvass.kv.http.request.SentFiles;
+import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.RequestBody;
+import io.canvass.kv.http.request.UploadChecks;
 import jakarta.servlet.http.HttpServletRequest;
-import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
 
-/** The lines of a body of {@code application/x-ndjson}, of any number; one of them is in memory. For one thread. */
+/** Reads an {@code application/x-ndjson} body of any length, one line at a time. Not thread-safe. */
 public final class NdjsonLines {
-    /** Of bodies, as {@code Content-Type} names it. */
     public static final String MEDIA_TYPE = MediaType.APPLICATION_NDJSON_VALUE;
 
     private static final int BUFFER_BYTES = 16 * 1024;
-    /** An escape has six bytes for one; the rest is for names and brackets. */
+    /** A JSON escape takes six bytes for one byte of data. The extra space is for names and brackets. */
     private static final int RAW_PER_BYTE = 6;
 
-    private static final int RAW_BESIDE = 4096;
+    private static final int RAW_OVERHEAD_BYTES = 4096;
 
-    private final BodyStream in;
+    private final RequestBody in;
     private final long maxLineBytes;
-    /** Of the whole body; -1 if it is not known. */
+    /** The Content-Length, or -1 if it is unknown. */
     private final long length;
 
     private final byte[] buffer = new byte[BUFFER_BYTES];
@@ -39,51 +37,28 @@ public final class NdjsonLines {
     private int to;
     private long number;
 
-    /** What must be done before the rest of a body is read. */
     public interface BeforeReading {
         void run() throws IOException;
     }
 
-    /** @param limits a line may be as long as one with the longest key and value can be written */
-    public NdjsonLines(HttpServletRequest request, ApiLimits limits) throws IOException {
-        this.in = BodyStream.ofLines(request);
+    /** The line limit allows for the longest key and value, fully escaped. */
+    public NdjsonLines(HttpServletRequest request, KvProperties settings) throws IOException {
+        this.in = RequestBody.ofLines(request);
         this.length = request.getContentLengthLong();
-        this.maxLineBytes = RAW_PER_BYTE * ((long) limits.maxValueBytes() + limits.maxKeyBytes()) + RAW_BESIDE;
+        this.maxLineBytes = RAW_PER_BYTE * ((long) settings.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + RAW_OVERHEAD_BYTES;
     }
 
-    /**
-     * A foreign page cannot send this type unasked.
-     *
-     * @throws ProblemException 415 {@code unsupported-media-type}
-     */
-    public static void requireType(HttpServletRequest request) {
-        String type = request.getContentType();
-        try {
-            if (type != null && MediaType.APPLICATION_NDJSON.isCompatibleWith(MediaType.parseMediaType(type))) {
-                return;
-            }
-        } catch (InvalidMediaTypeException e) {
-            // As any other type: told below.
-        }
-        throw Problem.of(ProblemType.UNSUPPORTED_MEDIA_TYPE, "The body has "
-                        + (type == null ? "no Content-Type" : "the Content-Type '" + Excerpt.of(type) + "'")
-                        + ", but must be " + MEDIA_TYPE + ", one JSON object on each line. Nothing was done. With curl, send it"
-                        + " by -H 'Content-Type: " + MEDIA_TYPE + "' --data-binary @FILE.")
-                .withHeader("Accept", MEDIA_TYPE)
-                .asException();
-    }
-
-    /** Of the line read last, counted from 1; blank lines count. */
+    /** The number of the last line read, starting at 1 and including blank lines. */
     public long number() {
         return number;
     }
 
-    /** Has this done each time before more of the body is read, and while there may be more. */
+    /** Sets an action to run before each read from the network, unless the whole body has arrived. */
     public void beforeReading(BeforeReading action) {
         beforeReading = action;
     }
 
-    /** Whether more of the body has to be waited for. */
+    /** Whether the next read would block. */
     public boolean waits() throws IOException {
         return from == to && in.available() == 0;
     }
@@ -108,7 +83,7 @@ public final class NdjsonLines {
         }
     }
 
-    /** Whether the body ended with it. */
+    /** Returns true if the body ended with this line. */
     private boolean readLine(ByteArrayOutputStream line) throws IOException {
         while (true) {
             if (from == to) {
@@ -141,7 +116,8 @@ public final class NdjsonLines {
 
     private ProblemException tooLong() {
         return Problem.of(ProblemType.BODY_TOO_LARGE, "Line " + number + " is longer than " + maxLineBytes
-                        + " bytes, with all blanks and escapes. It and what follows was not done. Correct it. " + SentFiles.KEEP_LINES)
+                        + " bytes, including whitespace and escapes. This line and the following lines were not processed. "
+                        + UploadChecks.KEEP_LINES)
                 .withMembers(json -> json.writeNumberProperty("limit", maxLineBytes))
                 .asException();
     }

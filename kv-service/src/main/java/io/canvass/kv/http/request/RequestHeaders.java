@@ -3,6 +3,7 @@ package io.canvass.kv.http.request;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
+import java.util.stream.Stream;
 
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
@@ -12,13 +13,38 @@ import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.InvalidMediaTypeException;
 import org.springframework.http.MediaType;
 
-/** What the request's headers, those of conditions aside, ask for; and the refusal of what cannot be kept. */
+/** Parses and validates request headers. {@link ETagCondition} handles the conditional ones. */
 public final class RequestHeaders {
     private RequestHeaders() {}
 
     /**
-     * Refuses a read whose {@code Accept} excludes the one media type that its URL serves (RFC 9110, section 12.5.1).
-     * Writes are not asked: nobody wants a write refused over the form of its receipt.
+     * Requires a JSON or NDJSON body. This also blocks cross-site forms, which cannot send these types.
+     *
+     * @throws ProblemException 415 {@code unsupported-media-type}; 400 if JSON is required and the header is malformed
+     */
+    public static void requireContentType(HttpServletRequest request, MediaType required) {
+        String type = request.getContentType();
+        boolean json = required.equals(MediaType.APPLICATION_JSON);
+        try {
+            if (type != null && required.isCompatibleWith(MediaType.parseMediaType(type))) {
+                return;
+            }
+        } catch (InvalidMediaTypeException e) {
+            if (json) {
+                throw QueryParameters.invalid(
+                        "The header Content-Type is '" + Excerpt.of(String.valueOf(type)) + "', which is not a media type.");
+            }
+        }
+        String found = type == null ? "no Content-Type" : "the Content-Type '" + Excerpt.of(type) + "'";
+        throw Problem.of(ProblemType.UNSUPPORTED_MEDIA_TYPE, "The body has " + found + ", but must be " + required
+                        + ". Nothing was done. With curl, add -H 'Content-Type: " + required + (json ? "'." : "' --data-binary @FILE."))
+                .withHeader("Accept", required.toString())
+                .asException();
+    }
+
+    /**
+     * Rejects a read whose {@code Accept} header excludes the served media type (RFC 9110, section 12.5.1). Writes skip this
+     * check, because they should not fail over the format of their response.
      *
      * @throws ProblemException 406 {@code not-acceptable}, 400 {@code invalid-request} if the header is malformed
      */
@@ -36,7 +62,7 @@ public final class RequestHeaders {
         }
     }
 
-    /** Whether the request would rather have one media type than another, which it gets if it does not care. */
+    /** Whether {@code Accept} ranks {@code wanted} above {@code otherwise}. */
     public static boolean prefers(HttpServletRequest request, String wanted, String otherwise) {
         String first = request.getHeader("Accept");
         if (first == null || first.equals("*/*")) {
@@ -48,7 +74,7 @@ public final class RequestHeaders {
     }
 
     /** The weight of the most specific range that includes the type; 0 if none does. */
-    private static double quality(String accept, MediaType served) {
+    public static double quality(String accept, MediaType served) {
         List<MediaType> ranges;
         try {
             ranges = MediaType.parseMediaTypes(accept);
@@ -69,28 +95,27 @@ public final class RequestHeaders {
     }
 
     /**
-     * Whether {@code Prefer: return=minimal} was sent (RFC 7240). Preferences that are not known are ignored, as that
-     * RFC asks; of several {@code return} preferences the first counts.
+     * Whether {@code Prefer: return=minimal} was sent. As RFC 7240 requires, unknown preferences are ignored and the first
+     * {@code return} wins.
      */
     public static boolean prefersMinimal(HttpServletRequest request) {
-        if (request.getHeader("Prefer") == null) {
-            return false;
-        }
-        for (String preference : String.join(",", Collections.list(request.getHeaders("Prefer"))).split(",", -1)) {
-            String word = preference.split(";", 2)[0].replaceAll("[ \t\"]", "").toLowerCase(Locale.ROOT);
-            if (word.startsWith("return=")) {
-                return word.equals("return=minimal");
-            }
-        }
-        return false;
+        return request.getHeader("Prefer") != null && preferences(request, "return").findFirst().orElse("").equals("minimal");
+    }
+
+    /** Returns the values of one preference in the {@code Prefer} headers, in order and in lower case. */
+    public static Stream<String> preferences(HttpServletRequest request, String name) {
+        return Stream.of(String.join(",", Collections.list(request.getHeaders("Prefer"))).split(",", -1))
+                .map(preference -> preference.split(";", 2)[0].replaceAll("[ \t\"]", "").toLowerCase(Locale.ROOT))
+                .filter(preference -> preference.startsWith(name + "="))
+                .map(preference -> preference.substring(name.length() + 1));
     }
 
     /**
-     * Refuses a write that asks for a promise which is not kept here: to ignore the header would be a lie.
+     * Rejects {@code Content-Range} and {@code Content-Encoding}. Ignoring them would store the wrong value.
      *
      * @throws ProblemException 400 {@code invalid-request}, 415 {@code unsupported-media-type}
      */
-    public static void requireKeepable(HttpServletRequest request) {
+    public static void requirePlainBody(HttpServletRequest request) {
         if (request.getHeader("Content-Range") != null) {
             // RFC 9110, section 14.4: a part must not be stored as if it were the whole.
             throw QueryParameters.invalid("The header Content-Range asks for a partial write, which is not supported."
@@ -102,8 +127,8 @@ public final class RequestHeaders {
         String coding = String.join(",", Collections.list(request.getHeaders("Content-Encoding")));
         if (!coding.strip().equalsIgnoreCase("identity")) {
             throw Problem.of(ProblemType.UNSUPPORTED_MEDIA_TYPE, "The value is sent with 'Content-Encoding: "
-                            + Excerpt.of(coding) + "', but it would be served without. Nothing was written. Send it"
-                            + " without a content coding.")
+                            + Excerpt.of(coding) + "', which is not supported. Nothing was written. Send it without a"
+                            + " Content-Encoding.")
                     .withHeader("Accept-Encoding", "identity")
                     .asException();
         }

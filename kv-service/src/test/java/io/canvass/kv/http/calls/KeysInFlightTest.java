@@ -1,12 +1,11 @@
 package io.canvass.kv.http.calls;
 
-import java.util.List;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.api.TestServer;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.AuthState;
@@ -15,12 +14,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** How many requests with an {@code Idempotency-Key} a node is busy with. */
+/** The limit on concurrent requests with an {@code Idempotency-Key}. */
 class KeysInFlightTest {
     private static final int BOUND = 2;
 
     private final KeysInFlight keys = new KeysInFlight(
-            new WriteLimits(BOUND, 512, 1 << 20, 0, List.of()),
+            TestServer.settings("request.max-in-flight=" + BOUND),
             Security.off(() -> AuthState.EMPTY, new AuditLog(1, false, () -> 0)));
 
     private KeysInFlight.Hold hold(String key) {
@@ -35,7 +34,7 @@ class KeysInFlightTest {
     }
 
     @Test
-    void soManyAndNotOneMoreUntilOneEnds() {
+    void requestsOverTheLimitAreRejectedUntilOneFinishes() {
         KeysInFlight.Hold first = hold("a");
         try (KeysInFlight.Hold _ = hold("b")) {
             assertRefused("c", ProblemType.OVERLOADED, "kv.request.max-in-flight");
@@ -46,7 +45,7 @@ class KeysInFlightTest {
     }
 
     @Test
-    void aKeyThatIsBusyIsRefusedAndTakesNoPlace() {
+    void aDuplicateKeyIsRejectedAndUsesNoSlot() {
         try (KeysInFlight.Hold _ = hold("a")) {
             for (int i = 0; i < 3 * BOUND; i++) {
                 assertRefused("a", ProblemType.IDEMPOTENCY_IN_FLIGHT, "same Idempotency-Key");

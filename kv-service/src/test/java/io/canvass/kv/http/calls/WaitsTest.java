@@ -16,8 +16,7 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.http.request.ApiLimits;
-import io.canvass.kv.watch.WatchTimes;
+import io.canvass.kv.config.KvProperties;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LockRelease;
@@ -38,13 +37,12 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Everything that waits ends within seconds once it is of no use. */
+/** Every kind of wait ends within seconds once its result is no longer needed. */
 @Timeout(120)
 class WaitsTest {
-    private static final ApiLimits PATIENT = new ApiLimits(64 * 1024, 1024, 100, 1000, 1 << 20, Duration.ofMinutes(5));
-    /** Nothing is sent on a stream by which its end could be noticed. */
-    private static final WatchTimes SILENT =
-            new WatchTimes(Duration.ofMinutes(5), Duration.ofMinutes(10), Duration.ofMinutes(5));
+    /** No timeout or progress event can end a wait during a test. */
+    private static final KvProperties PATIENT =
+            TestServer.settings("request.timeout=5m", "watch.progress-interval=5m", "raft.election-timeout=60s");
 
     private static final Duration SECONDS = Duration.ofSeconds(10);
 
@@ -87,7 +85,7 @@ class WaitsTest {
             return socket;
         }
 
-        /** How many wait so. */
+        /** The number of waiting requests of this kind. */
         int places(TestServer server) {
             return switch (this) {
                 case LONG_POLL, WATCH, QUEUE_WATCH -> server.hub().openCount();
@@ -104,7 +102,7 @@ class WaitsTest {
 
     @BeforeAll
     static void begin() {
-        shared = TestServer.start(PATIENT, List.of(SILENT));
+        shared = TestServer.start(PATIENT);
     }
 
     @AfterAll
@@ -127,15 +125,15 @@ class WaitsTest {
 
     @ParameterizedTest
     @EnumSource
-    void thePlaceOfAClientThatLeavesIsFree(Kind kind) throws IOException {
+    void aDisconnectFreesTheSlot(Kind kind) throws IOException {
         int before = kind.places(shared);
         kind.begin(shared).close();
         await().atMost(SECONDS).until(() -> kind.places(shared) == before);
     }
 
     @Test
-    void whatWaitsEndsWhenTheNodeStopsAndSaysWhy() throws Exception {
-        TestServer server = TestServer.start(PATIENT, List.of(SILENT), "--server.shutdown=graceful",
+    void shutdownEndsEveryWaitWithAReason() throws Exception {
+        TestServer server = TestServer.start(PATIENT, "--server.shutdown=graceful",
                 "--spring.lifecycle.timeout-per-shutdown-phase=60s");
         hold(server);
         Map<Kind, Socket> open = new EnumMap<>(Kind.class);
@@ -168,7 +166,7 @@ class WaitsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOCK", "ELECTION"})
-    void aClaimIsToldThatItsLeaseHasEnded(Kind kind) throws IOException {
+    void aLockWaitFailsWhenItsLeaseEnds(Kind kind) throws IOException {
         LocalStore store = shared.store();
         long lease = store.apply(Command.newBuilder()
                         .setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(60_000))
@@ -186,7 +184,7 @@ class WaitsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LOCK", "ELECTION"})
-    void aClaimIsToldThatItsPlaceIsGone(Kind kind) throws IOException {
+    void aLockWaitFailsWhenItIsRemovedFromTheQueue(Kind kind) throws IOException {
         for (boolean byLease : List.of(true, false)) {
             Socket socket = kind.begin(shared);
             LockSpace space = kind == Kind.LOCK ? LockSpace.LOCK : LockSpace.ELECTION;
@@ -202,9 +200,9 @@ class WaitsTest {
         }
     }
 
-    /** Another node may have taken the right away, and this one does not know yet: apply does. */
+    /** The right may have been revoked through another node. Only the state machine is sure to see that. */
     @Test
-    void aClaimThatApplyRefusesForItsRightsGivesItsPlaceUp() throws IOException {
+    void aWaiterThatTheStateMachineForbidsLeavesTheQueue() throws IOException {
         LocalStore store = shared.store();
         Socket socket = Kind.LOCK.begin(shared);
         Ticket holder = store.lock(LockSpace.LOCK, Bytes.ofUtf8("l"), 1).holder().orElseThrow();
@@ -230,9 +228,9 @@ class WaitsTest {
                 .build();
     }
 
-    /** A proxy cut the first connection; the client asked again, at another node perhaps. */
+    /** A proxy closed the first connection, and the client retried, possibly on another node. */
     @Test
-    void aClaimThatWasSentAgainKeepsItsPlace() throws IOException {
+    void aRetriedLockRequestKeepsItsQueuePosition() throws IOException {
         Socket first = Kind.LOCK.begin(shared);
         long token = place().getToken();
         long renewals = renewals();

@@ -21,9 +21,9 @@ import org.springframework.mock.web.MockHttpServletRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-/** Values of every length, announced or chunked, whole or cut off. */
+/** Values of all sizes, with a Content-Length or chunked, complete or truncated. */
 class BodiesTest extends ApiTest {
-    private static final int LIMIT = TestServer.SMALL.maxValueBytes();
+    private static final int LIMIT = TestServer.SMALL.value().maxBytes();
 
     @Test
     void aValueMayBeAsLongAsTheLimit() {
@@ -93,13 +93,13 @@ class BodiesTest extends ApiTest {
     }
 
     @Test
-    void whatFollowsTheAnnouncedLengthIsNotPartOfTheValue() {
+    void bytesAfterTheContentLengthAreNotPartOfTheValue() {
         http.raw(put("/v1/kv/a", "Content-Length: 3") + "abcdef");
         assertThat(store.contents()).isEqualTo(Map.of("a", "abc"));
     }
 
     @Test
-    void aClientThatWaitsIsToldToContinueOnlyWhenItsValueIsWanted() throws IOException {
+    void continueIsSentOnlyForAnAcceptableRequest() throws IOException {
         try (Socket socket = http.connect()) {
             write(socket.getOutputStream(), put("/v1/kv/a", "Content-Length: 5", "Expect: 100-continue"));
             byte[] interim = socket.getInputStream().readNBytes("HTTP/1.1 100 \r\n\r\n".length());
@@ -128,12 +128,12 @@ class BodiesTest extends ApiTest {
         }
     }
 
-    /** Each look at the clock finds it so much later. */
+    /** The clock advances by this many seconds each time it is read. */
     private static Bytes readAtAPaceOf(long secondsPerLook) throws IOException {
         MockHttpServletRequest request = new MockHttpServletRequest("PUT", "/v1/kv/a");
         request.setContent(new byte[100]);
         AtomicLong seconds = new AtomicLong();
-        return ValueBody.read(request, 1000, () -> TimeUnit.SECONDS.toNanos(seconds.getAndAdd(secondsPerLook)));
+        return RequestBody.value(request, 1000, () -> TimeUnit.SECONDS.toNanos(seconds.getAndAdd(secondsPerLook)));
     }
 
     @Test
@@ -163,11 +163,11 @@ class BodiesTest extends ApiTest {
         assertProblem(reply, 413, "value-too-large");
         assertOutcome(reply, "not-applied");
         assertThat(reply.json().path("limit").asInt()).isEqualTo(LIMIT);
-        assertThat(reply.json().path("property").asString()).isEqualTo(ValueBody.LIMIT_PROPERTY);
+        assertThat(reply.json().path("property").asString()).isEqualTo(RequestBody.VALUE_LIMIT_PROPERTY);
         assertThat(store.commands()).isEmpty();
     }
 
-    /** The head of a request, up to where its body begins. */
+    /** The request line and headers. */
     private static String put(String target, String... headers) {
         return "PUT " + target + " HTTP/1.1\r\nHost: t\r\n" + String.join("\r\n", headers) + "\r\n\r\n";
     }

@@ -4,13 +4,13 @@ import java.io.FilterReader;
 import java.io.IOException;
 import java.io.Reader;
 
-/** Text without the byte order mark that some editors write in front of it, and that JSON parsers refuse. For one thread. */
-final class UnmarkedReader extends FilterReader {
+/** Skips the byte order mark that some editors write and JSON parsers reject. Not thread-safe. */
+final class BomSkippingReader extends FilterReader {
     private static final char MARK = '\uFEFF';
 
     private boolean begun;
 
-    UnmarkedReader(Reader text) {
+    BomSkippingReader(Reader text) {
         super(text);
     }
 

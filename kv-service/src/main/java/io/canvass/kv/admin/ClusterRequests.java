@@ -1,14 +1,17 @@
 package io.canvass.kv.admin;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
 
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.http.request.Requires;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
@@ -21,34 +24,41 @@ import io.canvass.proto.kv.v1.SafeToStop;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
-import org.springframework.stereotype.Controller;
-import org.springframework.web.bind.annotation.DeleteMapping;
-import org.springframework.web.bind.annotation.GetMapping;
-import org.springframework.web.bind.annotation.PatchMapping;
-import org.springframework.web.bind.annotation.PathVariable;
-import org.springframework.web.bind.annotation.PostMapping;
+import org.springframework.stereotype.Component;
 
-/** {@code /v1/cluster}: who the members are, and their changes (KV-API.md, section 7; docs/api-admin.md). */
-@Controller
-final class ClusterController {
+/** {@code /v1/cluster}: shows and changes the membership, and transfers leadership. */
+@Component
+final class ClusterRequests implements Endpoints {
     private static final String ACCEPT_ADVICE = "Accept it or */*.";
     private final AdminCalls calls;
 
-    ClusterController(AdminCalls calls) {
+    ClusterRequests(AdminCalls calls) {
         this.calls = calls;
     }
 
-    @Requires(Right.MONITOR)
-    @GetMapping("/v1/cluster")
-    void cluster(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.control("/v1/cluster", "GET", Access.to(Right.MONITOR), this::cluster),
+                Endpoint.control("/v1/cluster/members", "GET", Access.to(Right.MONITOR), this::members)
+                        .and("POST", Access.to(Right.ADMIN), this::add),
+                Endpoint.control("/v1/cluster/members/{id}", "GET", Access.to(Right.MONITOR), this::member)
+                        .and("PATCH", Access.to(Right.ADMIN), this::update)
+                        .and("DELETE", Access.to(Right.ADMIN), this::remove),
+                Endpoint.control("/v1/cluster/members/{id}/promote", "POST", Access.to(Right.ADMIN), this::promote),
+                Endpoint.control("/v1/cluster/members/{id}/demote", "POST", Access.to(Right.ADMIN), this::demote),
+                Endpoint.control("/v1/cluster/members/{id}/replace", "POST", Access.to(Right.ADMIN), this::replace),
+                Endpoint.control("/v1/cluster/members/{id}/safe-to-stop", "GET", Access.to(Right.MONITOR), this::safeToStop),
+                Endpoint.control("/v1/cluster/leader", "POST", Access.to(Right.ADMIN), this::transfer));
+    }
+
+    private void cluster(HttpServletRequest request, HttpServletResponse response) throws IOException {
         requireRead(request);
         ClusterDescription cluster = calls.describe();
         send(request, response, KvJson.object(json -> ClusterJson.cluster(json, cluster)));
     }
 
-    @Requires(Right.MONITOR)
-    @GetMapping("/v1/cluster/members")
-    void members(HttpServletRequest request, HttpServletResponse response) throws IOException {
+    private void members(HttpServletRequest request, HttpServletResponse response) throws IOException {
         requireRead(request);
         ClusterDescription cluster = calls.describe();
         send(request, response, KvJson.object(json -> {
@@ -57,22 +67,18 @@ final class ClusterController {
         }));
     }
 
-    @Requires(Right.MONITOR)
-    @GetMapping("/v1/cluster/members/{id}")
-    void member(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void member(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequestParser.memberId(request);
         requireRead(request);
         ClusterDescription cluster = calls.describe();
-        MemberDescription found = find(cluster, id).orElseThrow(() -> Problem.of(ProblemType.MEMBER_NOT_FOUND, id + " is no"
-                + " member as far as " + cluster.getNodeId() + " knows. GET /v1/cluster/members lists the members.")
+        MemberDescription found = find(cluster, id).orElseThrow(() -> Problem.of(ProblemType.MEMBER_NOT_FOUND, id + " is not"
+                + " a member as far as " + cluster.getNodeId() + " knows. GET /v1/cluster/members lists the members.")
                 .asException());
         send(request, response, KvJson.object(json -> ClusterJson.member(json, cluster, found)));
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/members")
-    void add(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        AdminRequest asked = MemberRequests.add(request);
+    private void add(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        AdminRequest asked = MemberRequestParser.add(request);
         AdminReply reply = calls.ask(asked);
         if (!asked.getDryRun()) {
             response.setStatus(HttpServletResponse.SC_CREATED);
@@ -81,54 +87,41 @@ final class ClusterController {
         changed(request, response, "add", asked, reply, asked.getAdd().getId());
     }
 
-    @Requires(Right.ADMIN)
-    @PatchMapping("/v1/cluster/members/{id}")
-    void update(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
-        AdminRequest asked = MemberRequests.update(request, id);
+    private void update(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequestParser.memberId(request);
+        AdminRequest asked = MemberRequestParser.update(request, id);
         changed(request, response, "update", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.ADMIN)
-    @DeleteMapping("/v1/cluster/members/{id}")
-    void remove(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void remove(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequestParser.memberId(request);
         AdminRequest asked =
-                MemberRequests.bare(request).setRemove(RemoveMember.newBuilder().setId(id)).build();
+                MemberRequestParser.bare(request).setRemove(RemoveMember.newBuilder().setId(id)).build();
         changed(request, response, "remove", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/members/{id}/promote")
-    void promote(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void promote(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequestParser.memberId(request);
         AdminRequest asked =
-                MemberRequests.bare(request).setPromote(PromoteMember.newBuilder().setId(id)).build();
+                MemberRequestParser.bare(request).setPromote(PromoteMember.newBuilder().setId(id)).build();
         changed(request, response, "promote", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/members/{id}/demote")
-    void demote(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void demote(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequestParser.memberId(request);
         AdminRequest asked =
-                MemberRequests.bare(request).setDemote(DemoteMember.newBuilder().setId(id)).build();
+                MemberRequestParser.bare(request).setDemote(DemoteMember.newBuilder().setId(id)).build();
         changed(request, response, "demote", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/members/{id}/replace")
-    void replace(HttpServletRequest request, HttpServletResponse response, @PathVariable String id) throws IOException {
-        MemberRequests.requireMemberPath(request, id);
-        AdminRequest asked = MemberRequests.replace(request, id);
+    private void replace(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequestParser.memberId(request);
+        AdminRequest asked = MemberRequestParser.replace(request, id);
         changed(request, response, "replace", asked, calls.ask(asked), id);
     }
 
-    @Requires(Right.MONITOR)
-    @GetMapping("/v1/cluster/members/{id}/safe-to-stop")
-    void safeToStop(HttpServletRequest request, HttpServletResponse response, @PathVariable String id)
-            throws IOException {
-        MemberRequests.requireMemberPath(request, id);
+    private void safeToStop(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        String id = MemberRequestParser.memberId(request);
         requireRead(request);
         AdminReply reply = calls.ask(AdminRequest.newBuilder()
                 .setSafeToStop(SafeToStop.newBuilder().setId(id))
@@ -140,10 +133,8 @@ final class ClusterController {
         }));
     }
 
-    @Requires(Right.ADMIN)
-    @PostMapping("/v1/cluster/leader")
-    void transfer(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        AdminRequest asked = MemberRequests.transfer(request);
+    private void transfer(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        AdminRequest asked = MemberRequestParser.transfer(request);
         AdminReply reply = calls.ask(asked);
         send(request, response, KvJson.object(json -> {
             json.writeBooleanProperty("dryRun", asked.getDryRun());
@@ -152,7 +143,7 @@ final class ClusterController {
         }));
     }
 
-    /** The receipt of a change: after a dry run without an index, and with the member as it still is. */
+    /** Sends the result of a change. A dry run has no index and shows the unchanged member. */
     private void changed(
             HttpServletRequest request,
             HttpServletResponse response,
@@ -184,7 +175,7 @@ final class ClusterController {
     }
 
     private static void requireRead(HttpServletRequest request) {
-        MemberRequests.requireNoParameters(request);
+        MemberRequestParser.requireNoParameters(request);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, ACCEPT_ADVICE);
     }
 

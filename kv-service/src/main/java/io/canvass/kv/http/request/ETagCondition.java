@@ -12,38 +12,37 @@ import io.canvass.proto.kv.v1.Revisions;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * What a request's {@code If-Match} or {@code If-None-Match} asks of the key. For a write it travels inside the command
- * and is judged in apply, never here: between a look and the write, another write may come.
+ * A request's {@code If-Match} or {@code If-None-Match} condition. For writes, the state machine evaluates it as part of the
+ * command. Checking it here would race with other writes.
  */
-public sealed interface Condition {
-    /** No condition. */
-    record None() implements Condition {}
+public sealed interface ETagCondition {
+    record None() implements ETagCondition {}
 
     /** {@code If-Match: *} */
-    record MustExist() implements Condition {}
+    record MustExist() implements ETagCondition {}
 
     /** {@code If-None-Match: *} */
-    record MustNotExist() implements Condition {}
+    record MustNotExist() implements ETagCondition {}
 
-    /** {@code If-Match} with a list, compared strongly: weak and foreign tags never match, and are left out. */
-    record AnyOf(List<Long> revisions) implements Condition {
+    /** {@code If-Match} with a list of tags. The comparison is strong, so weak and unrecognized tags are dropped. */
+    record AnyOf(List<Long> revisions) implements ETagCondition {
         public AnyOf {
             revisions = List.copyOf(revisions);
         }
     }
 
     /**
-     * {@code If-None-Match} with a list, compared weakly, so that a proxy may have changed the tags: foreign ones never match, and
-     * are left out.
+     * {@code If-None-Match} with a list of tags. The comparison is weak, so tags changed by a proxy still match. Unrecognized
+     * tags are dropped.
      */
-    record NoneOf(List<Long> revisions) implements Condition {
+    record NoneOf(List<Long> revisions) implements ETagCondition {
         public NoneOf {
             revisions = List.copyOf(revisions);
         }
     }
 
     /** @throws ProblemException 400 {@code invalid-request} if a header is malformed or both are there */
-    static Condition of(HttpServletRequest request) {
+    static ETagCondition of(HttpServletRequest request) {
         Optional<EntityTags> match = header(request, "If-Match");
         Optional<EntityTags> noneMatch = header(request, "If-None-Match");
         if (match.isPresent() && noneMatch.isPresent()) {
@@ -69,7 +68,7 @@ public sealed interface Condition {
         return new None();
     }
 
-    /** The condition as the log carries it. */
+    /** Converts the condition to its form in the log. */
     default Precondition toPrecondition() {
         return switch (this) {
             case None none -> Precondition.getDefaultInstance();
@@ -80,7 +79,7 @@ public sealed interface Condition {
         };
     }
 
-    /** Whether it holds for a read that found the key at this revision, or, empty, no key. */
+    /** Evaluates the condition for a read. An empty revision means that the key does not exist. */
     default boolean holds(OptionalLong modRevision) {
         return switch (this) {
             case None none -> true;
@@ -91,9 +90,7 @@ public sealed interface Condition {
         };
     }
 
-    /**
-     * Whether the same write may be sent again when it is not known if it happened: it cannot happen twice in a row.
-     */
+    /** A retry is safe if the condition cannot succeed twice in a row. */
     default Problem.Repeat repeat() {
         return switch (this) {
             case AnyOf any -> Problem.Repeat.SAFE;

@@ -1,12 +1,13 @@
 package io.canvass.kv.keys;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.WriteLimits;
+import io.canvass.kv.http.request.KeyPath;
 
-/** What is left of the bounds of one request that is made of several operations. For one thread. */
-final class Budget {
+/** Counts a request's operations and bytes against their limits. Not thread-safe. */
+final class RequestBudget {
     static final String OPERATIONS_PROPERTY = "kv.txn.max-ops";
     static final String BYTES_PROPERTY = "kv.request.max-size";
 
@@ -15,9 +16,18 @@ final class Budget {
     private int operations;
     private long bytes;
 
-    Budget(WriteLimits limits) {
-        this.maxOperations = limits.maxTxnOperations();
-        this.maxBytes = limits.maxRequestBytes();
+    private RequestBudget(int maxOperations, long maxBytes) {
+        this.maxOperations = maxOperations;
+        this.maxBytes = maxBytes;
+    }
+
+    static RequestBudget ofTransaction(KvProperties settings) {
+        return new RequestBudget(settings.txn().maxOps(), settings.request().maxSize().toBytes());
+    }
+
+    /** A line of a batch or import has one operation, with at most one value and two keys. */
+    static RequestBudget ofLine(KvProperties settings) {
+        return new RequestBudget(1, settings.value().maxBytes() + 2L * KeyPath.MAX_KEY_BYTES);
     }
 
     /** @throws ProblemException 413 {@code too-many-operations} */
@@ -30,14 +40,14 @@ final class Budget {
     }
 
     /**
-     * So much of keys and values, as they are stored.
+     * Counts decoded bytes of keys and values.
      *
      * @throws ProblemException 413 {@code too-many-operations}
      */
     void bytes(int size) {
         bytes += size;
         if (bytes > maxBytes) {
-            throw exceeded("The request has " + bytes + " bytes of keys and values so far, decoded; at most " + maxBytes
+            throw exceeded("The request has " + bytes + " or more decoded bytes of keys and values, but at most " + maxBytes
                     + " are allowed.", maxBytes, bytes, BYTES_PROPERTY);
         }
     }

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
-import io.canvass.kv.http.json.SmallJson;
+import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Durations;
@@ -14,8 +14,8 @@ import io.canvass.kv.store.ApplyLimits;
 import io.canvass.proto.kv.v1.Add;
 import jakarta.servlet.http.HttpServletRequest;
 
-/** What a request asks of a counter. Each member may stand in the query or in the body, but not in both. */
-final class Addition {
+/** Parses a counter update. Each option may be in the query or in the body, but not in both. */
+final class CounterUpdate {
     private static final String ADD = "add";
     private static final String MIN = "min";
     private static final String MAX = "max";
@@ -27,36 +27,36 @@ final class Addition {
     private final Add.Builder add = Add.newBuilder();
     private boolean hasAmount;
 
-    private Addition() {}
+    private CounterUpdate() {}
 
     /**
-     * The command, still without its key.
+     * Returns the command without its key.
      *
      * @throws ProblemException 400 {@code invalid-request}, 413, 415 {@code unsupported-media-type}
      */
     static Add.Builder read(HttpServletRequest request) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), MEMBERS);
-        Addition addition = new Addition();
+        CounterUpdate update = new CounterUpdate();
         for (String name : MEMBERS) {
             query.text(name).ifPresent(text -> {
                 if (name.equals(TTL)) {
-                    addition.live("The query parameter 'ttl'", text);
+                    update.setTtl("The query parameter 'ttl'", text);
                 } else {
-                    addition.take(name, number(name, text));
+                    update.take(name, number(name, text));
                 }
             });
         }
-        SmallJson.read(request, MEMBERS, (name, json) -> {
+        JsonBody.read(request, MEMBERS, (name, json) -> {
             if (query.text(name).isPresent()) {
-                throw QueryParameters.invalid("Both the query and the body say '" + name + "'; give one of them.");
+                throw QueryParameters.invalid("Both the query and the body contain '" + name + "'; give one of them.");
             }
             if (name.equals(TTL)) {
-                addition.live("The body's member 'ttl'", json.text());
+                update.setTtl("The body's member 'ttl'", json.text());
             } else {
-                addition.take(name, json.number(Long.MIN_VALUE, Long.MAX_VALUE));
+                update.take(name, json.number(Long.MIN_VALUE, Long.MAX_VALUE));
             }
         });
-        return addition.sound();
+        return update.validated();
     }
 
     private void take(String name, long number) {
@@ -71,12 +71,12 @@ final class Addition {
         }
     }
 
-    private void live(String what, String text) {
+    private void setTtl(String what, String text) {
         Duration most = Duration.ofMillis(ApplyLimits.MAX_TTL_MILLIS);
         add.setTtlMillis(Durations.parse(what, text, Duration.ofMillis(1), most).toMillis());
     }
 
-    private Add.Builder sound() {
+    private Add.Builder validated() {
         if (!hasAmount) {
             throw QueryParameters.invalid("The request does not say what to add. Send {\"add\":1}, or ?add=1.");
         }
@@ -93,9 +93,9 @@ final class Addition {
                 return Long.parseLong(text);
             }
         } catch (NumberFormatException e) {
-            // As any other text: told below.
+            // Reported below, like any other invalid number.
         }
-        throw QueryParameters.invalid("The query parameter '" + name + "' is '" + Excerpt.of(text) + "'. It can be " + FORM
+        throw QueryParameters.invalid("The query parameter '" + name + "' is '" + Excerpt.of(text) + "'. It must be " + FORM
                 + ".");
     }
 }
