@@ -1,19 +1,20 @@
-# Three nodes on one machine, for trying and for tests: `docker compose up`, or `docker-compose up` from 1.29 on. They answer on
-# the ports 8081 to 8083; the image is built where it is missing (the first time takes some minutes). docs/getting-started.md
+# Three nodes on one machine, for evaluation and tests: `docker compose up` (or `docker-compose up`, 1.29 or later).
+# They listen on ports 8081 to 8083. The first run builds the image, which takes a few minutes. See
+# docs/getting-started.md.
 #
 #   docker compose --profile monitoring up     Prometheus on port 9090, Grafana on port 3000
-#   docker compose --profile chaos up chaos    pauses, cuts off and kills nodes; --help of docker/chaos
+#   docker compose --profile chaos up chaos    pauses, disconnects and kills nodes; see docker/chaos --help
 #
-# From the environment, or a file .env beside this one: CANVASS_IMAGE (run this one and build nothing), CANVASS_JAR and
-# CANVASS_BUILD_BASE (see the Dockerfile), CANVASS_MEMORY (of each node), CANVASS_ELECTION_TIMEOUT (longer on a machine that is
-# short of processors), CANVASS_BIND (the address at which the ports are published).
+# Variables, from the environment or a .env file: CANVASS_IMAGE (use this image instead of building one), CANVASS_JAR
+# and CANVASS_BUILD_BASE (see the Dockerfile), CANVASS_MEMORY (per node), CANVASS_ELECTION_TIMEOUT (raise it on a busy
+# machine), CANVASS_BIND (the address to publish the ports on).
 
 x-node: &node
   image: ${CANVASS_IMAGE:-canvass:local}
   restart: unless-stopped
-  # A node hands over, ends its streams and finishes its requests first; killed on the way it loses nothing, but others wait.
+  # Time to transfer leadership and finish requests. Killing a node earlier loses no data, but delays clients.
   stop_grace_period: 60s
-  # Heap, state and log share it out among themselves: docs/sizing.md.
+  # Shared by the heap, the state and the log. See docs/sizing.md.
   mem_limit: ${CANVASS_MEMORY:-1g}
   read_only: true
   tmpfs:
@@ -22,21 +23,21 @@ x-node: &node
   security_opt: ["no-new-privileges:true"]
   # The image has a health check, which follows the node's settings.
   logging:
-    # Named because other drivers refuse these options, and the engine's default may be any.
+    # Set explicitly, because the engine's default driver may reject these options.
     driver: json-file
     options: {max-size: 10m, max-file: "3"}
 
 x-environment: &environment
   KV_CLUSTER_VOTERS: "kv-1@kv-1:9080=http://kv-1:8080,kv-2@kv-2:9080=http://kv-2:8080,kv-3@kv-3:9080=http://kv-3:8080"
   KV_RAFT_ELECTIONTIMEOUT: ${CANVASS_ELECTION_TIMEOUT:-1s}
-  # Anyone who reaches the ports may read and write. They are published on this machine alone, below; without this a node
-  # refuses to listen beyond loopback, as the image has it do, as long as nobody has to say who he is.
+  # Anyone who can reach the ports has full access, so by default they are published only on loopback. The image
+  # listens on all interfaces, which a node without authentication allows only with this setting.
   KV_SECURITY_INSECURE: "true"
 
 services:
   kv-1:
     <<: *node
-    # Here alone: two builds of one tag at the same time can fail. The others run what this one builds.
+    # Only this service builds the image, because concurrent builds of one tag can fail.
     build:
       context: .
       args:
@@ -73,7 +74,7 @@ services:
       - ./docker/monitoring/prometheus.yml:/etc/prometheus/prometheus.yml:ro
       - ./monitoring:/etc/prometheus/rules:ro
 
-  # Anyone on this machine may look; who wants to change something signs in as admin.
+  # Anonymous users can view the dashboards. Sign in as admin to edit them.
   grafana:
     profiles: [monitoring]
     image: grafana/grafana:12.2.0
@@ -88,7 +89,7 @@ services:
       - ./docker/monitoring/grafana/dashboards.yml:/etc/grafana/provisioning/dashboards/canvass.yml:ro
       - ./monitoring/dashboard.json:/var/lib/grafana/dashboards/dashboard.json:ro
 
-  # Whoever may use the engine's socket owns the machine: only for a machine that may be lost.
+  # Access to the Docker socket is root access to the host. Use this only on a disposable machine.
   chaos:
     profiles: [chaos]
     image: docker:28-cli

@@ -32,15 +32,16 @@
 
   <properties>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
-    <!-- One fixed instant in all archives: the same sources give the same bytes. -->
+    <!-- A fixed timestamp makes the archives reproducible. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
     <maven.compiler.release>25</maven.compiler.release>
 
     <spring-boot.version>4.2.0</spring-boot.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <grpc.version>1.85.1</grpc.version>
-    <!-- The generators of the library's code. Generated code refuses a runtime that is older than its generator, and in an application
-         Spring Boot chooses the runtime. So these are the versions that Boot 4.1.1 manages, the oldest that embedding-tests try. -->
+    <!-- Generated code rejects a runtime older than its generator, and in an application Spring Boot chooses the
+         runtime. So use the generator versions of Spring Boot 4.1.1, the oldest version that embedding-tests
+         covers. -->
     <protoc.version>4.35.1</protoc.version>
     <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -56,13 +57,14 @@
     <picocli.version>4.7.7</picocli.version>
     <springdoc.version>3.2.0</springdoc.version>
 
-    <!-- Tests with real processes that take too long for each build; -Dexcluded.tags=none runs them, too. -->
+    <!-- Tests that are too slow for every build. Run them with -Dexcluded.tags=none. -->
     <excluded.tags>long</excluded.tags>
-    <!-- No unit test of the everyday build takes as long; those that are told to run for long are given longer. -->
+    <!-- Time limit for one unit test. Raise it for long runs. -->
     <hang.timeout>10m</hang.timeout>
-    <!-- Several processes run tests at the same time; each listens on ports of its own (class Ports of the tests). In
-         systemPropertyVariables a value that is nothing but this number comes out empty. -->
-    <!-- Long simulations gain by the JVM's best compiler; tests of the service, each short, lose half of their processor time to it. -->
+    <!-- Test JVMs run in parallel, each with its own port range (see the test class Ports). The fork number is
+         passed here, because a value that consists only of that number is empty in systemPropertyVariables. -->
+    <!-- Long simulations benefit from the optimizing JIT. The service's short tests would spend half their CPU time
+         in it. -->
     <argLine.compiler>-XX:TieredStopAtLevel=4</argLine.compiler>
     <forks.unit>3</forks.unit>
     <forks.integration>3</forks.integration>
@@ -72,7 +74,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- Before Spring Boot, which manages an older gRPC: its parts only work together at one version. -->
+        <!-- Must come before Spring Boot, which manages an older gRPC. All gRPC artifacts need the same version. -->
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
         <version>${grpc.version}</version>
@@ -172,16 +174,17 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.6.1</version>
           <configuration>
-            <!-- RocksDB is native code; the library under test and its tests may load it. The simulator runs the threads of nodes in turns
-                 of its own: it opens java.lang for that, and those of a node that crashed are forgotten. -->
+            <!-- Native access is for RocksDB. The simulator opens java.lang to schedule the nodes' threads itself,
+                 and disables thread tracking so that the threads of crashed nodes can be collected. -->
             <argLine>${argLine.forks} ${argLine.compiler} --add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</argLine>
             <trimStackTrace>false</trimStackTrace>
-            <!-- Test classes run in several processes: many wait for sockets and disks. Each remembers its own failing samples of jqwik. -->
+            <!-- Run test classes in parallel, because many wait for sockets and disks. Each fork has its own jqwik
+                 database. -->
             <forkCount>${forks.unit}</forkCount>
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
             </systemPropertyVariables>
-            <!-- One that hangs fails, and says where, rather than keep the build until somebody ends it. -->
+            <!-- A hanging test fails with a stack trace instead of blocking the build. -->
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = ${hang.timeout}
@@ -217,7 +220,7 @@
           <configuration>
             <archive>
               <manifest>
-                <!-- A data directory says which version formatted it. -->
+                <!-- A data directory records the version that formatted it. -->
                 <addDefaultImplementationEntries>true</addDefaultImplementationEntries>
               </manifest>
             </archive>
@@ -244,7 +247,7 @@
           <version>3.2.0</version>
         </plugin>
         <plugin>
-          <!-- This and the next: only in the profile "release" of the libraries. -->
+          <!-- This plugin and the next run only in the libraries' "release" profile. -->
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-source-plugin</artifactId>
           <version>3.4.0</version>
@@ -293,7 +296,7 @@
     </pluginManagement>
     <plugins>
       <plugin>
-        <!-- Finds a JDK of 25 or newer even where `java` is older; says so when there is none. -->
+        <!-- Finds JDK 25 or later even if `java` is older, and fails with a clear message if there is none. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-toolchains-plugin</artifactId>
         <version>3.3.0</version>
@@ -309,8 +312,8 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- Spotless' own steps only: the Java formatters it wraps parse with the javac of the JVM that runs Maven,
-             and that may be 17, which does not know the language level used here. -->
+        <!-- Only Spotless's built-in steps. Its Java formatters parse with Maven's JVM, which may be Java 17 and
+             too old for this code. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>

@@ -12,24 +12,22 @@
   <description>What helm/canvass renders, looked at without a cluster. Tests only.</description>
 
   <properties>
-    <!-- No library. -->
+    <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- The last of which all the models below are on Maven Central. -->
+    <!-- The latest version for which all the models below are on Maven Central. -->
     <fabric8.version>7.4.0</fabric8.version>
   </properties>
 
   <dependencies>
     <dependency>
-      <!-- The real Helm engine, as a native library: what it renders and refuses is what an operator gets, and no helm has
-           to be installed. -->
+      <!-- The real Helm engine as a native library, so the tests need no helm installation. -->
       <groupId>com.marcnuri.helm-java</groupId>
       <artifactId>helm-java</artifactId>
       <version>0.0.21</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Kubernetes' types, generated from its own: a field that does not exist, or has another type, is found. One artifact for
-           each API group. -->
+      <!-- Kubernetes model classes, one artifact per API group. They detect unknown fields and wrong types. -->
       <groupId>io.fabric8</groupId>
       <artifactId>kubernetes-model-core</artifactId>
       <version>${fabric8.version}</version>
@@ -64,21 +62,21 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- ServiceMonitor and PrometheusRule, of the Prometheus operator's definitions -->
+      <!-- ServiceMonitor and PrometheusRule (Prometheus operator) -->
       <groupId>io.fabric8</groupId>
       <artifactId>openshift-model-monitoring</artifactId>
       <version>${fabric8.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Certificate, of cert-manager's definitions -->
+      <!-- Certificate (cert-manager) -->
       <groupId>io.fabric8</groupId>
       <artifactId>certmanager-model</artifactId>
       <version>${fabric8.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Those types are read by it; made strict here. -->
+      <!-- Decodes the models. The tests configure it to be strict. -->
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-databind</artifactId>
       <scope>test</scope>
@@ -109,7 +107,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Without main classes there is no folder of them, which javac would call a bad path. -->
+        <!-- This module has no main classes, and javac would warn about the missing directory. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
@@ -119,7 +117,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- Nothing is shipped. -->
+        <!-- This module produces no artifact. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <configuration>
@@ -130,10 +128,10 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Copies of the chart lie in target/charts, which two processes would write over each other. -->
+          <!-- Parallel forks would overwrite each other's copies of the chart in target/charts. -->
           <forkCount>1</forkCount>
           <systemPropertyVariables>
-            <!-- What the chart must say of itself. -->
+            <!-- The version that the chart must declare. -->
             <canvass.version>${project.version}</canvass.version>
           </systemPropertyVariables>
         </configuration>

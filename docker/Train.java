@@ -15,9 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Runs a node that serves some requests and then ends, and on its end writes the AOT cache of what it learnt (JEP 483, JEP 515).
- * Runs in the JVM that the image will have, for a cache fits no other, and so without a shell or curl, which its base need not
- * have. It talks to 127.0.0.1 and to nobody else.
+ * Starts a node, sends it sample requests on loopback, and stops it, so that the JVM writes an AOT cache (JEP 483, JEP 515).
+ * The cache works only with the JVM that wrote it, so this runs in the final image, which may have no shell or curl.
  *
  * <pre>java Train CACHE COMMAND...</pre>
  */
@@ -40,28 +39,28 @@ public final class Train {
                 if (up.find()) {
                     serve("http://127.0.0.1:" + up.group(1));
                     served = true;
-                    // Not Process.destroy(), which closes the pipe, and the node has more to say.
+                    // Process.destroy() would close the pipe while the node is still logging.
                     node.toHandle().destroy();
                 }
             }
         }
         node.waitFor();
         if (!served) {
-            throw new IllegalStateException("The node did not start; what it said is above.");
+            throw new IllegalStateException("The node did not start. See the output above.");
         }
         if (!Files.isRegularFile(cache) || Files.size(cache) == 0) {
-            throw new IllegalStateException("The JVM made no AOT cache in " + cache + "; what it said is above.");
+            throw new IllegalStateException("The JVM made no AOT cache in " + cache + ". See the output above.");
         }
         System.out.println("The AOT cache has " + (Files.size(cache) >> 20) + " MiB.");
         System.exit(0);
     }
 
-    /** A node that hangs is not to hang the build of an image. */
+    /** Keeps a hung node from blocking the image build. */
     private static void endAfterLimit(Process node) {
         new Timer(true).schedule(new TimerTask() {
             @Override
             public void run() {
-                System.out.println("After " + LIMIT_MINUTES + " minutes the node is ended.");
+                System.out.println("Killing the node after " + LIMIT_MINUTES + " minutes.");
                 node.destroyForcibly();
             }
         }, TimeUnit.MINUTES.toMillis(LIMIT_MINUTES));

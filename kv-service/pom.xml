@@ -13,9 +13,9 @@
 
   <properties>
     <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
-    <!-- Most of this module's tests wait for time limits and elections, and leave the cores idle. -->
+    <!-- Most of this module's tests wait for timeouts and elections, and use little CPU. -->
     <forks.unit>4</forks.unit>
-    <!-- No library. -->
+    <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
@@ -25,8 +25,8 @@
       <artifactId>canvass-raft</artifactId>
     </dependency>
     <dependency>
-      <!-- Boot 4 calls this starter deprecated in favour of spring-boot-starter-webmvc. It is what this service's users
-           asked for by name, and it brings the same things; it stays until Boot removes it. -->
+      <!-- Spring Boot 4 deprecates this starter in favor of the equivalent spring-boot-starter-webmvc. Users
+           require it by name, so it stays until Spring Boot removes it. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-starter-web</artifactId>
     </dependency>
@@ -44,8 +44,7 @@
       <artifactId>micrometer-registry-prometheus</artifactId>
     </dependency>
     <dependency>
-      <!-- Traces, of no effect unless they are switched on. Not Boot's starter: it brings a second way for metrics, and an HTTP
-           client in Kotlin where the JDK's does. -->
+      <!-- Optional tracing. Spring Boot's starter would add a second metrics exporter and a Kotlin HTTP client. -->
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-micrometer-tracing-opentelemetry</artifactId>
     </dependency>
@@ -69,18 +68,17 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <!-- kvctl, the operator's subcommands of this jar: usage texts, checks of arguments and exit codes are its trade. -->
+      <!-- Argument parsing, help texts and exit codes for kvctl. -->
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>
     <dependency>
-      <!-- Serves the description of the API under /v3/api-docs; without the user interface, which is for development. -->
+      <!-- Serves the OpenAPI description at /v3/api-docs, without Swagger UI. -->
       <groupId>org.springdoc</groupId>
       <artifactId>springdoc-openapi-starter-webmvc-api</artifactId>
     </dependency>
     <dependency>
-      <!-- kv.request.max-rate: token buckets that lose nothing under contention, and a bounded map of them that forgets the
-           addresses seen longest ago. -->
+      <!-- For kv.request.max-rate: thread-safe token buckets, and a bounded cache of them by client address. -->
       <groupId>com.bucket4j</groupId>
       <artifactId>bucket4j_jdk17-core</artifactId>
     </dependency>
@@ -99,7 +97,7 @@
       <version>${project.version}</version>
     </dependency>
     <dependency>
-      <!-- The simulator of the consensus core, for the state machine under its faults. -->
+      <!-- The Raft simulator, which tests the state machine under faults. -->
       <groupId>io.canvass</groupId>
       <artifactId>canvass-raft</artifactId>
       <version>${project.version}</version>
@@ -122,13 +120,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Makes the certificates of tests (TestAuthority in the test jar). -->
+      <!-- Creates test certificates (TestAuthority in the test jar). -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- The files of the simulator's replicas: in memory. -->
+      <!-- An in-memory file system for simulated replicas. -->
       <groupId>com.google.jimfs</groupId>
       <artifactId>jimfs</artifactId>
       <scope>test</scope>
@@ -139,9 +137,9 @@
     <finalName>canvass-kv-service</finalName>
     <plugins>
       <plugin>
-        <!-- Which commit this is, for /actuator/info: canvass.commit, "unknown" where no repository or no git is. git itself is
-             asked: the plugins that read a repository by themselves take a worktree's commit, and bin/release builds in one, for
-             that of the main checkout. -->
+        <!-- Sets canvass.commit for /actuator/info, or "unknown" without git or a repository. Runs git directly,
+             because the usual plugins report the main checkout's commit in a worktree, and bin/release builds in
+             one. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <version>3.2.0</version>
@@ -168,7 +166,7 @@
         </executions>
       </plugin>
       <plugin>
-        <!-- The launcher says which Java is needed, so it has to run on older ones. -->
+        <!-- The launcher reports the required Java version, so it must run on older versions. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
@@ -201,7 +199,7 @@
         <configuration>
           <archive>
             <manifestEntries>
-              <!-- RocksDB and Netty are native code: without this the JVM warns of it before the first line of the log. -->
+              <!-- Prevents a JVM warning about the native code of RocksDB and Netty. -->
               <Enable-Native-Access>ALL-UNNAMED</Enable-Native-Access>
             </manifestEntries>
           </archive>
@@ -229,7 +227,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- Not the jar: in it Boot has moved the classes to where only its own loader finds them. -->
+          <!-- Use the classes directory, because only Spring Boot's loader can find classes in the repackaged jar. -->
           <classesDirectory>${project.build.outputDirectory}</classesDirectory>
         </configuration>
       </plugin>
@@ -238,8 +236,8 @@
 
   <profiles>
     <profile>
-      <!-- What a release is made of, in CycloneDX, where Spring Boot looks for it in the jar. Only for releases: it asks the
-           repositories for the licence of each library, and no everyday build waits for that. -->
+      <!-- Adds a CycloneDX SBOM to the jar. Only releases do this, because looking up every library's license is
+           slow. -->
       <id>release</id>
       <build>
         <plugins>
@@ -268,7 +266,7 @@
       </build>
     </profile>
     <profile>
-      <!-- The property metadata: a second annotation processor beside Error Prone's. -->
+      <!-- Generates the settings metadata, with a second annotation processor next to Error Prone. -->
       <id>configuration-metadata</id>
       <activation>
         <file>

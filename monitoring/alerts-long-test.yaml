@@ -1,4 +1,4 @@
-# What takes a day, evaluated less often: promtool test rules monitoring/alerts-long-test.yaml
+# Tests that span a day, with a longer evaluation interval: promtool test rules monitoring/alerts-long-test.yaml
 rule_files:
   - alerts.yaml
 evaluation_interval: 5m

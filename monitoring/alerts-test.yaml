@@ -1,9 +1,9 @@
-# Each alert fires on series made for its cause, and not on the same that are well: promtool test rules monitoring/alerts-test.yaml
+# Checks that each alert fires on its cause and not on healthy series: promtool test rules monitoring/alerts-test.yaml
 rule_files:
   - alerts.yaml
 evaluation_interval: 1m
 tests:
-  - name: CanvassNoLeader, its cause
+  - name: CanvassNoLeader fires
     interval: 1m
     input_series:
       - series: "kv_raft_leader_known{job=\"canvass\", instance=\"a:8080\"}"
@@ -16,7 +16,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassNoLeader, all is well
+  - name: CanvassNoLeader does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_leader_known{job=\"canvass\", instance=\"a:8080\"}"
@@ -27,7 +27,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassNoLeader", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassTwoLeaders, its cause
+  - name: CanvassTwoLeaders fires
     interval: 1m
     input_series:
       - series: "kv_raft_role{job=\"canvass\", instance=\"a:8080\", role=\"leader\"}"
@@ -40,7 +40,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassTwoLeaders, all is well
+  - name: CanvassTwoLeaders does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_role{job=\"canvass\", instance=\"a:8080\", role=\"leader\"}"
@@ -51,7 +51,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassTwoLeaders", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassFrequentElections, its cause
+  - name: CanvassFrequentElections fires
     interval: 1m
     input_series:
       - series: "kv_raft_leader_changes_total{job=\"canvass\", instance=\"a:8080\", cause=\"leader_silent\"}"
@@ -62,7 +62,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassFrequentElections, all is well
+  - name: CanvassFrequentElections does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_leader_changes_total{job=\"canvass\", instance=\"a:8080\", cause=\"started\"}"
@@ -73,7 +73,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassFrequentElections", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassQuorumAtRisk, its cause
+  - name: CanvassQuorumAtRisk fires
     interval: 1m
     input_series:
       - series: "kv_raft_voters_reachable{job=\"canvass\", instance=\"a:8080\"}"
@@ -90,7 +90,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassQuorumAtRisk, all is well
+  - name: CanvassQuorumAtRisk does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_voters_reachable{job=\"canvass\", instance=\"a:8080\"}"
@@ -105,7 +105,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassQuorumAtRisk", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassMemberDown, its cause
+  - name: CanvassMemberDown fires
     interval: 1m
     input_series:
       - series: "kv_peer_connected{job=\"canvass\", instance=\"a:8080\", peer=\"kv-3\"}"
@@ -118,7 +118,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassMemberDown, all is well
+  - name: CanvassMemberDown does not fire
     interval: 1m
     input_series:
       - series: "kv_peer_connected{job=\"canvass\", instance=\"a:8080\", peer=\"kv-3\"}"
@@ -129,7 +129,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassMemberDown", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassNoMetrics, its cause
+  - name: CanvassNoMetrics fires
     interval: 1m
     input_series:
       - series: "up{job=\"canvass\"}"
@@ -140,7 +140,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassNoMetrics, all is well
+  - name: CanvassNoMetrics does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_leader_known{job=\"canvass\", instance=\"a:8080\"}"
@@ -197,7 +197,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassNoMetrics", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassNodeNotReady, its cause
+  - name: CanvassNodeNotReady fires
     interval: 1m
     input_series:
       - series: "kv_node_ready{job=\"canvass\", instance=\"a:8080\"}"
@@ -208,7 +208,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassNodeNotReady, all is well
+  - name: CanvassNodeNotReady does not fire
     interval: 1m
     input_series:
       - series: "kv_node_ready{job=\"canvass\", instance=\"a:8080\"}"
@@ -217,7 +217,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassNodeNotReady", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassHalted, its cause
+  - name: CanvassHalted fires
     interval: 1m
     input_series:
       - series: "kv_raft_halted{job=\"canvass\", instance=\"a:8080\"}"
@@ -228,7 +228,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassHalted, all is well
+  - name: CanvassHalted does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_halted{job=\"canvass\", instance=\"a:8080\"}"
@@ -237,7 +237,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassHalted", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassCorrupt, its cause
+  - name: CanvassCorrupt fires
     interval: 1m
     input_series:
       - series: "kv_raft_damaged{job=\"canvass\", instance=\"a:8080\"}"
@@ -248,7 +248,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassCorrupt, all is well
+  - name: CanvassCorrupt does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_damaged{job=\"canvass\", instance=\"a:8080\"}"
@@ -259,7 +259,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassCorrupt", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassStatesDiffer, its cause
+  - name: CanvassStatesDiffer fires
     interval: 1m
     input_series:
       - series: "kv_alarms{job=\"canvass\", instance=\"a:8080\", kind=\"states_differ\"}"
@@ -270,7 +270,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassStatesDiffer, all is well
+  - name: CanvassStatesDiffer does not fire
     interval: 1m
     input_series:
       - series: "kv_alarms{job=\"canvass\", instance=\"a:8080\", kind=\"states_differ\"}"
@@ -281,7 +281,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassStatesDiffer", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassLoopStuck, its cause
+  - name: CanvassLoopStuck fires
     interval: 1m
     input_series:
       - series: "kv_raft_loop_age_seconds{job=\"canvass\", instance=\"a:8080\"}"
@@ -292,7 +292,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassLoopStuck, all is well
+  - name: CanvassLoopStuck does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_loop_age_seconds{job=\"canvass\", instance=\"a:8080\"}"
@@ -301,7 +301,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassLoopStuck", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassApplyLag, its cause
+  - name: CanvassApplyLag fires
     interval: 1m
     input_series:
       - series: "kv_raft_apply_lag{job=\"canvass\", instance=\"a:8080\"}"
@@ -312,7 +312,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassApplyLag, all is well
+  - name: CanvassApplyLag does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_apply_lag{job=\"canvass\", instance=\"a:8080\"}"
@@ -321,7 +321,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassApplyLag", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassReplicationLag, its cause
+  - name: CanvassReplicationLag fires
     interval: 1m
     input_series:
       - series: "kv_peer_lag{job=\"canvass\", instance=\"a:8080\", peer=\"kv-3\"}"
@@ -332,7 +332,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassReplicationLag, all is well
+  - name: CanvassReplicationLag does not fire
     interval: 1m
     input_series:
       - series: "kv_peer_lag{job=\"canvass\", instance=\"a:8080\", peer=\"kv-3\"}"
@@ -341,7 +341,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassReplicationLag", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassSnapshotFailing, its cause
+  - name: CanvassSnapshotFailing fires
     interval: 1m
     input_series:
       - series: "kv_raft_snapshots_total{job=\"canvass\", instance=\"a:8080\", direction=\"sent\", outcome=\"failed\"}"
@@ -352,7 +352,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassSnapshotFailing, all is well
+  - name: CanvassSnapshotFailing does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_snapshots_total{job=\"canvass\", instance=\"a:8080\", direction=\"sent\", outcome=\"installed\"}"
@@ -361,7 +361,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassSnapshotFailing", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassDiskLow, its cause
+  - name: CanvassDiskLow fires
     interval: 1m
     input_series:
       - series: "kv_storage_free_bytes{job=\"canvass\", instance=\"a:8080\"}"
@@ -374,7 +374,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassDiskLow, all is well
+  - name: CanvassDiskLow does not fire
     interval: 1m
     input_series:
       - series: "kv_storage_free_bytes{job=\"canvass\", instance=\"a:8080\"}"
@@ -385,7 +385,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassDiskLow", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassDiskRefusesWrites, its cause
+  - name: CanvassDiskRefusesWrites fires
     interval: 1m
     input_series:
       - series: "kv_storage_low{job=\"canvass\", instance=\"a:8080\"}"
@@ -396,7 +396,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassDiskRefusesWrites, all is well
+  - name: CanvassDiskRefusesWrites does not fire
     interval: 1m
     input_series:
       - series: "kv_storage_low{job=\"canvass\", instance=\"a:8080\"}"
@@ -407,7 +407,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassDiskRefusesWrites", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassFsyncSlow, its cause
+  - name: CanvassFsyncSlow fires
     interval: 1m
     input_series:
       - series: "kv_raft_append_fsync_seconds_bucket{job=\"canvass\", instance=\"a:8080\", le=\"0.05\"}"
@@ -422,7 +422,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassFsyncSlow, all is well
+  - name: CanvassFsyncSlow does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_append_fsync_seconds_bucket{job=\"canvass\", instance=\"a:8080\", le=\"0.05\"}"
@@ -435,7 +435,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassFsyncSlow", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassWriteStalled, its cause
+  - name: CanvassWriteStalled fires
     interval: 1m
     input_series:
       - series: "kv_raft_write_stalled_seconds{job=\"canvass\", instance=\"a:8080\"}"
@@ -446,7 +446,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassWriteStalled, all is well
+  - name: CanvassWriteStalled does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_write_stalled_seconds{job=\"canvass\", instance=\"a:8080\"}"
@@ -455,7 +455,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassWriteStalled", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassRequestsFail, its cause
+  - name: CanvassRequestsFail fires
     interval: 1m
     input_series:
       - series: "http_server_requests_seconds_count{job=\"canvass\", instance=\"a:8080\", outcome=\"SERVER_ERROR\", uri=\"/v1/kv/{key}\"}"
@@ -468,7 +468,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassRequestsFail, all is well
+  - name: CanvassRequestsFail does not fire
     interval: 1m
     input_series:
       - series: "http_server_requests_seconds_count{job=\"canvass\", instance=\"a:8080\", outcome=\"SERVER_ERROR\", uri=\"/readyz\"}"
@@ -479,7 +479,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassRequestsFail", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassOverloaded, its cause
+  - name: CanvassOverloaded fires
     interval: 1m
     input_series:
       - series: "kv_raft_proposals_total{job=\"canvass\", instance=\"a:8080\", outcome=\"overloaded\"}"
@@ -490,7 +490,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassOverloaded, all is well
+  - name: CanvassOverloaded does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_proposals_total{job=\"canvass\", instance=\"a:8080\", outcome=\"applied\"}"
@@ -499,7 +499,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassOverloaded", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassCommitSlow, its cause
+  - name: CanvassCommitSlow fires
     interval: 1m
     input_series:
       - series: "kv_raft_commit_seconds_bucket{job=\"canvass\", instance=\"a:8080\", le=\"0.05\"}"
@@ -514,7 +514,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassCommitSlow, all is well
+  - name: CanvassCommitSlow does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_commit_seconds_bucket{job=\"canvass\", instance=\"a:8080\", le=\"0.05\"}"
@@ -527,7 +527,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassCommitSlow", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassWatchLagging, its cause
+  - name: CanvassWatchLagging fires
     interval: 1m
     input_series:
       - series: "kv_watch_ends_total{job=\"canvass\", instance=\"a:8080\", reason=\"lagging\"}"
@@ -538,7 +538,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassWatchLagging, all is well
+  - name: CanvassWatchLagging does not fire
     interval: 1m
     input_series:
       - series: "kv_watch_ends_total{job=\"canvass\", instance=\"a:8080\", reason=\"goodbye\"}"
@@ -547,7 +547,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassWatchLagging", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassLeasesLate, its cause
+  - name: CanvassLeasesLate fires
     interval: 1m
     input_series:
       - series: "kv_lease_lateness_seconds_bucket{job=\"canvass\", instance=\"a:8080\", le=\"0.05\"}"
@@ -562,7 +562,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassLeasesLate, all is well
+  - name: CanvassLeasesLate does not fire
     interval: 1m
     input_series:
       - series: "kv_lease_lateness_seconds_bucket{job=\"canvass\", instance=\"a:8080\", le=\"0.05\"}"
@@ -575,7 +575,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassLeasesLate", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassStrangeMessages, its cause
+  - name: CanvassStrangeMessages fires
     interval: 1m
     input_series:
       - series: "kv_raft_refused_messages_total{job=\"canvass\", instance=\"a:8080\"}"
@@ -586,7 +586,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassStrangeMessages, all is well
+  - name: CanvassStrangeMessages does not fire
     interval: 1m
     input_series:
       - series: "kv_raft_refused_messages_total{job=\"canvass\", instance=\"a:8080\"}"
@@ -595,7 +595,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassStrangeMessages", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassPeersRefused, its cause
+  - name: CanvassPeersRefused fires
     interval: 1m
     input_series:
       - series: "kv_peer_refusals_total{job=\"canvass\", instance=\"a:8080\", reason=\"inconsistent_cluster_id\"}"
@@ -606,7 +606,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassPeersRefused, all is well
+  - name: CanvassPeersRefused does not fire
     interval: 1m
     input_series:
       - series: "kv_peer_refusals_total{job=\"canvass\", instance=\"a:8080\", reason=\"no_call\"}"
@@ -615,7 +615,7 @@ tests:
       - expr: count(ALERTS{alertname="CanvassPeersRefused", alertstate="firing"})
         eval_time: 100m
         exp_samples: []
-  - name: CanvassCertificateExpires, its cause
+  - name: CanvassCertificateExpires fires
     interval: 1m
     input_series:
       - series: "kv_tls_certificate_expiry_days{job=\"canvass\", instance=\"a:8080\", bundle=\"peer\"}"
@@ -626,7 +626,7 @@ tests:
         exp_samples:
           - labels: "{}"
             value: 1
-  - name: CanvassCertificateExpires, all is well
+  - name: CanvassCertificateExpires does not fire
     interval: 1m
     input_series:
       - series: "kv_tls_certificate_expiry_days{job=\"canvass\", instance=\"a:8080\", bundle=\"peer\"}"

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# What the scripts of bin/ share. Works with bash 3.2 and what every Unix has; sourced, never run.
+# Functions shared by the scripts in bin/. Source this file. It needs only bash 3.2 and standard Unix tools.
 
-# The oldest Java that the service's classes load in.
+# The oldest Java version that can run the service.
 readonly NEEDED_JAVA=25
 
 fail() {
@@ -14,7 +14,7 @@ usage_error() {
     exit 2
 }
 
-# The feature version (25) of the JDK in a folder; nothing when there is none.
+# Prints the feature version (such as 25) of the JDK in a directory, if there is one.
 java_version_of() {
     local home=$1 text=""
     [ -x "$home/bin/java" ] || return 0
@@ -33,7 +33,7 @@ is_new_enough() {
     [ -n "$version" ] && [ "$version" -ge "$NEEDED_JAVA" ]
 }
 
-# Prints the home of a Java that is new enough: JAVA_HOME, then the one on the PATH, then the usual places.
+# Prints the home of a suitable JDK. Tries JAVA_HOME, then the PATH, then common install locations.
 find_java_home() {
     local candidate on_path
     if [ -n "${JAVA_HOME:-}" ] && is_new_enough "$JAVA_HOME"; then
@@ -67,23 +67,22 @@ find_java_home() {
     return 1
 }
 
-# The same, or the end with a sentence that helps.
+# Like find_java_home, but exits with an error if there is none.
 require_java_home() {
     find_java_home || fail "no Java $NEEDED_JAVA or newer was found. Install a JDK $NEEDED_JAVA" \
-        "(Temurin, for example), or set JAVA_HOME to one that is there."
+        "(Temurin, for example), or set JAVA_HOME to an installed one."
 }
 
 require_command() {
     local command=$1 remedy=$2
-    command -v "$command" >/dev/null 2>&1 || fail "'$command' is needed, and is not installed. $remedy"
+    command -v "$command" >/dev/null 2>&1 || fail "'$command' is required but not installed. $remedy"
 }
 
-# Whether somebody listens on a port of this machine.
 port_in_use() {
     (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null
 }
 
-# The command line of a process on one line; nothing when there is no such process.
+# Prints a process's command line, or nothing if the process does not exist.
 command_line_of() {
     if [ -r "/proc/$1/cmdline" ]; then
         tr '\0' ' ' 2>/dev/null <"/proc/$1/cmdline" || true
@@ -92,18 +91,18 @@ command_line_of() {
     fi
 }
 
-# One letter for the state of a process: T is stopped, Z has ended; nothing when there is no such process.
+# Prints a process's state letter (T: stopped, Z: zombie), or nothing if the process does not exist.
 state_of() {
     if [ -r "/proc/$1/stat" ]; then
-        # The name may hold blanks and brackets: what follows the last bracket counts.
+        # The process name can contain spaces and parentheses, so parse from the last parenthesis.
         sed 's/.*) \(.\).*/\1/' "/proc/$1/stat" 2>/dev/null || true
     elif [ ! -d /proc/self ]; then
         ps -o state= -p "$1" 2>/dev/null | cut -c1 || true
     fi
 }
 
-# Reads JSON, prints one line for each value in it: details.leader.id=kv-1. Enough for what our own nodes answer; a
-# JSON tool would be one more thing to install.
+# Prints each value of a JSON document on its own line, such as details.leader.id=kv-1. It handles only what nodes
+# return, and avoids a dependency on jq.
 flatten_json() {
     awk '
         { text = text $0 "\n" }
@@ -147,7 +146,7 @@ flatten_json() {
         }'
 }
 
-# One value of what flatten_json printed; nothing when it is not there.
+# Prints one value from the output of flatten_json, if it is present.
 json_value() {
     local flat=$1 path=$2 line
     while IFS= read -r line; do

@@ -1,4 +1,4 @@
-# For the profile 'monitoring' of docker-compose.yml. One job for each cluster; the rules group by it.
+# For the 'monitoring' profile of docker-compose.yml. Use one job per cluster, because the rules group by job.
 global:
   scrape_interval: 5s
   evaluation_interval: 5s

@@ -1,8 +1,8 @@
 apiVersion: v2
 name: canvass
-description: A replicated key-value store whose elections do no harm
+description: A replicated key-value store built on Raft with Pre-Vote
 type: application
-# Both are the project's version: the chart, the image and the jar of one release belong together.
+# Both equal the project version. The chart, image and jar are released together.
 version: 0.1.0-SNAPSHOT
 appVersion: 0.1.0-SNAPSHOT
 kubeVersion: ">=1.27.0-0"

@@ -16,7 +16,7 @@ bootstrapReplicas: 3
 confirmNew: false
 clusterDomain: cluster.local
 
-# Settings of the service, by their full names: kv.raft.election-timeout: 2s
+# Service settings by full name, for example kv.raft.election-timeout: 2s
 config: {}
 
 auth:

@@ -1,6 +1,6 @@
-# Alerts for Prometheus. Each has its section in docs/runbooks/alerts.md; docs/monitoring.md says how they are loaded and tested, and how
-# the pages become links.
-# One job for each cluster: what is said of a cluster is grouped by namespace (where there is one) and job.
+# Prometheus alerts. Each has a section in docs/runbooks/alerts.md. docs/monitoring.md explains how to load and test
+# them, and how to link to the runbooks.
+# Use one job per cluster. Cluster-wide alerts group by namespace (if any) and job.
 groups:
   - name: canvass-leader
     rules:
@@ -21,7 +21,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "More than one node of {{ $labels.job }} says that it leads"
+          summary: "More than one node of {{ $labels.job }} claims to be the leader"
           description: "One of them is cut off and should have resigned within an election timeout."
           runbook: docs/runbooks/alerts.md#canvasstwoleaders
       - alert: CanvassFrequentElections
@@ -32,7 +32,7 @@ groups:
           severity: warning
         annotations:
           summary: "The leader of {{ $labels.job }} was lost {{ $value | humanize }} times in 15 minutes"
-          description: "Each time costs about an election timeout without writes. /actuator/raft/elections tells each of them."
+          description: "Each loss blocks writes for about one election timeout. /actuator/raft/elections lists the elections."
           runbook: docs/runbooks/alerts.md#canvassfrequentelections
   - name: canvass-quorum
     rules:
@@ -44,7 +44,7 @@ groups:
           severity: warning
         annotations:
           summary: "One more lost voter of {{ $labels.job }} stops all writes"
-          description: "The leader hears exactly as many voters as a majority needs."
+          description: "The leader can reach only a bare majority of the voters."
           runbook: docs/runbooks/alerts.md#canvassquorumatrisk
       - alert: CanvassMemberDown
         expr: >-
@@ -53,11 +53,11 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Nobody of {{ $labels.job }} is connected to {{ $labels.peer }}"
+          summary: "No node of {{ $labels.job }} is connected to {{ $labels.peer }}"
           description: "The member is down, or cut off from all others."
           runbook: docs/runbooks/alerts.md#canvassmemberdown
-      # A cluster that was scraped within a day and is not any more, by name; then the case that Prometheus knows no cluster at all.
-      # absent() alone is silent as long as one other cluster is scraped.
+      # The first term names a cluster whose metrics disappeared within the last day. The second fires if there is no
+      # cluster at all. absent() alone would not fire while another cluster is scraped.
       - alert: CanvassNoMetrics
         expr: >-
           (group by (namespace, job) (last_over_time(kv_raft_leader_known[1d])) unless on (namespace, job) group by (namespace, job) (kv_raft_leader_known)) or absent_over_time(kv_raft_leader_known[23h])
@@ -66,7 +66,7 @@ groups:
           severity: critical
         annotations:
           summary: "No node of {{ or $labels.job `Canvass` }} is scraped"
-          description: "All its nodes are down, or Prometheus does not reach them."
+          description: "All its nodes are down, or Prometheus cannot reach them."
           runbook: docs/runbooks/alerts.md#canvassnometrics
       - alert: CanvassNodeNotReady
         expr: >-
@@ -75,8 +75,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} runs and is not ready"
-          description: "It starts, catches up, waits to be a voter, was removed, or knows no leader."
+          summary: "{{ $labels.instance }} of {{ $labels.job }} is running but not ready"
+          description: "The node is starting, catching up or awaiting promotion, or it was removed or has no leader."
           runbook: docs/runbooks/alerts.md#canvassnodenotready
   - name: canvass-replica
     rules:
@@ -86,8 +86,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} has stopped for good"
-          description: "Its disk failed, its data is damaged, or it broke a rule of its own. Its log says which."
+          summary: "{{ $labels.instance }} of {{ $labels.job }} has halted"
+          description: "Its disk failed, its data is damaged, or an internal invariant was violated. See its log."
           runbook: docs/runbooks/alerts.md#canvasshalted
       - alert: CanvassCorrupt
         expr: >-
@@ -95,8 +95,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "What {{ $labels.instance }} of {{ $labels.job }} stores is damaged"
-          description: "It has halted; no restart mends it. The others go on."
+          summary: "{{ $labels.instance }} of {{ $labels.job }} has damaged data"
+          description: "The node has halted, and a restart will not repair it. The other nodes keep running."
           runbook: docs/runbooks/alerts.md#canvasscorrupt
       - alert: CanvassStatesDiffer
         expr: >-
@@ -105,7 +105,7 @@ groups:
           severity: critical
         annotations:
           summary: "Replicas of {{ $labels.job }} hold different states"
-          description: "The leader compared them at the same place of the log. Somebody reads what others do not."
+          description: "Their state hashes differ at the same log index, so reads can return different results on different nodes."
           runbook: docs/runbooks/alerts.md#canvassstatesdiffer
       - alert: CanvassLoopStuck
         expr: >-
@@ -114,8 +114,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "The consensus loop of {{ $labels.instance }} of {{ $labels.job }} stands still"
-          description: "From 30 s on liveness says DOWN, and the node is restarted where it is watched."
+          summary: "The consensus loop of {{ $labels.instance }} of {{ $labels.job }} is stuck"
+          description: "Liveness fails after 30 s, so that a supervisor can restart the node."
           runbook: docs/runbooks/alerts.md#canvassloopstuck
       - alert: CanvassApplyLag
         expr: >-
@@ -125,7 +125,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.job }} has not applied {{ $value | humanize }} committed entries"
-          description: "Reads there wait or are stale."
+          description: "Reads on this node are delayed or stale."
           runbook: docs/runbooks/alerts.md#canvassapplylag
       - alert: CanvassReplicationLag
         expr: >-
@@ -134,8 +134,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.peer }} of {{ $labels.job }} lacks {{ $value | humanize }} entries of the log"
-          description: "Beyond what the leader keeps for it, it is sent a snapshot."
+          summary: "{{ $labels.peer }} of {{ $labels.job }} is {{ $value | humanize }} log entries behind"
+          description: "If the leader compacts the missing entries, the member will need a snapshot."
           runbook: docs/runbooks/alerts.md#canvassreplicationlag
       - alert: CanvassSnapshotFailing
         expr: >-
@@ -144,7 +144,7 @@ groups:
           severity: warning
         annotations:
           summary: "Snapshots {{ $labels.direction }} by {{ $labels.instance }} of {{ $labels.job }} fail"
-          description: "A member that needs one does not get it, and stays behind."
+          description: "A lagging member cannot catch up until a snapshot transfer succeeds."
           runbook: docs/runbooks/alerts.md#canvasssnapshotfailing
   - name: canvass-disk
     rules:
@@ -156,7 +156,7 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.instance }} of {{ $labels.job }} has {{ $value | humanize1024 }}B left"
-          description: "Writes that grow are refused when as much is left as is kept free (kv.disk.min-free)."
+          description: "Writes that need space will be rejected when free space falls below kv.disk.min-free."
           runbook: docs/runbooks/alerts.md#canvassdisklow
       - alert: CanvassDiskRefusesWrites
         expr: >-
@@ -165,7 +165,7 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} refuses writes that grow: no room"
+          summary: "{{ $labels.instance }} of {{ $labels.job }} is rejecting writes: low disk space"
           description: "Clients get 507. Reads and deletes work. A restart frees nothing."
           runbook: docs/runbooks/alerts.md#canvassdiskrefuseswrites
       - alert: CanvassFsyncSlow
@@ -176,7 +176,7 @@ groups:
           severity: warning
         annotations:
           summary: "The disk of {{ $labels.instance }} of {{ $labels.job }} syncs slowly: {{ $value | humanizeDuration }} at the 99th percentile"
-          description: "Each write waits for a majority of such syncs; from two election timeouts on a leader resigns."
+          description: "Each write waits for a sync on a majority of the voters. A leader resigns if a sync exceeds kv.raft.disk-stall-limit."
           runbook: docs/runbooks/alerts.md#canvassfsyncslow
       - alert: CanvassWriteStalled
         expr: >-
@@ -184,8 +184,8 @@ groups:
         labels:
           severity: critical
         annotations:
-          summary: "A write of {{ $labels.instance }} of {{ $labels.job }} waits for its disk for {{ $value | humanizeDuration }}"
-          description: "A leader has resigned by now. From 30 s on liveness says DOWN."
+          summary: "A write of {{ $labels.instance }} of {{ $labels.job }} has waited for the disk for {{ $value | humanizeDuration }}"
+          description: "A leader resigns after kv.raft.disk-stall-limit. Liveness fails after 30 s."
           runbook: docs/runbooks/alerts.md#canvasswritestalled
   - name: canvass-requests
     rules:
@@ -197,7 +197,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} of {{ $labels.job }} fail"
-          description: "Status 5xx: no leader, overload, no room, or a fault."
+          description: "Status 5xx: no leader, overload, low disk space, or an internal error."
           runbook: docs/runbooks/alerts.md#canvassrequestsfail
       - alert: CanvassOverloaded
         expr: >-
@@ -206,8 +206,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} refuses writes because too many wait"
-          description: "Clients get 429 or 503 with Retry-After. Nothing of those was written."
+          summary: "{{ $labels.instance }} of {{ $labels.job }} is rejecting writes because it is overloaded"
+          description: "Clients get 429 or 503 with Retry-After. The rejected writes were not applied."
           runbook: docs/runbooks/alerts.md#canvassoverloaded
       - alert: CanvassCommitSlow
         expr: >-
@@ -217,7 +217,7 @@ groups:
           severity: warning
         annotations:
           summary: "Writes of {{ $labels.job }} take {{ $value | humanizeDuration }} to commit"
-          description: "The 99th percentile on the leader, from its log to a majority."
+          description: "This is the 99th percentile of the time from the leader's append until a majority has the entry."
           runbook: docs/runbooks/alerts.md#canvasscommitslow
       - alert: CanvassWatchLagging
         expr: >-
@@ -225,8 +225,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $value | humanize }} watches of {{ $labels.instance }} of {{ $labels.job }} were ended because they were read too slowly"
-          description: "Their clients begin again from where they were; whoever does so again and again sees changes late."
+          summary: "{{ $value | humanize }} watches of {{ $labels.instance }} of {{ $labels.job }} were closed because they were read too slowly"
+          description: "Clients can resume from their last event, but see changes late if this keeps happening."
           runbook: docs/runbooks/alerts.md#canvasswatchlagging
       - alert: CanvassLeasesLate
         expr: >-
@@ -235,8 +235,8 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "Leases of {{ $labels.job }} end {{ $value | humanizeDuration }} late"
-          description: "Locks of clients that are gone are held for longer than they asked for."
+          summary: "Leases of {{ $labels.job }} expire {{ $value | humanizeDuration }} late"
+          description: "Locks of failed clients are held beyond their TTL."
           runbook: docs/runbooks/alerts.md#canvassleaseslate
   - name: canvass-security
     rules:
@@ -246,7 +246,7 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "{{ $labels.instance }} of {{ $labels.job }} got messages that no sound peer sends"
+          summary: "{{ $labels.instance }} of {{ $labels.job }} received invalid peer messages"
           description: "They were refused and changed nothing."
           runbook: docs/runbooks/alerts.md#canvassstrangemessages
       - alert: CanvassPeersRefused
@@ -257,7 +257,7 @@ groups:
           severity: warning
         annotations:
           summary: "{{ $labels.instance }} of {{ $labels.job }} refuses peers: {{ $labels.reason }}"
-          description: "Somebody who is no sound member speaks to the peer port."
+          description: "A non-member or a misconfigured node is connecting to the peer port."
           runbook: docs/runbooks/alerts.md#canvasspeersrefused
       - alert: CanvassCertificateExpires
         expr: >-
@@ -266,6 +266,6 @@ groups:
         labels:
           severity: warning
         annotations:
-          summary: "The certificate {{ $labels.bundle }} of {{ $labels.instance }} of {{ $labels.job }} ends in {{ $value | humanize }} days"
-          description: "Peers and clients refuse the node from then on."
+          summary: "The certificate {{ $labels.bundle }} of {{ $labels.instance }} of {{ $labels.job }} expires in {{ $value | humanize }} days"
+          description: "Peers and clients will reject the node after the certificate expires."
           runbook: docs/runbooks/alerts.md#canvasscertificateexpires

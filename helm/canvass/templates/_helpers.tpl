@@ -1,4 +1,4 @@
-{{/* The name of everything. Node ids are made of it: 63 characters at most, with -headless and the like behind it. */}}
+{{/* The base name of all resources and node IDs. Truncated, so that suffixes such as -headless fit in 63 characters. */}}
 {{- define "canvass.fullname" -}}
 {{- if .Values.fullnameOverride -}}
 {{- .Values.fullnameOverride -}}
@@ -16,7 +16,7 @@
 {{- include "canvass.fullname" . }}-headless
 {{- end -}}
 
-{{/* Behind a pod's name and a dot, its DNS name. */}}
+{{/* The DNS suffix of the pods. */}}
 {{- define "canvass.podDomain" -}}
 {{- printf "%s.%s.svc.%s" (include "canvass.headless" .) .Release.Namespace .Values.clusterDomain -}}
 {{- end -}}
@@ -25,7 +25,7 @@
 {{- if and .Values.tls.enabled .Values.tls.client }}https{{ else }}http{{ end -}}
 {{- end -}}
 
-{{/* Of any node that is ready. */}}
+{{/* The URL of the client Service, which routes to ready nodes. */}}
 {{- define "canvass.url" -}}
 {{- printf "%s://%s.%s.svc.%s:%d" (include "canvass.scheme" .) (include "canvass.fullname" .) .Release.Namespace .Values.clusterDomain (int .Values.service.port) -}}
 {{- end -}}
@@ -35,7 +35,7 @@ app.kubernetes.io/name: {{ default .Chart.Name .Values.nameOverride }}
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end -}}
 
-{{/* With the component node, what the services, the policies and the StatefulSet select. */}}
+{{/* The labels by which Services, policies and the StatefulSet select nodes. */}}
 {{- define "canvass.nodeLabels" -}}
 {{ include "canvass.selectorLabels" . }}
 app.kubernetes.io/component: node
@@ -59,7 +59,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- end -}}
 {{- end -}}
 
-{{/* What the image holds: said, or read off its tag, or the chart's. */}}
+{{/* The image's version: preflight.version, else the image tag, else the chart's appVersion. */}}
 {{- define "canvass.version" -}}
 {{- $tag := trimPrefix "v" .Values.image.tag -}}
 {{- if .Values.preflight.version -}}
@@ -79,7 +79,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- end -}}
 {{- end -}}
 
-{{/* The first pods, with which the cluster is formed: once. Later its log knows the members. */}}
+{{/* The initial voters, used only for bootstrap. After that, the log defines the members. */}}
 {{- define "canvass.voters" -}}
 {{- $voters := list -}}
 {{- range $i := until (int (min .Values.replicas .Values.bootstrapReplicas)) -}}
@@ -99,7 +99,7 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- end -}}
 {{- end -}}
 
-{{/* What the chart itself sets, as properties. */}}
+{{/* The settings that the chart manages. */}}
 {{- define "canvass.ownSettings" -}}
 server.address: "0.0.0.0"
 {{- if .Values.tls.enabled }}
@@ -132,14 +132,14 @@ kv.security.admin-token-file: "/etc/canvass/admin/token"
 {{- range $name, $value := .Values.config }}
 {{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "server.port" "server.ssl." "server.address" "spring.ssl." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
 {{- if hasPrefix $own $name }}
-{{- fail (printf "config: %s is set by the chart itself (README.md says by which value); take it out of config. Nothing was changed." $name) }}
+{{- fail (printf "config: %s is set by the chart itself. Remove it from config and use the matching value ('helm show readme' lists them). Nothing was changed." $name) }}
 {{- end }}
 {{- end }}
 {{ $name | quote }}: {{ include "canvass.scalar" $value | quote }}
 {{- end }}
 {{- end -}}
 
-{{/* For every container of ours that is no node. */}}
+{{/* Pod settings for the Jobs and the test pod. */}}
 {{- define "canvass.toolPod" -}}
 restartPolicy: Never
 automountServiceAccountToken: false
@@ -163,27 +163,27 @@ priorityClassName: {{ . }}
 {{- end }}
 {{- end -}}
 
-{{/* What must be right before anything is made of the values, and no schema can say. */}}
+{{/* Checks on the values that the schema cannot express. */}}
 {{- define "canvass.check" -}}
 {{- $secret := or .Values.auth.adminToken.existingSecret (.Values.auth.kvctlToken).existingSecret }}
 {{- if and (not $secret) (not .Values.auth.insecure) }}
-{{- fail (printf "auth: nobody could be let in. Make a Secret with the first administrator's token and name it:\n\n  kubectl create secret generic canvass-admin -n %s --from-literal=token=\"$(openssl rand -hex 32)\"\n  ... --set auth.adminToken.existingSecret=canvass-admin\n\nOr say auth.insecure=true: then whoever reaches the service may do everything. Nothing was installed." .Release.Namespace) }}
+{{- fail (printf "auth: no credentials are configured. Create a Secret with the initial admin token and pass its name:\n\n  kubectl create secret generic canvass-admin -n %s --from-literal=token=\"$(openssl rand -hex 32)\"\n  ... --set auth.adminToken.existingSecret=canvass-admin\n\nOr set auth.insecure=true, which gives full access to anyone who can reach the service. Nothing was installed." .Release.Namespace) }}
 {{- end }}
 {{- if and $secret .Values.auth.insecure }}
-{{- fail "auth: insecure=true lets everybody in, and a Secret with a token lets nobody in without one. Set one of the two. Nothing was changed." }}
+{{- fail "auth: insecure=true disables authentication, but a token Secret is also set. Set one of the two. Nothing was changed." }}
 {{- end }}
 {{- if .Values.tls.enabled }}
 {{- if and (eq .Values.tls.source "secret") (not .Values.tls.existingSecret) }}
-{{- fail "tls: source is secret, and tls.existingSecret names none. Name one with tls.crt, tls.key and ca.crt, or set tls.source to certManager or certManagerCsi. Nothing was changed." }}
+{{- fail "tls: source is secret, but tls.existingSecret is empty. Set it to a Secret with tls.crt, tls.key and ca.crt, or set tls.source to certManager or certManagerCsi. Nothing was changed." }}
 {{- end }}
 {{- if and (ne .Values.tls.source "secret") (not .Values.tls.certManager.issuerRef.name) }}
-{{- fail (printf "tls: source is %s, and tls.certManager.issuerRef.name names no issuer. Name one. Nothing was changed." .Values.tls.source) }}
+{{- fail (printf "tls: source is %s, but tls.certManager.issuerRef.name is empty. Set it to an issuer. Nothing was changed." .Values.tls.source) }}
 {{- end }}
 {{- if not (or .Values.tls.client .Values.tls.peer) }}
-{{- fail "tls: enabled, and both tls.client and tls.peer are off. Turn on at least one, or set tls.enabled=false. Nothing was changed." }}
+{{- fail "tls: enabled, but both tls.client and tls.peer are off. Turn on at least one, or set tls.enabled=false. Nothing was changed." }}
 {{- end }}
 {{- end }}
 {{- if eq (int .Values.ports.http) (int .Values.ports.peer) }}
-{{- fail (printf "ports: http and peer are both %d. Give each one of its own. Nothing was changed." (int .Values.ports.http)) }}
+{{- fail (printf "ports: http and peer are both %d. Use different ports. Nothing was changed." (int .Values.ports.http)) }}
 {{- end }}
 {{- end -}}

@@ -1,4 +1,4 @@
-{{/* What differs from pod to pod, and where the rest is. The name of a pod is its node's, for good. */}}
+{{/* A node's environment. The pod name is the permanent node ID. */}}
 {{- define "canvass.nodeEnv" -}}
 {{- $host := printf "$(KV_NODE_ID).%s" (include "canvass.podDomain" .) -}}
 - name: KV_NODE_ID
@@ -14,14 +14,14 @@
     configMapKeyRef:
       name: {{ include "canvass.fullname" . }}
       key: voters
-# There only while no earlier cluster can exist. Read where a data directory is empty, as the voters are.
+# Set only if no earlier cluster can exist. Like the voters, it is used only with an empty data directory.
 - name: KV_CLUSTER_CONFIRMNEW
   valueFrom:
     configMapKeyRef:
       name: {{ include "canvass.fullname" . }}
       key: new
       optional: true
-# Below the mount: many file systems come with a lost+found, and a restore wants a directory that is not there.
+# A subdirectory, because the volume may contain lost+found and a restore needs an empty directory.
 - name: KV_DATADIR
   value: /data/node
 - name: SERVER_PORT
@@ -37,13 +37,13 @@
   value: {{ . | quote }}
 {{- end }}
 {{- with .Values.memory.heapPercent }}
-# Overrules the share that the image has; KV_MEMORY_TOTAL counts with whatever the heap is.
+# Overrides the image's default. KV_MEMORY_TOTAL takes the actual heap size into account.
 - name: JAVA_TOOL_OPTIONS
   value: -XX:MaxRAMPercentage={{ . }}
 {{- end }}
 {{- end -}}
 
-{{/* Where pods go: apart from each other, by host and by zone. */}}
+{{/* Spreads the pods across hosts and zones. */}}
 {{- define "canvass.placement" -}}
 {{- if .Values.affinity }}
 affinity:
@@ -72,7 +72,7 @@ affinity:
 topologySpreadConstraints:
 {{- end }}
 {{- if $byHost }}
-  # As evenly as the hosts allow: of three nodes never two on one host while another host is free. Drained and tainted hosts don't count.
+  # Spread the pods evenly across hosts. Drained and tainted hosts are ignored.
   - topologyKey: kubernetes.io/hostname
     maxSkew: 1
     whenUnsatisfiable: DoNotSchedule
@@ -125,7 +125,7 @@ topologySpreadConstraints:
 {{- end }}
 {{- end -}}
 
-{{/* The names under which clients reach any node. */}}
+{{/* The DNS names of the client Services. */}}
 {{- define "canvass.serviceNames" -}}
 {{- $name := include "canvass.fullname" . -}}
 - {{ printf "%s.%s.svc.%s" $name .Release.Namespace .Values.clusterDomain }}
@@ -143,7 +143,7 @@ topologySpreadConstraints:
 {{- end }}
 {{- end -}}
 
-{{/* kvctl, in a node, a Job or a test: with what it speaks to nodes. */}}
+{{/* The CA and token for kvctl in a node, Job or test pod. */}}
 {{- define "canvass.toolEnv" -}}
 {{- if eq (include "canvass.scheme" .) "https" }}
 - name: KVCTL_CA
@@ -222,9 +222,9 @@ topologySpreadConstraints:
 {{- if and .Values.tls.enabled .Values.tls.client }}
 {{ include "canvass.tlsVolume" . }}
 {{- if ne .Values.tls.source "certManagerCsi" }}
-    # It may be made by the very upgrade that a preflight comes before: see KVCTL_URL_BEFORE_TLS there.
+    # The Secret may be created by the upgrade that follows the preflight Job. See KVCTL_URL_BEFORE_TLS in that Job.
     optional: true
-    # Whom to trust, and not the nodes' key.
+    # Mount only the CA certificate, not the nodes' private key.
     items:
       - key: ca.crt
         path: ca.crt

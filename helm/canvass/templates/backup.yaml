@@ -23,7 +23,7 @@ spec:
       storage: {{ .size }}
 ---
 {{- end }}
-# Saves a snapshot, checks it, and then deletes the oldest.
+# Saves and verifies a snapshot, then deletes the oldest snapshots.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -58,7 +58,7 @@ spec:
                 - -euc
                 - |
                   cd /backup
-                  # Left behind by a pod that was killed. No other one runs.
+                  # Remove files left by a killed pod. Backups never run concurrently.
                   rm -rf canvass-*.part kvctl-verify*
                   file=canvass-$(date -u +%Y%m%dT%H%M%SZ).snapshot
                   kvctl snapshot save "$file" "$@"

@@ -19,8 +19,8 @@ spec:
     encoding: PKCS8
     rotationPolicy: Always
   usages: [digital signature, key encipherment, server auth, client auth]
-  # One certificate for all nodes names each of them: a wildcard says nobody's name. So many as there may be, for a
-  # new node must not wait for a new certificate.
+  # The shared certificate lists every pod, because a wildcard does not identify a node. It includes spare names, so
+  # that new nodes need not wait for a new certificate.
   dnsNames:
     {{- include "canvass.serviceNames" $ | nindent 4 }}
     {{- range $i := until (int (max .pods $.Values.replicas)) }}

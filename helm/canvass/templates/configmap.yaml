@@ -7,15 +7,15 @@ metadata:
   labels:
     {{- include "canvass.labels" . | nindent 4 }}
 data:
-  # Read where a data directory is empty, and never again: no pod is restarted because it changes.
+  # Used only with an empty data directory. Changing it does not restart any pod.
   voters: {{ include "canvass.voters" . | quote }}
   {{- if or .Values.confirmNew (eq (int .Values.replicas) 1) }}
-  # The first pod may form a cluster alone (kv.cluster.confirm-new). With more pods only an operator knows whether there is one already:
-  # `helm template`, and so Argo CD, cannot tell an installation from an upgrade.
+  # Lets the first pod form a cluster alone (kv.cluster.confirm-new). With several pods the operator must confirm this,
+  # because `helm template` (and so Argo CD) cannot distinguish an installation from an upgrade.
   new: "true"
   {{- end }}
   application.yaml: |
-    # What is not from pod to pod another; that is in the environment.
+    # Settings shared by all pods. Per-pod settings are in the environment.
     {{- with include "canvass.ownSettings" . | trim }}
     {{- . | nindent 4 }}
     {{- end }}

@@ -13,8 +13,8 @@ metadata:
 spec:
   namespaceSelector:
     matchNames: [{{ $.Release.Namespace }}]
-  # A job is called like its service: one for each cluster, as the alerts have it.
-  # The headless service, by the label that the other one has: a node that is not ready is the one to be looked at.
+  # The job is named after the Service, which gives one job per cluster, as the alerts expect.
+  # Select the headless Service, so that nodes that are not ready are scraped too.
   selector:
     matchLabels:
       {{- include "canvass.selectorLabels" $ | nindent 6 }}

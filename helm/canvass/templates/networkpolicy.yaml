@@ -12,7 +12,7 @@ spec:
       {{- include "canvass.nodeLabels" . | nindent 6 }}
   policyTypes: [Ingress]
   ingress:
-    # Who speaks to the peer port can take part in elections: nodes of this release alone.
+    # Only this release's nodes may reach the peer port, because it allows taking part in elections.
     - from:
         - podSelector:
             matchLabels:
@@ -25,7 +25,7 @@ spec:
           protocol: TCP
       {{- with .Values.networkPolicy.httpFrom }}
       from:
-        # Each other (a node asks who it is that wants to join), preflight and test.
+        # This release's own pods: nodes, Jobs and the test pod.
         - podSelector:
             matchLabels:
               {{- include "canvass.selectorLabels" $ | nindent 14 }}

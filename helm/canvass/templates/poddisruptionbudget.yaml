@@ -1,5 +1,5 @@
 {{- if .Values.podDisruptionBudget.enabled }}
-# Guards against evictions, not against rollouts: those the preflight Job looks at.
+# Limits evictions only. The preflight Job protects rollouts.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:

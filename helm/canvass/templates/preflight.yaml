@@ -1,7 +1,8 @@
-{{- /* In maintenance no pod is replaced by itself, and a node is expected to be missing. */}}
+{{- /* In maintenance mode, pods are not replaced automatically and a node is expected to be down. */}}
 {{- if and .Values.preflight.enabled (not (.Values.maintenance).enabled) }}
-# Before each upgrade: may the rollout begin, and are there as many pods as members? Its end other than 0 stops Helm before
-# anything was changed; kubectl logs job/{{ include "canvass.fullname" . }}-preflight says why.
+# Checks that the cluster is ready for an upgrade and that every member keeps its pod. A failure stops Helm before any
+# change.
+# For the reason, run: kubectl logs job/{{ include "canvass.fullname" . }}-preflight
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -13,11 +14,11 @@ metadata:
   annotations:
     helm.sh/hook: pre-upgrade
     helm.sh/hook-weight: "-5"
-    # One that failed stays, to be read, until the next.
+    # Keep a failed Job until the next upgrade, so that its log can be read.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
-  # Its answer is an answer: asked again, it would only come later.
+  # A failed check is a valid result. Retries would only delay it.
   backoffLimit: 0
   activeDeadlineSeconds: {{ .Values.preflight.deadlineSeconds }}
   template:
@@ -44,7 +45,7 @@ spec:
           env:
             {{- . | nindent 12 }}
             {{- if $firstTls }}
-            # Asked while there is no certificate: this upgrade turns on TLS, and the nodes do not speak it yet.
+            # Used while the certificate does not exist, during the upgrade that enables TLS.
             - name: KVCTL_URL_BEFORE_TLS
               value: {{ default (include "canvass.url" $) $.Values.preflight.url | replace "https://" "http://" }}
             {{- end }}

@@ -10,6 +10,6 @@ metadata:
   annotations:
     {{- toYaml . | nindent 4 }}
   {{- end }}
-# A node asks nothing of Kubernetes.
+# Nodes do not use the Kubernetes API.
 automountServiceAccountToken: false
 {{- end }}

@@ -1,4 +1,4 @@
-# For peers, for reads that may be old and for a look at a node that is not ready: all pods, each under its own name.
+# Gives every pod a DNS name, even if it is not ready. Used for peer traffic, local reads and debugging.
 apiVersion: v1
 kind: Service
 metadata:
@@ -28,7 +28,7 @@ spec:
       targetPort: peer
       protocol: TCP
 ---
-# For clients: the pods that are ready.
+# Routes clients to ready pods.
 apiVersion: v1
 kind: Service
 metadata:
@@ -56,7 +56,7 @@ spec:
       {{- end }}
 {{- if (.Values.service.localReads).enabled }}
 ---
-# For reads with consistency=local: all pods, so that they are answered when no majority is left and no node is ready.
+# Routes to all pods, so that reads with consistency=local still work without a majority.
 apiVersion: v1
 kind: Service
 metadata:

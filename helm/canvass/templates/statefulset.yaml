@@ -10,11 +10,11 @@ metadata:
 spec:
   serviceName: {{ include "canvass.headless" . }}
   replicas: {{ .Values.replicas }}
-  # A node is ready when there is a leader, and a leader takes a majority: one after the other, none would ever be.
+  # Readiness needs a leader, and so a majority. With ordered startup, the first pod would never become ready.
   podManagementPolicy: Parallel
   updateStrategy:
     {{- if (.Values.maintenance).enabled }}
-    # Only a pod that somebody deletes comes back without a node in it. The others go on as they are.
+    # Only pods that you delete restart in maintenance mode. The others keep running.
     type: OnDelete
     {{- else }}
     type: RollingUpdate
@@ -23,7 +23,7 @@ spec:
     {{- end }}
   minReadySeconds: {{ .Values.minReadySeconds }}
   revisionHistoryLimit: 10
-  # A disk holds votes and what was acknowledged. It is deleted by a person, or by nobody.
+  # Volumes hold votes and acknowledged writes, so by default they are never deleted automatically.
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: {{ .Values.persistence.retention.whenDeleted }}
     whenScaled: {{ .Values.persistence.retention.whenScaled }}
@@ -41,7 +41,7 @@ spec:
         {{- toYaml . | nindent 8 }}
         {{- end }}
       annotations:
-        # Other settings are a rollout. The voters are not among them: so scaling restarts nobody.
+        # Changed settings trigger a rollout. The voter list is excluded, so scaling restarts no pod.
         canvass.io/settings: {{ printf "%s\n%s" (include "canvass.ownSettings" .) (include "canvass.config" .) | sha256sum }}
         {{- with .Values.podAnnotations }}
         {{- toYaml . | nindent 8 }}
@@ -98,14 +98,14 @@ spec:
               containerPort: {{ .Values.ports.peer }}
               protocol: TCP
           {{- if not (.Values.maintenance).enabled }}
-          # A node that replays its log, or waits for the others at a cluster's birth, is alive and not ready.
+          # A node that is replaying its log or waiting for bootstrap is live but not ready.
           startupProbe:
             httpGet:
               path: /livez
               port: http
               scheme: {{ $scheme }}
             {{- toYaml .Values.probes.startup | nindent 12 }}
-          # Says DOWN only for what a restart can cure: never for a missing leader, a full disk or a certificate.
+          # Fails only if a restart can help, never for a missing leader, a full disk or an expired certificate.
           livenessProbe:
             httpGet:
               path: /livez
@@ -121,7 +121,8 @@ spec:
             {{- toYaml .Values.probes.readiness | nindent 12 }}
           {{- if and .Values.preStopSleepSeconds (not (.Values.maintenance).enabled) }}
           lifecycle:
-            # Until the endpoints know that this pod goes. It hands over its leadership by itself, and stays a member.
+            # Wait until the pod is removed from the endpoints. The node then transfers leadership and remains a
+            # member.
             preStop:
               {{- if semverCompare ">=1.30.0-0" .Capabilities.KubeVersion.Version }}
               sleep:
@@ -143,7 +144,7 @@ spec:
               mountPath: /etc/canvass/config
               readOnly: true
             {{- if $tls.enabled }}
-            # The whole directory: a single file (subPath) would never see a renewed certificate.
+            # Mount the whole directory, because a subPath mount does not receive renewed certificates.
             - name: tls
               mountPath: /etc/canvass/tls
               readOnly: true

@@ -1,5 +1,5 @@
 {{- if .Values.tests.enabled }}
-# helm test: somebody leads, and a client can ask.
+# helm test: checks that the cluster is reachable and has a leader.
 apiVersion: v1
 kind: Pod
 metadata:

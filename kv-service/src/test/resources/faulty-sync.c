@@ -1,5 +1,7 @@
-/* fsync and fdatasync that fail, hang or are slow while the file named by CANVASS_FAULTY_SYNC says so: "fail", "hang" or
-   "delay MILLISECONDS". */
+/*
+ * Makes fsync and fdatasync fail, hang or slow down. The file named by CANVASS_FAULTY_SYNC selects the fault: "fail",
+ * "hang" or "delay MILLISECONDS".
+ */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -10,7 +12,7 @@
 
 #define DELAY "delay "
 
-/* The first letter of what the file says; 0 if there is none. */
+/* Returns the first letter in the file, or 0 if there is none. */
 static char fault(useconds_t *delay) {
     const char *path = getenv("CANVASS_FAULTY_SYNC");
     char text[32] = "";

@@ -1,4 +1,4 @@
-/* Reads of tables of the state hang while the file named by CANVASS_HANGING_READS exists. */
+/* Blocks reads of the state's SST files while the file named by CANVASS_HANGING_READS exists. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <stdio.h>

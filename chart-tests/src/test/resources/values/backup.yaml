@@ -1,4 +1,4 @@
-# Backups to a disk that exists, by a token of the cluster's own; the first admin's is gone.
+# Backups to an existing volume, with a cluster token instead of the initial admin token.
 auth: {kvctlToken: {existingSecret: canvass-kvctl, key: ops}}
 tls: {enabled: true, existingSecret: canvass-certificates}
 antiAffinity: spread

@@ -1,4 +1,4 @@
-# All that can be left out.
+# All optional parts disabled.
 auth: {insecure: true}
 antiAffinity: none
 podDisruptionBudget: {enabled: false}

@@ -1,4 +1,4 @@
-# A rollout that begins with the last pod, from a registry, by digest.
+# A canary rollout of the last pod, with an image pinned by digest.
 auth: {adminToken: {existingSecret: canvass-admin}}
 image:
   repository: registry.example.net:5000/stores/canvass

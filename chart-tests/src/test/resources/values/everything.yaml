@@ -1,4 +1,4 @@
-# Golden: each optional part at once.
+# All optional parts enabled. Has a golden file.
 replicas: 5
 auth: {adminToken: {existingSecret: canvass-admin}}
 config:

@@ -1,4 +1,4 @@
-# One of everything that can be added.
+# Uses every extension point.
 fullnameOverride: orders
 clusterDomain: example.internal
 commonLabels: {team: stores}

@@ -1,2 +1,2 @@
-# What the chart is for, with nothing but what has no default.
+# The typical installation, with only the required values.
 auth: {adminToken: {existingSecret: canvass-admin}}

@@ -1,3 +1,3 @@
-# The first step of a running cluster: peers take TLS and plain connections, clients see no difference.
+# The first step of enabling TLS on a running cluster: peers accept both TLS and plaintext, and clients are unaffected.
 auth: {adminToken: {existingSecret: canvass-admin}}
 tls: {enabled: true, existingSecret: canvass-certificates, client: false, peerMode: accept}

@@ -11,11 +11,11 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Tokens that can be taken away, reads without a majority, TLS that is turned on in one step, nodes that don't share a host. */
+/** Token removal, reads without a majority, enabling TLS in one step, and spreading nodes across hosts. */
 class AvailabilityTest {
-    /** docs/security.md: take the first admin's token away once an admin has one of the cluster's own. */
+    /** docs/security.md advises removing the initial admin token once the cluster has its own. */
     @Test
-    void theFirstAdminsTokenCanBeTakenAway() {
+    void theInitialAdminTokenCanBeRemoved() {
         Manifests both = Manifests.of("three-nodes", Map.of("auth.kvctlToken.existingSecret", "canvass-kvctl"));
         assertThat(secrets(both.nodePod())).containsExactlyInAnyOrder("canvass-admin", "canvass-kvctl");
         Manifests without = Manifests.of("three-nodes",
@@ -28,9 +28,9 @@ class AvailabilityTest {
                 .containsEntry("kv.security.authentication", "true").doesNotContainKey("kv.security.admin-token-file");
     }
 
-    /** Only the nodes themselves have to know the first one. */
+    /** Only the nodes need the initial admin token. */
     @Test
-    void jobsHaveOneTokenAndNoMore() {
+    void jobsMountOnlyOneToken() {
         Manifests both = Manifests.of("three-nodes", Map.of("auth.kvctlToken.existingSecret", "canvass-kvctl"));
         for (PodSpec pod : both.pods()) {
             if (!pod.equals(both.nodePod())) {
@@ -49,15 +49,15 @@ class AvailabilityTest {
         Manifests manifests = Manifests.of("three-nodes");
         assertThat(manifests.localReads().getMetadata().getName()).isEqualTo("kv-canvass-local");
         assertThat(manifests.localReads().getSpec().getPublishNotReadyAddresses()).isTrue();
-        assertThat(manifests.localReads().getSpec().getClusterIP()).as("one address, which clients may keep").isNull();
+        assertThat(manifests.localReads().getSpec().getClusterIP()).as("a stable address for clients").isNull();
         assertThat(Chart.manifests("cert-manager")).contains("- kv-canvass-local.stores.svc.cluster.local");
         assertThat(Chart.manifests("three-nodes", Chart.KUBERNETES, Map.of("service.localReads.enabled", "false")))
                 .doesNotContain("kv-canvass-local");
     }
 
-    /** The Certificate and its Secret are made by the upgrade that the preflight comes before. */
+    /** The preflight runs before the upgrade that creates the Certificate and its Secret. */
     @Test
-    void thePreflightOfTheUpgradeThatTurnsOnTlsNeitherWaitsForACertificateNorAsksByHttps() {
+    void thePreflightNeedsNoCertificateWhenTheUpgradeEnablesTls() {
         PodSpec pod = Manifests.of("cert-manager").one(Job.class).getSpec().getTemplate().getSpec();
         Volume tls = pod.getVolumes().stream().filter(volume -> volume.getName().equals("tls")).findFirst().orElseThrow();
         assertThat(tls.getSecret().getOptional()).isTrue();
@@ -68,7 +68,7 @@ class AvailabilityTest {
                 .as("a node waits for it").allMatch(volume -> volume.getSecret().getOptional() == null);
     }
 
-    /** Five nodes on three hosts: three on one host would be a majority that is lost with it. */
+    /** With five nodes on three hosts, no host may hold a majority. */
     @Test
     void nodesCanBeSpreadOverFewerHostsThanThereAreNodes() {
         PodSpec pod = Manifests.of("three-nodes", Map.of("antiAffinity", "spread")).nodePod();

@@ -14,15 +14,15 @@ import com.marcnuri.helm.LintResult;
 import org.yaml.snakeyaml.Yaml;
 
 /**
- * The chart, and what the Helm engine makes of it. The engine's library leaves hooks out of what it renders; so a copy is
- * rendered whose hooks are ordinary manifests with another annotation, and the annotation is named rightly afterwards. A copy
- * also takes values of its own, for the linter looks at a chart's own values only.
+ * Renders the chart with the Helm engine. The library omits hooks, so this class renders a copy with the hook
+ * annotation renamed, then restores the name. The copy also gets the test's values, because the linter reads only a
+ * chart's own values.
  */
 final class Chart {
     static final String RELEASE = "kv";
     static final String NAMESPACE = "stores";
     static final String KUBERNETES = "1.34.0";
-    /** The nodes, the services, the config map: all that belongs to the release is called so. */
+    /** The base name of the release's resources. */
     static final String NAME = "kv-canvass";
 
     private static final String HOOK = "helm.sh/hook:";
@@ -57,7 +57,6 @@ final class Chart {
         return repository().resolve("chart-tests/src/test/resources");
     }
 
-    /** The names of all sets of values that there are. */
     static List<String> valueSets() {
         try (Stream<Path> files = Files.list(resources().resolve("values"))) {
             return files.map(file -> file.getFileName().toString().replace(".yaml", "")).sorted().toList();
@@ -66,14 +65,14 @@ final class Chart {
         }
     }
 
-    /** All manifests, hooks among them, as text. Rendered once. */
+    /** All manifests as text, including hooks. The result is cached. */
     static String manifests(String set) {
         return RENDERED.computeIfAbsent(set, _ -> manifests(set, KUBERNETES, Map.of()));
     }
 
     /**
-     * @param more paths and values as behind {@code --set}
-     * @throws IllegalStateException with the engine's words, if it refuses
+     * @param more extra values, as for {@code --set}
+     * @throws IllegalStateException with Helm's message, if rendering fails
      */
     static String manifests(String set, String kubernetes, Map<String, String> more) {
         var command = new Helm(copy("rendered"))
@@ -100,7 +99,7 @@ final class Chart {
         return output.substring(output.indexOf("NOTES:") + "NOTES:".length()).strip();
     }
 
-    /** As {@code helm lint --strict -f} the set. */
+    /** Equivalent to {@code helm lint --strict -f} with the value set. */
     static LintResult lint(String set) {
         Path copy = copy("linted-" + set);
         Map<String, Object> merged = yaml(text(source().resolve("values.yaml")));

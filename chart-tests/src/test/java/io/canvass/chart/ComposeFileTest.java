@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What breaks docker-compose.yml on some engines and not on others. bin/test-compose runs it on a real one. */
+/** Checks docker-compose.yml for constructs that fail on some engines. bin/test-compose runs it on a real engine. */
 class ComposeFileTest {
     private final Map<String, Map<String, Object>> services = services();
 
@@ -19,7 +19,7 @@ class ComposeFileTest {
         return (Map<String, Map<String, Object>>) Objects.requireNonNull(Chart.yaml(file).get("services"));
     }
 
-    /** Builds run at the same time, and the second of one tag can fail with "already exists". */
+    /** Concurrent builds of one tag can fail with "already exists". */
     @Test
     void eachImageIsBuiltByOneService() {
         List<Object> built = services.values().stream()
@@ -30,9 +30,9 @@ class ComposeFileTest {
         assertThat(services.values()).filteredOn(service -> built.contains(service.get("image"))).hasSize(3);
     }
 
-    /** Maven reads the file of each module, also of those that it does not build. */
+    /** Maven reads every module's POM, even for modules that it does not build. */
     @Test
-    void theImagesBuildIsSentEachModule() {
+    void theBuildContextIncludesEveryModule() {
         List<String> sent = Chart.text(Chart.repository().resolve(".dockerignore")).lines().toList();
         List<String> modules = Pattern.compile("<module>(.+)</module>")
                 .matcher(Chart.text(Chart.repository().resolve("pom.xml")))
@@ -43,9 +43,9 @@ class ComposeFileTest {
                 .allMatch(module -> sent.contains("!" + module) || sent.contains("!*/pom.xml"));
     }
 
-    /** The engine's own may be journald or another one, which refuses max-size. */
+    /** The engine's default driver, such as journald, may reject max-size. */
     @Test
-    void optionsOfLogsNameTheirDriver() {
+    void loggingOptionsNameTheirDriver() {
         assertThat(services.values())
                 .filteredOn(service -> service.containsKey("logging"))
                 .hasSize(3)

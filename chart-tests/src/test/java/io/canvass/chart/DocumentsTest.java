@@ -18,14 +18,14 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
-/** What is written beside the chart fits it. */
+/** The documentation and related files match the chart. */
 class DocumentsTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([^`]+)` \\| .+ \\| `([^`]*)` \\|$");
     private static final Pattern SET = Pattern.compile("--set ([A-Za-z.\\\\-]+)=(\"[^\"]*\"|[^ \\\\\\n)`]+)");
     private static final Path GUIDE = Path.of("docs", "helm.md");
 
     @Test
-    void theReadmeHasEachValueWithItsDefaultAndNoOther() throws JsonProcessingException {
+    void theReadmeListsExactlyTheValuesAndTheirDefaults() throws JsonProcessingException {
         Map<String, String> documented = new TreeMap<>();
         ROW.matcher(Chart.text(Chart.source().resolve("README.md"))).results()
                 .forEach(row -> documented.put(row.group(1), row.group(2)));
@@ -50,10 +50,10 @@ class DocumentsTest {
         return List.of(GUIDE, Path.of("helm/canvass/README.md"), Path.of("docs/runbooks/containers.md"));
     }
 
-    /** Also the schema has to let them pass: each is set, alone, on what it may be set on. */
+    /** Sets each value separately, so that the schema checks it too. */
     @ParameterizedTest
     @MethodSource("pages")
-    void whatThePagesSetCanBeSet(Path page) {
+    void valuesUsedInTheDocsAreAccepted(Path page) {
         Map<String, String> settings = new LinkedHashMap<>();
         for (MatchResult match : SET.matcher(Chart.text(Chart.repository().resolve(page))).results().toList()) {
             settings.put(match.group(1), match.group(2).replace("\"", ""));
@@ -68,7 +68,7 @@ class DocumentsTest {
     }
 
     @Test
-    void linksLeadSomewhere() {
+    void everyLinkHasATarget() {
         for (Path page : pages()) {
             Path file = Chart.repository().resolve(page);
             Pattern.compile("]\\((?!http)([^)#]+)[^)]*\\)").matcher(Chart.text(file)).results().forEach(link ->
@@ -76,9 +76,9 @@ class DocumentsTest {
         }
     }
 
-    /** Helm reads nothing outside of a chart: what others keep at the root is copied into it. */
+    /** Helm cannot read files outside a chart, so the chart has copies. */
     @Test
-    void alertsAndDashboardAreThoseOfTheRepository() {
+    void alertsAndDashboardMatchTheOriginals() {
         for (String file : List.of("alerts.yaml", "dashboard.json")) {
             assertThat(Chart.source().resolve("files").resolve(file))
                     .as("cp monitoring/%s helm/canvass/files/", file)
@@ -87,7 +87,7 @@ class DocumentsTest {
     }
 
     @Test
-    void theImageRunsAsTheUserOfTheChartAndKeepsItsDataWhereTheChartHasIt() {
+    void theImageAndChartAgreeOnUserAndDataDirectory() {
         String image = Chart.text(Chart.repository().resolve("Dockerfile"));
         var security = Manifests.of("three-nodes").nodePod().getSecurityContext();
         assertThat(image).contains("USER " + security.getRunAsUser() + ":" + security.getRunAsGroup(), "VOLUME /data", "/kvctl");

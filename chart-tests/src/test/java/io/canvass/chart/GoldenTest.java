@@ -9,11 +9,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Two renderings as they are, so that a change of the chart shows in review as what it changes. docs/testing.md renews them. */
+/** Golden files show reviewers the effect of a chart change. docs/testing.md explains how to regenerate them. */
 class GoldenTest {
     @ParameterizedTest
     @ValueSource(strings = {"three-nodes", "everything"})
-    void theRenderingIsTheOneThatWasReviewed(String set) throws IOException {
+    void theRenderingMatchesTheGoldenFile(String set) throws IOException {
         Path golden = Chart.resources().resolve("golden").resolve(set + ".yaml");
         String rendered = Chart.manifests(set).stripTrailing() + "\n";
         if (Boolean.getBoolean("chart.golden.renew")) {

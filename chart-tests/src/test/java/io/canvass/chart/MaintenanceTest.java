@@ -11,26 +11,26 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What is there for the bad days: a pod without a node in it, and backups. */
+/** Maintenance mode and backups. */
 class MaintenanceTest {
     private static final Map<String, String> ON = Map.of("maintenance.enabled", "true");
 
     @Test
-    void inMaintenanceAPodThatIsDeletedComesBackWithoutANodeAndTheOthersGoOn() {
+    void maintenanceModeAffectsOnlyDeletedPods() {
         Manifests manifests = Manifests.of("three-nodes", ON);
         assertThat(manifests.nodes().getSpec().getUpdateStrategy().getType()).isEqualTo("OnDelete");
         assertThat(manifests.nodes().getSpec().getUpdateStrategy().getRollingUpdate()).isNull();
         Container node = manifests.node();
         assertThat(node.getCommand()).containsExactly("sleep", "infinity");
-        assertThat(node.getLivenessProbe()).as("nobody ends it while somebody works in it").isNull();
+        assertThat(node.getLivenessProbe()).as("no probe restarts the pod during maintenance").isNull();
         assertThat(node.getStartupProbe()).isNull();
         assertThat(node.getReadinessProbe().getHttpGet().getPath()).as("no client is sent to it").isEqualTo("/readyz");
         assertThat(manifests.every(Job.class)).as("a node is expected to be missing").isEmpty();
     }
 
-    /** kvctl needs them: who the node is, its voters, its data. */
+    /** kvctl needs the node's ID, voters and data. */
     @Test
-    void inMaintenanceAPodHasTheDiskAndTheEnvironmentOfItsNode() {
+    void aMaintenancePodKeepsItsVolumeAndEnvironment() {
         Manifests usual = Manifests.of("three-nodes");
         Manifests manifests = Manifests.of("three-nodes", ON);
         assertThat(manifests.node().getVolumeMounts()).isEqualTo(usual.node().getVolumeMounts());
@@ -39,7 +39,7 @@ class MaintenanceTest {
     }
 
     @Test
-    void backupsAreSavedCheckedAndKeptToANumber() {
+    void backupsAreSavedVerifiedAndPruned() {
         CronJob job = Manifests.of("backup").one(CronJob.class);
         assertThat(job.getSpec().getSchedule()).isEqualTo("30 */6 * * *");
         assertThat(job.getSpec().getConcurrencyPolicy()).isEqualTo("Forbid");

@@ -37,10 +37,9 @@ import org.yaml.snakeyaml.Yaml;
 import org.yaml.snakeyaml.constructor.SafeConstructor;
 
 /**
- * Manifests as Kubernetes would decode them, only stricter: a field that its type does not have is refused (the API server drops
- * some silently), and so is a key that is there twice, a number for a string and a string for a number.
+ * Decodes manifests more strictly than Kubernetes: unknown fields, duplicate keys and wrong scalar types are rejected.
  *
- * @param all in the order of the text
+ * @param all the manifests in source order
  */
 record Manifests(List<HasMetadata> all) {
     private static final Map<String, Class<? extends HasMetadata>> KINDS = Map.ofEntries(
@@ -69,7 +68,7 @@ record Manifests(List<HasMetadata> all) {
 
     private static final Map<String, Manifests> DECODED = new ConcurrentHashMap<>();
 
-    /** The models keep what they do not know in a map. */
+    /** By default, the models collect unknown fields in a map. */
     private static final class NothingBesideTheFields extends JacksonAnnotationIntrospector {
         private static final long serialVersionUID = 1;
 
@@ -79,7 +78,7 @@ record Manifests(List<HasMetadata> all) {
         }
     }
 
-    /** Decoded once; nobody changes it. */
+    /** The result is cached. Do not modify it. */
     static Manifests of(String set) {
         return DECODED.computeIfAbsent(set, name -> decode(Chart.manifests(name)));
     }
@@ -88,7 +87,7 @@ record Manifests(List<HasMetadata> all) {
         return decode(Chart.manifests(set, Chart.KUBERNETES, more));
     }
 
-    /** @throws IllegalArgumentException if one is no manifest of its kind; says where */
+    /** @throws IllegalArgumentException if a manifest is invalid; the message gives the location */
     static Manifests decode(String text) {
         LoaderOptions options = new LoaderOptions();
         options.setAllowDuplicateKeys(false);
@@ -164,13 +163,13 @@ record Manifests(List<HasMetadata> all) {
                 .orElseThrow();
     }
 
-    /** What the config map's file sets: names and values. */
+    /** The settings in the ConfigMap's application.yaml. */
     Map<String, Object> settingsFile() {
         Map<String, Object> settings = Chart.yaml(settings().getData().getOrDefault("application.yaml", ""));
         return settings == null ? Map.of() : settings;
     }
 
-    /** Every pod that may run: the nodes', the preflight's, the backup's, the test's. */
+    /** The pod specs of the nodes, the preflight, the backup and the test. */
     List<PodSpec> pods() {
         return Stream.of(
                         Stream.of(nodePod()),
@@ -181,7 +180,7 @@ record Manifests(List<HasMetadata> all) {
                 .toList();
     }
 
-    /** What a node of this name is told by its environment, references replaced as the kubelet does it. */
+    /** A pod's environment, with references expanded as the kubelet does. */
     Map<String, String> environmentOf(String pod) {
         Map<String, String> environment = new LinkedHashMap<>();
         for (EnvVar variable : node().getEnv()) {

@@ -34,9 +34,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Whatever the values: the manifests are ones, and agree with each other. */
+/** For every value set, the manifests are valid and consistent with each other. */
 class ManifestsTest {
-    /** RFC 1123, as Kubernetes takes it for names that become DNS labels. */
+    /** An RFC 1123 DNS label. */
     private static final String LABEL = "[a-z0-9]([-a-z0-9]*[a-z0-9])?";
     private static final int MAX_LABEL = 63;
 
@@ -59,7 +59,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void eachHasANameOfItsOwnANamespaceAndLabels(String set) {
+    void everyResourceHasAUniqueNameANamespaceAndLabels(String set) {
         Set<String> seen = new HashSet<>();
         for (HasMetadata manifest : Manifests.of(set).all()) {
             String name = manifest.getMetadata().getName();
@@ -77,7 +77,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void whatSelectsNodesSelectsThemAndNothingElse(String set) {
+    void nodeSelectorsMatchOnlyNodes(String set) {
         Manifests manifests = Manifests.of(set);
         Map<String, String> nodes = manifests.nodeLabels();
         List<Map<String, String>> others = Stream.of(
@@ -116,7 +116,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void portsThatAreNamedExist(String set) {
+    void namedPortsExist(String set) {
         Manifests manifests = Manifests.of(set);
         Map<String, Integer> ports = manifests.node().getPorts().stream()
                 .collect(Collectors.toMap(ContainerPort::getName, ContainerPort::getContainerPort));
@@ -142,7 +142,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void whatIsMountedIsThereAndWhatIsThereIsMounted(String set) {
+    void mountsAndVolumesMatch(String set) {
         Manifests manifests = Manifests.of(set);
         for (PodSpec pod : manifests.pods()) {
             Set<String> volumes = pod.getVolumes().stream().map(Volume::getName).collect(Collectors.toSet());
@@ -158,7 +158,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void whatIsReferredToIsMadeHereOrByWhoWroteTheValues(String set) {
+    void referencedResourcesComeFromTheChartOrTheValues(String set) {
         Manifests manifests = Manifests.of(set);
         String values = Chart.text(Chart.valuesFile(set));
         List<String> made = manifests.every(Certificate.class).stream().map(one -> one.getSpec().getSecretName()).toList();
@@ -201,7 +201,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void aNodeIsToldOfItselfWhatTheListTellsOfIt(String set) {
+    void aNodesOwnAddressesMatchTheVoterList(String set) {
         Manifests manifests = Manifests.of(set);
         assertThat(manifests.nodes().getSpec().getServiceName()).isEqualTo(manifests.headless().getMetadata().getName());
         List<String> voters = List.of(manifests.settings().getData().getOrDefault("voters", "").split(","));
@@ -218,7 +218,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void whoAsksTheServiceAsksItWhereItIs(String set) {
+    void toolsUseTheUrlOfTheService(String set) {
         Manifests manifests = Manifests.of(set);
         String scheme = manifests.node().getReadinessProbe().getHttpGet().getScheme().toLowerCase(java.util.Locale.ROOT);
         String service = manifests.client().getMetadata().getName() + "." + Chart.NAMESPACE + ".svc.";
@@ -234,10 +234,10 @@ class ManifestsTest {
         assertThat(manifests.settings().getData().get("voters")).contains("=" + scheme + "://");
     }
 
-    /** The service's own tests bind the golden renderings; so nothing may be set here that is in none of them. */
+    /** The service's tests validate only the golden files, so every setting must appear in one. */
     @ParameterizedTest
     @MethodSource("sets")
-    void whatNodesAreToldIsAmongWhatTheServiceIsAskedAbout(String set) {
+    void everyNodeSettingAppearsInAGoldenFile(String set) {
         Set<String> asked = new HashSet<>(Set.of("KV_MEMORY_TOTAL", "JAVA_TOOL_OPTIONS", "kv.security.insecure"));
         for (String golden : List.of("three-nodes", "everything")) {
             asked.addAll(Manifests.of(golden).environmentOf("x").keySet());
@@ -266,9 +266,9 @@ class ManifestsTest {
         }
     }
 
-    /** A pager opens what it is given; a path in this repository is no link. */
+    /** A pager needs a URL. It cannot open a path in this repository. */
     @Test
-    void anAlertLinksToItsRunbookIfThePagesArePublishedAndElseNamesIt() {
+    void alertsLinkToRunbooksOnlyIfAUrlIsConfigured() {
         assertThat(Chart.manifests("monitoring"))
                 .contains("runbook: docs/runbooks/alerts.md#canvassnoleader").doesNotContain("runbook_url");
         Map<String, String> published = Map.of("monitoring.prometheusRule.runbookUrl", "https://git.example.net/runbooks/");
@@ -294,7 +294,7 @@ class ManifestsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void everyContainerIsHeldShort(String set) {
+    void everyContainerIsRestricted(String set) {
         for (PodSpec pod : Manifests.of(set).pods()) {
             assertThat(pod.getAutomountServiceAccountToken()).isFalse();
             assertThat(pod.getEnableServiceLinks()).isFalse();

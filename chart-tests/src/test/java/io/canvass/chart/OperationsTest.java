@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The rows of OPERATIONS.md's section 4, column "ours", and section 6. */
+/** Probes, placement, rollouts and shutdown as the chart configures them. */
 class OperationsTest {
     private final Manifests manifests = Manifests.of("three-nodes");
     private final StatefulSetSpec nodes = manifests.nodes().getSpec();
@@ -24,24 +24,24 @@ class OperationsTest {
     }
 
     @Test
-    void theHeadlessServiceTellsOfNodesThatAreNotReadyTheClientsDoesNot() {
+    void theHeadlessServiceIncludesUnreadyNodesAndTheClientServiceDoesNot() {
         assertThat(manifests.headless().getSpec().getPublishNotReadyAddresses()).isTrue();
         assertThat(manifests.client().getSpec().getPublishNotReadyAddresses()).isNull();
     }
 
     @Test
-    void livenessAsksLivez() {
+    void livenessUsesLivez() {
         assertThat(node.getLivenessProbe().getHttpGet().getPath()).isEqualTo("/livez");
     }
 
     @Test
-    void readinessAsksReadyzEachFiveSecondsThreeTimesForTwoSeconds() {
+    void readinessUsesReadyzWithTheDefaultTiming() {
         assertThat(node.getReadinessProbe().getHttpGet().getPath()).isEqualTo("/readyz");
         assertThat(times(node.getReadinessProbe())).containsExactly(5, 3, 2);
     }
 
     @Test
-    void theStartTakesTenMinutesByLivez() {
+    void theStartupProbeAllowsTenMinutes() {
         assertThat(node.getStartupProbe().getHttpGet().getPath()).isEqualTo("/livez");
         assertThat(times(node.getStartupProbe())).startsWith(5, 120);
     }
@@ -57,7 +57,7 @@ class OperationsTest {
     }
 
     @Test
-    void podsKeepApartByHostAndZoneIfTheyCanAndMustIfTheyAreToldTo() {
+    void spreadingByHostAndZoneIsPreferredAndCanBeRequired() {
         var apart = manifests.nodePod().getAffinity().getPodAntiAffinity();
         assertThat(apart.getPreferredDuringSchedulingIgnoredDuringExecution()).hasSize(1).allMatch(term ->
                 term.getPodAffinityTerm().getTopologyKey().equals("kubernetes.io/hostname"));
@@ -70,7 +70,7 @@ class OperationsTest {
     }
 
     @Test
-    void disksAreRetainedAndThatIsSaid() {
+    void volumesAreExplicitlyRetained() {
         assertThat(nodes.getPersistentVolumeClaimRetentionPolicy().getWhenDeleted()).isEqualTo("Retain");
         assertThat(nodes.getPersistentVolumeClaimRetentionPolicy().getWhenScaled()).isEqualTo("Retain");
     }
@@ -90,9 +90,9 @@ class OperationsTest {
         assertThat(node.getLifecycle().getPreStop().getSleep().getSeconds()).isEqualTo(5);
     }
 
-    /** The native sleep is there by default since Kubernetes 1.30. */
+    /** The sleep action is enabled by default since Kubernetes 1.30. */
     @Test
-    void anOlderKubernetesSleepsByACommand() {
+    void olderKubernetesVersionsUseASleepCommand() {
         var preStop = Manifests.decode(Chart.manifests("three-nodes", "1.29.9", Map.of())).node().getLifecycle().getPreStop();
         assertThat(preStop.getSleep()).isNull();
         assertThat(preStop.getExec().getCommand()).containsExactly("sleep", "5");
@@ -101,7 +101,7 @@ class OperationsTest {
     }
 
     @Test
-    void aNodeIsCalledLikeItsPodIsReachedByItsDnsNameAndKeepsItsIdentityOnDisk() {
+    void aNodeUsesItsPodsNameDnsNameAndVolume() {
         assertThat(manifests.environmentOf("kv-canvass-2"))
                 .containsEntry("KV_NODE_ID", "kv-canvass-2")
                 .containsEntry("KV_PEER_ADVERTISE", "kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:9080")
@@ -112,7 +112,7 @@ class OperationsTest {
     }
 
     @Test
-    void beforeAnUpgradeThePreflightRunsOnceWithTheVersionAndTheNumberThatAreToBe() {
+    void thePreflightRunsOnceWithTheTargetVersionAndReplicas() {
         Job job = manifests.one(Job.class);
         assertThat(job.getMetadata().getAnnotations())
                 .containsEntry("helm.sh/hook", "pre-upgrade")
@@ -123,8 +123,8 @@ class OperationsTest {
         assertThat(container.getCommand()).containsExactly("kvctl");
         assertThat(container.getArgs()).startsWith("preflight").contains("--replicas=3", "--version=" + System.getProperty("canvass.version"));
         assertThat(container.getImage()).isEqualTo(node.getImage());
-        assertThat(preflight("canary")).as("of the tag").contains("--version=1.4.2");
-        assertThat(preflight("three-nodes", Map.of("image.tag", "latest"))).as("a tag that is no version")
+        assertThat(preflight("canary")).as("the version from the tag").contains("--version=1.4.2");
+        assertThat(preflight("three-nodes", Map.of("image.tag", "latest"))).as("a tag that is not a version")
                 .contains("--version=" + System.getProperty("canvass.version"));
         assertThat(preflight("three-nodes", Map.of("image.tag", "latest", "preflight.version", "2.0.1"))).contains("--version=2.0.1");
         assertThat(Manifests.of("bare").every(Job.class)).isEmpty();
@@ -139,7 +139,7 @@ class OperationsTest {
     }
 
     @Test
-    void scalingRestartsNobodyAndANewSettingRestartsAll() {
+    void scalingRestartsNoPodAndAChangedSettingRestartsAll() {
         String settings = "canvass.io/settings";
         Map<String, String> three = annotations(Map.of());
         assertThat(annotations(Map.of("replicas", "5"))).containsEntry(settings, three.get(settings));
@@ -153,7 +153,7 @@ class OperationsTest {
     }
 
     @Test
-    void theChartTheAppAndTheProjectHaveOneVersionAndTheImageIsTaggedWithIt() {
+    void chartAppProjectAndImageShareOneVersion() {
         String version = System.getProperty("canvass.version");
         Map<String, Object> chart = Chart.yaml(Chart.text(Chart.source().resolve("Chart.yaml")));
         assertThat(chart).containsEntry("version", version).containsEntry("appVersion", version);

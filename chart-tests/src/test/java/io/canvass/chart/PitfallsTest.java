@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** OPERATIONS.md, section 5: what others stepped into, one after the other. */
+/** Known pitfalls of running a consensus cluster on Kubernetes. */
 class PitfallsTest {
     static List<String> sets() {
         return Chart.valueSets();
@@ -27,7 +27,7 @@ class PitfallsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void pitfall01TheMemberIsNeverRemovedInPreStop(String set) {
+    void preStopNeverRemovesTheMember(String set) {
         Lifecycle lifecycle = Manifests.of(set).node().getLifecycle();
         assertThat(Chart.manifests(set)).doesNotContain("member remove", "member rejoin", "helm.sh/hook: pre-delete", "post-delete");
         if (lifecycle != null) {
@@ -36,14 +36,14 @@ class PitfallsTest {
             assertThat(lifecycle.getPreStop().getHttpGet()).isNull();
         }
         assertThat(Chart.text(Chart.source().resolve("README.md")) + Chart.text(Chart.repository().resolve("docs/helm.md")))
-                .as("the docs describe no hook that is not there").doesNotContain("leave_on", "pre-delete", "removes the member");
+                .as("the docs describe only existing hooks").doesNotContain("leave_on", "pre-delete", "removes the member");
     }
 
     @Test
-    void pitfall02ParallelForTheBirthAndAPreflightAndAPartitionForUpdates() {
+    void podsStartInParallelAndUpdatesHaveAPreflightAndAPartition() {
         Manifests manifests = Manifests.of("three-nodes");
         assertThat(manifests.nodes().getSpec().getPodManagementPolicy()).isEqualTo("Parallel");
-        assertThat(Chart.text(Chart.source().resolve("values.schema.json"))).as("immutable: no value").doesNotContain("podManagement");
+        assertThat(Chart.text(Chart.source().resolve("values.schema.json"))).as("immutable, so not configurable").doesNotContain("podManagement");
         assertThat(manifests.every(Job.class)).hasSize(1);
         assertThat(manifests.nodes().getSpec().getUpdateStrategy().getRollingUpdate().getPartition()).isNotNull();
         assertThat(Chart.notes("three-nodes", "1.35.2", Map.of())).contains("kubernetes/kubernetes#137409");
@@ -52,7 +52,7 @@ class PitfallsTest {
     }
 
     @Test
-    void pitfall03TheBudgetDoesNotGuardARolloutSoTheRolloutHasACheckOfItsOwn() {
+    void rolloutsAreCheckedSeparatelyFromTheDisruptionBudget() {
         Manifests manifests = Manifests.of("three-nodes");
         assertThat(manifests.every(PodDisruptionBudget.class)).hasSize(1);
         assertThat(manifests.one(Job.class).getMetadata().getAnnotations()).containsEntry("helm.sh/hook", "pre-upgrade");
@@ -61,24 +61,24 @@ class PitfallsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void pitfall04LivenessAsksForNothingThatARestartCannotCure(String set) {
+    void livenessChecksOnlyWhatARestartCanFix(String set) {
         Container node = Manifests.of(set).node();
         for (Probe probe : List.of(node.getLivenessProbe(), node.getStartupProbe())) {
             assertThat(probe.getExec()).as("no command: it would cost CPU").isNull();
             assertThat(probe.getHttpGet().getPath()).isEqualTo("/livez");
         }
         assertThat(node.getReadinessProbe().getExec()).isNull();
-        assertThat(node.getLivenessProbe().getInitialDelaySeconds()).as("the startup probe's part").isNull();
+        assertThat(node.getLivenessProbe().getInitialDelaySeconds()).as("left to the startup probe").isNull();
     }
 
     @Test
-    void pitfall05AnOldDiskUnderARemovedNameIsAStranger() {
+    void anOldVolumeOfARemovedNodeIsNotAMember() {
         assertThat(Manifests.of("three-nodes").environmentOf("kv-canvass-4")).containsEntry("KV_NODE_ID", "kv-canvass-4");
         assertThat(Chart.text(Chart.repository().resolve("docs/helm.md"))).contains("kubectl delete pvc data-", "was removed from its cluster");
     }
 
     @Test
-    void pitfall06ScaleDownIsRefusedByTheJobAndNeverDoneForYou() {
+    void scalingDownIsCheckedAndNeverRemovesMembers() {
         List<String> arguments = OperationsTest.preflight("five-nodes", Map.of("replicas", "3"));
         assertThat(arguments).contains("--replicas=3", "--pods=kv-canvass");
         assertThat(Manifests.of("five-nodes").nodes().getMetadata().getName()).isEqualTo("kv-canvass");
@@ -86,16 +86,16 @@ class PitfallsTest {
     }
 
     @Test
-    void pitfall06ScaleUpFlipsNoState() {
+    void scalingUpNeedsNoChangeOfBootstrapState() {
         String text = Chart.manifests("five-nodes").toLowerCase(java.util.Locale.ROOT);
         assertThat(text).doesNotContain("initial-cluster", "initial_cluster", "cluster_state");
         Set<String> three = Manifests.of("three-nodes").environmentOf("x").keySet();
         assertThat(Manifests.of("three-nodes", Map.of("replicas", "5")).environmentOf("x").keySet()).isEqualTo(three);
     }
 
-    /** The list is the number of voters that is expected, and each of them waits for all on it. */
+    /** Each initial voter waits for all the others in the list. */
     @Test
-    void pitfall07AllPodsFormOneClusterByOneList() {
+    void allPodsBootstrapFromTheSameVoterList() {
         assertThat(voters("three-nodes", Map.of())).hasSize(3);
         assertThat(voters("three-nodes", Map.of("replicas", "9"))).as("the others join").hasSize(3);
         assertThat(voters("three-nodes", Map.of("replicas", "1"))).hasSize(1);
@@ -109,14 +109,14 @@ class PitfallsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void pitfall08NothingScalesTheVotersByItself(String set) {
+    void votersAreNotAutoscaled(String set) {
         assertThat(Chart.manifests(set)).doesNotContain("HorizontalPodAutoscaler", "ScaledObject", "VerticalPodAutoscaler");
-        assertThat(voters("three-nodes", Map.of("replicas", "4"))).as("the list is that of the birth").isEqualTo(voters("three-nodes", Map.of()));
+        assertThat(voters("three-nodes", Map.of("replicas", "4"))).as("the list has only the initial voters").isEqualTo(voters("three-nodes", Map.of()));
     }
 
     @ParameterizedTest
     @MethodSource("sets")
-    void pitfall09TheGraceIsLongerThanAllThatAStopTakes(String set) {
+    void theGracePeriodExceedsTheLongestShutdown(String set) {
         PodSpec pod = Manifests.of(set).nodePod();
         Lifecycle lifecycle = pod.getContainers().getFirst().getLifecycle();
         long preStop = lifecycle == null ? 0 : lifecycle.getPreStop().getSleep().getSeconds();
@@ -125,7 +125,10 @@ class PitfallsTest {
                 .hasMessageContaining("terminationGracePeriodSeconds").hasMessageContaining("got 15, want 45");
     }
 
-    /** Lame duck, hand-over (an election timeout), requests under way, and as long again for what closes after them. */
+    /**
+     * The lame duck period, a leadership transfer (one election timeout), request draining, and the drain time again
+     * for closing.
+     */
     private static long longestStopSeconds() {
         String settings = Chart.text(Chart.repository().resolve("kv-service/src/main/resources/application.yaml"));
         String drain = settings.lines()
@@ -138,7 +141,7 @@ class PitfallsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void pitfall10ProbesCarryNoCredentials(String set) {
+    void probesCarryNoCredentials(String set) {
         Container node = Manifests.of(set).node();
         for (Probe probe : List.of(node.getStartupProbe(), node.getLivenessProbe(), node.getReadinessProbe())) {
             assertThat(probe.getHttpGet().getHttpHeaders()).isEmpty();
@@ -150,7 +153,7 @@ class PitfallsTest {
 
     @ParameterizedTest
     @MethodSource("sets")
-    void pitfall11TheDataIsTheNodesOwnAndTmpMayBeWrittenAndExecuted(String set) {
+    void theNodeOwnsItsDataAndTmpIsWritableAndExecutable(String set) {
         PodSpec pod = Manifests.of(set).nodePod();
         assertThat(pod.getSecurityContext().getFsGroup()).isEqualTo(pod.getSecurityContext().getRunAsGroup());
         assertThat(pod.getSecurityContext().getFsGroupChangePolicy()).isEqualTo("OnRootMismatch");
@@ -163,27 +166,27 @@ class PitfallsTest {
         assertThat(tmp.getEmptyDir().getMedium()).as("memory may be mounted noexec, and counts against the limit").isNull();
     }
 
-    /** The heap is a share of the limit, the rest is RocksDB's and the JVM's; the image has the shares, the chart the limit. */
+    /** The chart sets the memory limit. The image divides it among the heap, RocksDB and the JVM. */
     @ParameterizedTest
     @MethodSource("sets")
-    void pitfall12TheHeapLeavesRoomBelowTheLimitForWhatIsNative(String set) {
+    void theHeapLeavesSpaceForNativeMemory(String set) {
         Container node = Manifests.of(set).node();
         Quantity limit = node.getResources().getLimits().get("memory");
         assertThat(limit).isNotNull().isEqualTo(node.getResources().getRequests().get("memory"));
-        assertThat(node.getEnv()).as("no -Xmx that forgets the rest")
+        assertThat(node.getEnv()).as("no fixed -Xmx")
                 .noneMatch(variable -> String.valueOf(variable.getValue()).contains("-Xmx"));
         assertThatThrownBy(() -> Manifests.of(set, Map.of("memory.heapPercent", "90"))).hasMessageContaining("heapPercent");
         Map<String, String> told = Manifests.of(set, Map.of("memory.heapPercent", "50", "memory.total", "80%")).environmentOf("x");
         assertThat(told).containsEntry("KV_MEMORY_TOTAL", "80%").containsEntry("JAVA_TOOL_OPTIONS", "-XX:MaxRAMPercentage=50");
     }
 
-    /** None of the list, but of this house: a Service of this name would set KV_PEER_PORT to tcp://… in each pod beside it. */
+    /** Such a Service would set KV_PEER_PORT to tcp://… in every pod of the namespace. */
     @Test
-    void aServiceThatIsCalledKvPeerChangesNoSetting() {
+    void aServiceNamedKvPeerChangesNoSetting() {
         assertThat(Manifests.of("three-nodes").nodePod().getEnableServiceLinks()).isFalse();
     }
 
-    /** A file that is mounted by subPath is a copy, which a renewal never reaches. */
+    /** A subPath mount is not updated when the Secret changes. */
     @ParameterizedTest
     @MethodSource("sets")
     void aRenewedCertificateReachesThePod(String set) {

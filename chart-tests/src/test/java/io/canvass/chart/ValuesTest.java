@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Wrong values are refused, in words that name the value; right ones reach where they are meant to be. */
+/** Invalid values are rejected by name, and valid values reach the manifests. */
 class ValuesTest {
     static Stream<Arguments> wrong() {
         return Stream.of(
@@ -46,11 +46,11 @@ class ValuesTest {
     static Stream<Arguments> contradictions() {
         return Stream.of(
                 Arguments.of("three-nodes", Map.of("auth.adminToken.existingSecret", ""),
-                        "auth: nobody could be let in. Make a Secret with the first administrator's token and name it"),
+                        "auth: no credentials are configured. Create a Secret with the initial admin token and pass its name"),
                 Arguments.of("three-nodes", Map.of("auth.insecure", "true"), "Set one of the two."),
                 Arguments.of("three-nodes", Map.of("tls.enabled", "true"), "tls.existingSecret names none."),
                 Arguments.of("three-nodes", Map.of("tls.enabled", "true", "tls.source", "certManager"),
-                        "tls.certManager.issuerRef.name names no issuer."),
+                        "tls.certManager.issuerRef.name is empty."),
                 Arguments.of("tls-by-secret", Map.of("tls.client", "false", "tls.peer", "false"), "Turn on at least one"),
                 Arguments.of("three-nodes", Map.of("ports.peer", "8080"), "ports: http and peer are both 8080."),
                 Arguments.of("three-nodes", Map.of("config.server\\.port", "9999"), "config: server.port is set by the chart itself"),
@@ -60,7 +60,7 @@ class ValuesTest {
 
     @ParameterizedTest
     @MethodSource("contradictions")
-    void whatNoSchemaCanSayIsSaidByTheChart(String set, Map<String, String> more, String words) {
+    void theChartChecksRulesThatTheSchemaCannotExpress(String set, Map<String, String> more, String words) {
         assertThatThrownBy(() -> Chart.manifests(set, Chart.KUBERNETES, more))
                 .hasMessageContaining(words).hasMessageContaining("Nothing was");
     }
@@ -71,7 +71,7 @@ class ValuesTest {
         assertThatCode(() -> Chart.manifests("three-nodes", "1.27.0", Map.of())).doesNotThrowAnyException();
     }
 
-    /** The chart is rendered as Argo CD does it: each time like an installation. */
+    /** Argo CD renders every upgrade as if it were an installation. */
     @Test
     void aFirstPodThatLostItsDiskFormsASecondClusterOnlyIfAnOperatorConfirmsIt() {
         String confirmed = "\n  new: \"true\"";
@@ -84,7 +84,7 @@ class ValuesTest {
         assertThat(Chart.manifests("single-node")).contains(confirmed);
     }
 
-    /** Helm makes floats of numbers in files, and prints large ones as 2e+06, which is no number of revisions. */
+    /** Helm parses numbers in files as floats and prints large ones as 2e+06, which the service rejects. */
     @Test
     void largeNumbersStayNumbers() {
         assertThat(Manifests.of("extras").settingsFile())
@@ -94,9 +94,9 @@ class ValuesTest {
         assertThat(OperationsTest.preflight("three-nodes", Map.of("preflight.maxLag", "5000000"))).contains("--max-lag=5000000");
     }
 
-    /** {@code helm upgrade --reuse-values} with a newer chart knows the values of the older one alone. */
+    /** {@code helm upgrade --reuse-values} passes only the older chart's values to the newer chart. */
     @Test
-    void aReleaseOfAnOlderChartIsUpgradedWithTheValuesThatItHas() {
+    void valuesOfAnOlderChartStillRender() {
         Map<String, String> older = Map.of("maintenance", "null", "backup", "null", "auth.kvctlToken", "null",
                 "service.localReads", "null", "monitoring.prometheusRule.runbookUrl", "null");
         Manifests manifests = Manifests.of("monitoring", older);
@@ -105,7 +105,7 @@ class ValuesTest {
     }
 
     @Test
-    void whatIsAddedIsThere() {
+    void extraValuesReachTheManifests() {
         Manifests manifests = Manifests.of("extras");
         assertThat(manifests.nodes().getMetadata().getName()).isEqualTo("orders");
         assertThat(manifests.nodeLabels()).containsEntry("team", "stores").containsEntry("example.net/cost", "42");
@@ -119,7 +119,7 @@ class ValuesTest {
     }
 
     @Test
-    void notesSayWhatIsToBeKnown() {
+    void theNotesContainInstructionsAndWarnings() {
         assertThat(Chart.notes("single-node", Chart.KUBERNETES, Map.of())).contains("1 node,", "WARNING: auth.insecure=true");
         assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, Map.of())).doesNotContain("WARNING");
         assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, Map.of("maintenance.enabled", "true")))

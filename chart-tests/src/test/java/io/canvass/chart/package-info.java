@@ -1,4 +1,4 @@
-/** Renders helm/canvass with the Helm engine, and looks at what comes of it (OPERATIONS.md, sections 3 to 6). No cluster. */
+/** Renders helm/canvass with the Helm engine and checks the manifests. No Kubernetes cluster is needed. */
 @NullMarked
 package io.canvass.chart;
 

@@ -9,13 +9,13 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.web.server.context.WebServerPortFileWriter;
 
-/** The service's entry point, and that of the tools that the same jar holds. */
+/** Entry point of the service and of {@code kvctl}, which share one jar. */
 @SpringBootApplication
 public class CanvassApplication {
-    /** Seconds for which the JVM believes a name's address, or that there is none. Its own are 30 and 10. */
+    /** How long the JVM caches DNS lookups. Its defaults are 30 seconds for a success and 10 for a failure. */
     private static final String NAME_SECONDS = "1";
 
-    /** Names a file for the port that the node listens on. The image's health check reads it. */
+    /** Environment variable with the file to write the HTTP port to. The image's health check reads that file. */
     private static final String PORT_FILE = "PORTFILE";
 
     public static void main(String[] args) {
@@ -25,17 +25,17 @@ public class CanvassApplication {
         believeNamesBriefly();
         SpringApplication application = new SpringApplication(CanvassApplication.class);
         application.setBannerMode(Banner.Mode.OFF);
-        // StartLine says what an operator needs.
+        // StartLine logs a shorter summary.
         application.setLogStartupInfo(false);
         ConfigurationFiles.attach(application, CanvassApplication.class);
         if (System.getenv(PORT_FILE) != null) {
-            // Without one it would write a file to the working directory.
+            // Without the variable, this listener would write a file to the working directory.
             application.addListeners(new WebServerPortFileWriter());
         }
         application.run(args);
     }
 
-    /** A peer that was moved has another address under its old name; each reconnect is to find it. */
+    /** A peer that moves keeps its name but gets a new address, which the next reconnect must find. */
     private static void believeNamesBriefly() {
         Security.setProperty("networkaddress.cache.ttl", NAME_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", NAME_SECONDS);

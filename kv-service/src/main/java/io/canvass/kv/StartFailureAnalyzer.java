@@ -27,7 +27,7 @@ import org.springframework.core.annotation.Order;
 import org.springframework.validation.FieldError;
 import org.springframework.validation.ObjectError;
 
-/** Turns what stopped the start into a sentence for the operator, before Boot's own analyzers turn it into a page. */
+/** Reports a startup failure in one sentence. Runs before Spring Boot's analyzers, whose output is much longer. */
 @Order(Ordered.HIGHEST_PRECEDENCE)
 final class StartFailureAnalyzer implements FailureAnalyzer {
     private static final ConfigurationPropertyName ROOT = ConfigurationPropertyName.of(KvProperties.PREFIX);
@@ -67,7 +67,7 @@ final class StartFailureAnalyzer implements FailureAnalyzer {
         return Optional.of(String.join(System.lineSeparator(), sentences));
     }
 
-    /** The value as the operator wrote it, and where. */
+    /** Describes the value as the operator wrote it, and its source. */
     private static String written(String property, ValidationErrors errors, FieldError error) {
         for (ConfigurationProperty bound : errors.getBoundProperties()) {
             if (bound.getName().toString().equals(property)) {
@@ -88,7 +88,7 @@ final class StartFailureAnalyzer implements FailureAnalyzer {
             if (!isOurs(property.getName())) {
                 return Optional.empty();
             }
-            // An empty text converts to nothing, and what is not bound counts as unknown.
+            // An empty string converts to null, so Spring Boot reports the property as unbound.
             boolean empty = property.getValue() instanceof String text && text.isEmpty();
             sentences.add(written(property)
                     + (empty

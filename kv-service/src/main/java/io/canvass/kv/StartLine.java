@@ -13,7 +13,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
 import org.springframework.stereotype.Component;
 
-/** What is said of a start that went well. */
+/** Logs a summary after a successful start. */
 @Component
 class StartLine {
     private static final Logger LOG = LoggerFactory.getLogger(StartLine.class);
@@ -43,7 +43,7 @@ class StartLine {
                 plan.bindPort(),
                 Path.of(properties.dataDir()).toAbsolutePath().normalize());
         LOG.info(
-                "Memory: heap up to {} MiB, the state's cache {} MiB and write buffers {} MiB",
+                "Memory: heap up to {} MiB, state cache {} MiB, write buffers {} MiB",
                 Runtime.getRuntime().maxMemory() >> MIB_SHIFT,
                 memory.cacheBytes() >> MIB_SHIFT,
                 memory.writeBufferBytes() >> MIB_SHIFT);

@@ -1,4 +1,4 @@
-/** The Spring Boot service: {@link io.canvass.kv.CanvassApplication} and what joins the packages below it. */
+/** The Spring Boot service. {@link io.canvass.kv.CanvassApplication} is its entry point. */
 @NullMarked
 package io.canvass.kv;
 

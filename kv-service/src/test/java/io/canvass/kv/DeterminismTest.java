@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Apply reads nothing but its input (HAZARDS H6): what could differ from one replica to the next is not called. */
+/** Apply must depend only on its input, or replicas would diverge. It may not call nondeterministic methods. */
 @AnalyzeClasses(packages = "io.canvass.kv.store", importOptions = ImportOption.DoNotIncludeTests.class)
 class DeterminismTest {
     private static final Set<String> RANDOM_OR_UNORDERED = Set.of(
@@ -44,7 +44,7 @@ class DeterminismTest {
             "java.util.Locale.getDefault", "java.util.TimeZone.getDefault", "java.time.ZoneId.systemDefault",
             "java.nio.charset.Charset.defaultCharset", "java.lang.String.formatted",
             "java.util.Collection.parallelStream",
-            // Their order is another one in every process.
+            // Their iteration order differs between processes.
             "java.util.Set.of", "java.util.Map.of", "java.util.Map.ofEntries", "java.util.Set.copyOf",
             "java.util.Map.copyOf", "java.util.stream.Collectors.toSet", "java.util.stream.Collectors.toMap",
             "java.util.stream.Collectors.groupingBy");
@@ -72,13 +72,12 @@ class DeterminismTest {
                 || (method.equals("java.lang.String.getBytes") && target.getRawParameterTypes().isEmpty());
     }
 
-    /** A rule that never failed is not yet a rule. */
     @ParameterizedTest
     @ValueSource(
             strings = {
                 "clock", "instant", "nanos", "random", "id", "table", "set", "collected", "locale", "environment"
             })
-    void theRuleFindsWhatItIsFor(String method) {
+    void theRuleDetectsEachForbiddenCall(String method) {
         assertThat(APPLY_READS_NOTHING_BUT_ITS_INPUT
                         .evaluate(new ClassFileImporter().importClasses(Culprit.class))
                         .getFailureReport()
@@ -87,7 +86,7 @@ class DeterminismTest {
     }
 
     /** Does everything that apply must not do. */
-    @SuppressWarnings({"unused", "JavaTimeDefaultTimeZone", "StringCaseLocaleUsage"}) // It is here to be looked at.
+    @SuppressWarnings({"unused", "JavaTimeDefaultTimeZone", "StringCaseLocaleUsage"}) // Only analyzed, never run.
     static final class Culprit {
         long clock() {
             return Clock.systemUTC().millis() + System.currentTimeMillis();

@@ -21,7 +21,7 @@ import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
-/** The service as it is wired, around a replica that is told what to say. */
+/** The service's real wiring around a fake replica. */
 @TestConfiguration(proxyBeanMethods = false)
 @EnableAutoConfiguration
 @Import({ConfigConfiguration.class, ClusterConfiguration.class, HealthConfiguration.class, StartLine.class})

@@ -10,14 +10,14 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What each limit of {@code docs/api.md} may be set to: a node starts with the last value that is allowed, and not with the next. */
+/** For each limit in {@code docs/api.md}, a node starts with the boundary value and rejects the next one. */
 class LimitSettingsTest {
-    /** With the address that application.yaml has. */
+    /** Uses the default address from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withUserConfiguration(ConfigConfiguration.class)
             .withPropertyValues("server.address=127.0.0.1");
 
-    /** Some bounds are reached only where others give way: these are set beside. */
+    /** Some boundary values are valid only if related settings change too. */
     @ParameterizedTest(name = "{0}: {1} and not {2}")
     @CsvSource({
         "kv.value.max-size, 1B, 0B,", "kv.value.max-size, 8MB, 9MB,",
@@ -39,7 +39,7 @@ class LimitSettingsTest {
         "kv.history.max-age, 1s, 999ms,", "kv.history.max-revisions, 100, 99,",
         "kv.raft.max-pending-reads, 1, 0,", "kv.forward.max-in-flight, 65536, 65537,",
     })
-    void theLastValueStartsAndTheNextIsRefusedByItsName(String property, String last, String next, String beside) {
+    void theBoundaryValueIsAcceptedAndTheNextIsRefusedByName(String property, String last, String next, String beside) {
         String[] others = Optional.ofNullable(beside).stream().toArray(String[]::new);
         runner.withPropertyValues(others).withPropertyValues(property + "=" + last).run(context ->
                 assertThat(context).hasNotFailed());

@@ -23,7 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What an operator with curl meets: OPERATIONS.md, sections 1 and 2. */
+/** The health and metrics endpoints, over HTTP. */
 class OperationsTest {
     private static final HttpClient HTTP = HttpClient.newHttpClient();
     private static ConfigurableApplicationContext node;
@@ -52,7 +52,7 @@ class OperationsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"/actuator/health", "/actuator/health/liveness", "/actuator/health/readiness", "/livez", "/readyz"})
-    void allOtherHealthIsAWordWithoutDetails(String path) throws Exception {
+    void otherHealthEndpointsShowOnlyTheStatus(String path) throws Exception {
         HttpResponse<String> response = get(path);
         assertThat(response.statusCode()).isEqualTo(200);
         assertThat(response.body()).contains("\"status\":\"UP\"").doesNotContain("details", "components", "kv-0");
@@ -65,17 +65,17 @@ class OperationsTest {
         assertThat(get("/readyz").statusCode()).isEqualTo(503);
         HttpResponse<String> cluster = get("/actuator/health/cluster/raft");
         assertThat(cluster.statusCode()).isEqualTo(503);
-        assertThat(cluster.body()).contains("kv-0 not reachable since 9 s");
+        assertThat(cluster.body()).contains("kv-0 not reachable for 9 s");
     }
 
     @Test
-    void aStuckLoopIsTheOnlyThingThatLivenessMinds() throws Exception {
+    void onlyAStuckLoopFailsLiveness() throws Exception {
         raft().status(Statuses.follower().loopAge(30_001));
         assertThat(get("/livez").statusCode()).isEqualTo(503);
     }
 
     @Test
-    void theRaftEndpointShowsTheReportAndTheTwoViewsOfKRaftsTool() throws Exception {
+    void theRaftEndpointShowsTheReportStatusAndReplication() throws Exception {
         assertThat(get("/actuator/raft").body()).contains("\"role\":\"FOLLOWER\"");
         assertThat(get("/actuator/raft/status").body())
                 .contains("\"leaderId\":\"kv-0\"", "\"voters\":[\"kv-0\",\"kv-1\",\"kv-2\"]", "\"observers\":[]");

@@ -22,10 +22,10 @@ import org.springframework.context.support.GenericApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** OPERATIONS.md, section 6: hand over, then drain, then refuse. */
+/** The shutdown order: transfer leadership, drain requests, then reject writes. */
 class ShutdownTest {
     @Test
-    void leadershipIsGivenUpBeforeTheWebServerDrainsAndWritesAreRefusedOnlyAfter() {
+    void shutdownTransfersLeadershipThenDrainsThenRefusesWrites() {
         List<String> order = new CopyOnWriteArrayList<>();
         SpringApplication application = new SpringApplication(FakeNode.class);
         application.addInitializers(context -> {
@@ -58,7 +58,7 @@ class ShutdownTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void whatCannotBeHandedOverIsResigned(CapturedOutput output) {
+    void theLeaderResignsIfTheTransferFails(CapturedOutput output) {
         ConfigurableApplicationContext node = SpringApplication.run(FakeNode.class, "--server.port=0");
         FakeRaft raft = node.getBean(FakeRaft.class);
         raft.status(Statuses.leader());
@@ -70,7 +70,7 @@ class ShutdownTest {
     }
 
     @Test
-    void whoDoesNotLeadOrLeadsOnlyItselfHandsNothingOver() {
+    void followersAndSoleVotersDoNotTransferLeadership() {
         for (Statuses status : List.of(Statuses.follower(), Statuses.soleLeader())) {
             ConfigurableApplicationContext node = SpringApplication.run(FakeNode.class, "--server.port=0");
             FakeRaft raft = node.getBean(FakeRaft.class);
@@ -83,7 +83,7 @@ class ShutdownTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void aStartSaysInOneLineWhoThisNodeIs(CapturedOutput output) {
+    void startupLogsTheNodesIdentityInOneLine(CapturedOutput output) {
         ConfigurableApplicationContext node =
                 SpringApplication.run(FakeNode.class, "--server.port=0", "--spring.main.banner-mode=off", "--kv.data-dir=/tmp/kv");
         String port = node.getEnvironment().getRequiredProperty("local.server.port");

@@ -32,31 +32,31 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 class WrongSettingsTest {
-    /** With the address that application.yaml has. */
+    /** Uses the default address from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withUserConfiguration(ConfigConfiguration.class)
             .withPropertyValues("server.address=127.0.0.1");
 
-    static Stream<Arguments> aWrongSettingAndTheSentenceThatStopsTheStart() {
+    static Stream<Arguments> anInvalidSettingStopsStartupWithAnExplanation() {
         return Stream.of(
                 arguments("kv.node.id=kv 1", "kv.node.id is \"kv 1\"" + origin("kv.node.id") + ", but it must be 1 to 63 letters,"
-                        + " digits, '.', '_' or '-', the first a letter or digit: correct it, or leave it out for the default."),
+                        + " digits, '.', '_' or '-', starting with a letter or digit: correct it, or leave it out for the default."),
                 arguments("kv.data-dir=", "kv.data-dir is \"\"" + origin("kv.data-dir")
                         + ", but it must name a directory: correct it, or leave it out for the default."),
                 arguments("kv.raft.election-timeout=61s", "kv.raft.election-timeout is \"61s\"" + origin("kv.raft.election-timeout")
                         + ", but it must be from 50ms to 60s: correct it, or leave it out for the default."),
                 arguments("kv.raft.heartbeat-interval=501ms", "kv.raft.heartbeat-interval is \"501ms\", but that is more than half of"
-                        + " kv.raft.election-timeout (1000ms), and one late heartbeat would cost the leader its office:"
+                        + " kv.raft.election-timeout (1000ms), so one late heartbeat could cause an election:"
                         + " set it to 500ms or less, or raise the election timeout."),
                 arguments("kv.raft.election-timeout=soon", "kv.raft.election-timeout is \"soon\"" + origin("kv.raft.election-timeout")
                         + ", but that is not a duration such as 500ms, 10s or 2m: correct it, or leave it out for the default."),
                 arguments("kv.value.max-size=2GB", "kv.value.max-size is \"2048MB\", but that is more than kv.raft.max-uncommitted-size"
-                        + " (64MB), so that the largest value could never be written:"
+                        + " (64MB), so the largest value could never be written:"
                         + " lower it, or raise kv.raft.max-uncommitted-size."),
-                arguments("kv.raft.max-append-size=16MB", "kv.raft.max-append-size is \"16MB\", but that with 1MB around it does not fit"
-                        + " into kv.peer.max-message-size (16MB): lower it, or raise kv.peer.max-message-size on all nodes."),
-                arguments("kv.request.max-size=16MB", "kv.request.max-size is \"16MB\", but that with 1MB around it does not fit"
-                        + " into kv.peer.max-message-size (16MB): lower it, or raise kv.peer.max-message-size on all nodes."),
+                arguments("kv.raft.max-append-size=16MB", "kv.raft.max-append-size is \"16MB\", but that plus 1MB of overhead"
+                        + " exceeds kv.peer.max-message-size (16MB): lower it, or raise kv.peer.max-message-size on all nodes."),
+                arguments("kv.request.max-size=16MB", "kv.request.max-size is \"16MB\", but that plus 1MB of overhead"
+                        + " exceeds kv.peer.max-message-size (16MB): lower it, or raise kv.peer.max-message-size on all nodes."),
                 arguments("kv.txn.max-ops=10001", "kv.txn.max-ops is \"10001\"" + origin("kv.txn.max-ops")
                         + ", but it must be from 1 to 10000: correct it, or leave it out for the default."),
                 arguments("kv.peer.max-message-size=9MB", "kv.peer.max-message-size is \"9MB\"" + origin("kv.peer.max-message-size")
@@ -82,34 +82,34 @@ class WrongSettingsTest {
                         + (Runtime.getRuntime().maxMemory() >> 20) + " and the JVM and the log 384, which does not leave the 64 that the"
                         + " state needs: give the node more memory, or its heap less (-XX:MaxRAMPercentage or -Xmx in JAVA_TOOL_OPTIONS)."),
                 arguments("kv.cluster.voters=kv-1:9080", "kv.cluster.voters is \"kv-1:9080\", but an item must have the form"
-                        + " id@host:peerPort or id@host:peerPort=httpUrl: write for example kv-0@kv-0.example.net:9080."),
+                        + " id@host:peerPort or id@host:peerPort=httpUrl: use a value such as kv-0@kv-0.example.net:9080."),
                 arguments("kv.cluster.voters=kv-1@a:9080,", "kv.cluster.voters is \"kv-1@a:9080,\", but one of its items is empty: remove"
-                        + " the comma that is too much."),
+                        + " the extra comma."),
                 arguments("kv.cluster.voters=kv-1@fd00::1:9080", "kv.cluster.voters is \"kv-1@fd00::1:9080\", but an IPv6 address needs"
-                        + " brackets: write for example kv-0@[fd00::1]:9080."),
+                        + " brackets: use a value such as kv-0@[fd00::1]:9080."),
                 arguments("kv.cluster.voters=kv-1@[fd00:1]:9080", "kv.cluster.voters is \"kv-1@[fd00:1]:9080\", but \"[fd00:1]\" is not an"
                         + " IPv6 address in brackets: correct it."),
-                arguments("kv.cluster.voters=kv-1@10.0.1:9080", "kv.cluster.voters is \"kv-1@10.0.1:9080\", but \"10.0.1\" is neither a name"
-                        + " nor an IPv4 address of four numbers up to 255: correct it."),
-                arguments("kv.cluster.voters=kv-1@a..b:9080", "kv.cluster.voters is \"kv-1@a..b:9080\", but \"a..b\" is not the name of a"
-                        + " host: correct it."),
+                arguments("kv.cluster.voters=kv-1@10.0.1:9080", "kv.cluster.voters is \"kv-1@10.0.1:9080\", but \"10.0.1\" is neither a"
+                        + " host name nor a valid IPv4 address: correct it."),
+                arguments("kv.cluster.voters=kv-1@a..b:9080", "kv.cluster.voters is \"kv-1@a..b:9080\", but \"a..b\" is not a valid"
+                        + " host name: correct it."),
                 arguments("kv.node.url=http://a..b:8080", "kv.node.url is \"http://a..b:8080\", but that is not the base URL of an HTTP API:"
-                        + " write for example http://kv-3.example.net:8080."),
-                arguments("kv.cluster.voters=kv-1@a:70000", "kv.cluster.voters is \"kv-1@a:70000\", but its port is not from 1 to 65535:"
+                        + " use a URL such as http://kv-3.example.net:8080."),
+                arguments("kv.cluster.voters=kv-1@a:70000", "kv.cluster.voters is \"kv-1@a:70000\", but its port is not between 1 and 65535:"
                         + " correct the port."),
                 arguments("kv.cluster.voters=kv-1@a:9080=a:8080", "kv.cluster.voters is \"kv-1@a:9080=a:8080\", but \"a:8080\" is not"
-                        + " the base URL of an HTTP API: write for example http://kv-0.example.net:8080."),
+                        + " the base URL of an HTTP API: use a URL such as http://kv-0.example.net:8080."),
                 arguments("kv.cluster.voters=kv-1@a:9080,kv-1@b:9080", "kv.cluster.voters is \"kv-1@a:9080,kv-1@b:9080\", but it lists"
-                        + " the node id kv-1 twice: give each voter an id of its own."),
+                        + " the node id kv-1 twice: give each voter a unique id."),
                 arguments("kv.cluster.voters=kv-1@a:9080,kv-2@a:9080", "kv.cluster.voters is \"kv-1@a:9080,kv-2@a:9080\", but kv-1 and"
-                        + " kv-2 have the same address a:9080: give each voter an address of its own."),
+                        + " kv-2 have the same address a:9080: give each voter a unique address."),
                 arguments("kv.cluster.voters=kv-0@a:9080,kv-2@b:9080", "kv.peer.advertise is \"\", but this node, kv-1, is not in"
-                        + " kv.cluster.voters, so that it joins the cluster of those who are, and nothing says where they reach it:"
-                        + " set it to host:port, or correct kv.node.id or the list if this node is one of them."),
+                        + " kv.cluster.voters and needs an advertised address to join the cluster:"
+                        + " set it to host:port. If this node should be an initial voter, correct kv.node.id or the list."),
                 arguments("kv.peer.advertise=kv-1", "kv.peer.advertise is \"kv-1\", but that is not host:port:"
-                        + " write for example kv-3.example.net:9080."),
+                        + " use a value such as kv-3.example.net:9080."),
                 arguments("kv.node.url=kv-1:8080", "kv.node.url is \"kv-1:8080\", but that is not the base URL of an HTTP API:"
-                        + " write for example http://kv-3.example.net:8080."),
+                        + " use a URL such as http://kv-3.example.net:8080."),
                 arguments("kv.raft.promotion.max-lag=-1", "kv.raft.promotion.max-lag is \"-1\"" + origin("kv.raft.promotion.max-lag")
                         + ", but it must be at least 0: correct it, or leave it out for the default."));
     }
@@ -117,16 +117,16 @@ class WrongSettingsTest {
     @Test
     void anAddressThatTheListContradictsIsRefused() {
         runner.withPropertyValues("kv.cluster.voters=kv-1@a:9080", "kv.peer.advertise=b:9080")
-                .run(context -> assertRefused(context, "kv.peer.advertise is \"b:9080\", but kv.cluster.voters says that kv-1 is reached at a:9080:"
+                .run(context -> assertRefused(context, "kv.peer.advertise is \"b:9080\", but kv.cluster.voters lists kv-1 at a:9080:"
                         + " leave it out, or correct the list on every node."));
     }
 
     @Test
-    void aNameWithAnUnderscoreIsRefusedForClientsWithTlsUnlessTheirUrlIsGiven() {
+    void anUnderscoreInTheHostIsRefusedWithHttpsUnlessAUrlIsSet() {
         runner.withPropertyValues("kv.cluster.voters=kv-1@kv_1:9080", "server.ssl.bundle=http")
-                .run(context -> assertRefused(context, "server.ssl is \"on\", but Java ends TLS connections of clients that ask for kv_1, as"
-                        + " that name has an underscore: use another name or the address, or say in kv.cluster.voters or kv.node.url by"
-                        + " which URL clients reach the node."));
+                .run(context -> assertRefused(context, "server.ssl is \"on\", but Java rejects TLS connections to kv_1,"
+                        + " because the name contains an underscore: use another name or the IP address,"
+                        + " or set the client URL in kv.cluster.voters or kv.node.url."));
         runner.withPropertyValues("kv.cluster.voters=kv-1@kv_1:9080=https://kv.example.net", "server.ssl.bundle=http")
                 .run(context -> assertThat(context).hasNotFailed());
         runner.withPropertyValues("kv.peer.advertise=kv_1:9080", "kv.node.url=https://kv.example.net", "server.ssl.bundle=http")
@@ -134,24 +134,24 @@ class WrongSettingsTest {
     }
 
     @Test
-    void aNodeThatJoinsOnAnyFreePortIsRefused() {
+    void aJoiningNodeNeedsAFixedPort() {
         runner.withPropertyValues("kv.cluster.voters=kv-0@127.0.0.1:9080", "kv.peer.port=0")
-                .run(context -> assertRefused(context, "kv.peer.port is \"0\", but a node that joins a cluster must be reached at a port that stays:"
+                .run(context -> assertRefused(context, "kv.peer.port is \"0\", but a node that joins a cluster needs a fixed port:"
                         + " choose a port."));
     }
 
     @Test
-    void aDriftThatLeavesNoLeaseIsRefusedWhereLeasesAreOn() {
+    void excessiveClockDriftIsRefusedIfLeaseReadsAreOn() {
         runner.withPropertyValues("kv.read.lease.enabled=true", "kv.read.lease.max-clock-drift=1s")
                 .run(context -> assertRefused(context, "kv.read.lease.max-clock-drift is \"1000ms\", but that is not below"
-                        + " kv.raft.election-timeout (1000ms), so that no lease would ever be held: lower it, or raise the"
+                        + " kv.raft.election-timeout (1000ms), so the leader could never hold a lease: lower it, or raise the"
                         + " election timeout, or set kv.read.lease.enabled to false."));
         runner.withPropertyValues("kv.read.lease.max-clock-drift=1s").run(context -> assertThat(context).hasNotFailed());
     }
 
     @ParameterizedTest(name = "{0}")
     @MethodSource
-    void aWrongSettingAndTheSentenceThatStopsTheStart(String setting, String sentence) {
+    void anInvalidSettingStopsStartupWithAnExplanation(String setting, String sentence) {
         runner.withPropertyValues(setting)
                 .run(context -> assertRefused(context, sentence));
     }
@@ -161,18 +161,18 @@ class WrongSettingsTest {
     }
 
     @Test
-    void theSettingsOfOthersAreLeftToBootsOwnAnalyzers() {
+    void otherPrefixesAreLeftToSpringBootsAnalyzers() {
         assertThat(new StartFailureAnalyzer().analyze(new IllegalStateException("of someone else"))).isNull();
     }
 
     @Test
-    void aRefusedDataDirectoryStopsTheStartWithTheStoresOwnSentence() {
+    void aRefusedDataDirectoryIsReportedWithTheStoresMessage() {
         Throwable failure = new IllegalStateException("a bean", new StorageException("The directory belongs to kv-2: choose another."));
         assertThat(sentenceFor(failure)).isEqualTo("The directory belongs to kv-2: choose another.");
     }
 
     @Test
-    void aTransportThatCannotStartSpeaksForItself() {
+    void aTransportFailureIsReportedWithItsOwnMessage() {
         Throwable failure = new IllegalStateException("a bean", new TransportException("No certificate: write one."));
         assertThat(sentenceFor(failure)).isEqualTo("No certificate: write one.");
     }
@@ -206,7 +206,7 @@ class WrongSettingsTest {
     }
 
     @Test
-    void anotherFailureOfTheTransportStaysWhatItIs() {
+    void otherTransportFailuresArePassedThrough() {
         withPlan(plan -> {
             RuntimeException failure = new IllegalStateException("no certificate");
             assertThat(plan.explainListenFailure(failure)).isSameAs(failure);
@@ -215,7 +215,7 @@ class WrongSettingsTest {
 
     @Test
     @ExtendWith(OutputCaptureExtension.class)
-    void theOperatorReadsTheSentenceAndNoStackTrace(CapturedOutput output) {
+    void theOutputHasTheMessageAndNoStackTrace(CapturedOutput output) {
         SpringApplication application = new SpringApplication(ConfigConfiguration.class);
         application.setWebApplicationType(WebApplicationType.NONE);
         assertThatThrownBy(() -> application.run("--kv.cluster.voters=kv-0@a:9080", "--spring.main.banner-mode=off"))

@@ -18,15 +18,16 @@ import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the settings say of the cluster, with everything filled in that was left out.
+ * The cluster settings, with all defaults resolved.
  *
- * @param clusterId the configured one; else that which earlier releases compute from the list, for a first start together with them
- * @param clusterIdIsExplicit whether an operator wrote it; a directory of another cluster is then refused
- * @param bootstrap the list: the initial voters, afterwards the log knows. Without this node, if it is not on it
- * @param httpUrls node id to base URL of the HTTP API, this node's among them
- * @param bindHost where to listen for peers
- * @param bindPort 0: any free port
- * @param address where peers reach this node, host:port
+ * @param clusterId the configured ID, or the one derived from the voter list, which is needed to bootstrap with earlier
+ *     releases
+ * @param clusterIdIsExplicit whether the ID was configured; if so, a data directory of another cluster is rejected
+ * @param bootstrap the initial voters, which may exclude this node; after bootstrap, the log defines the members
+ * @param httpUrls base URLs of the HTTP API by node ID, including this node
+ * @param bindHost the address to listen on for peers
+ * @param bindPort the port to listen on for peers, or 0 for any free port
+ * @param address the host:port that peers connect to
  */
 public record ClusterPlan(
         String nodeId,
@@ -41,7 +42,7 @@ public record ClusterPlan(
         httpUrls = Map.copyOf(httpUrls);
     }
 
-    /** @throws InvalidSettingException if no cluster can be made of these settings */
+    /** @throws InvalidSettingException if the settings do not describe a valid cluster */
     public static ClusterPlan of(KvProperties properties, OwnHttp http) {
         List<String> items = properties.cluster().voters();
         ClusterPlan plan = items.isEmpty() ? soleVoter(properties, http) : listed(properties, parse(items), http);
@@ -50,17 +51,17 @@ public record ClusterPlan(
     }
 
     /**
-     * The voters that a list names, each once, by node id: whatever the order of the list, the same.
+     * Parses a voter list. The result is sorted by node ID, so the order of the list does not matter.
      *
-     * @param nodeId that of one of them; alone, at the default address, if the list is empty
-     * @throws InvalidSettingException if no cluster can be made of them
+     * @param nodeId must be in the list; if the list is empty, this node is the only voter, at the default address
+     * @throws InvalidSettingException if the list is invalid
      */
     public static Configuration voters(String nodeId, List<String> items) {
         List<String> listed =
                 items.isEmpty() ? List.of(nodeId + "@" + Whereabouts.LOOPBACK + ":" + Whereabouts.DEFAULT_PEER_PORT) : items;
         Map<String, Voter> voters = new TreeMap<>(parse(listed));
         if (!voters.containsKey(nodeId)) {
-            throw refused(listed, "the node id " + nodeId + " is not on it", "add it, or name another node");
+            throw refused(listed, "the node id " + nodeId + " is not in the list", "add it, or name another node");
         }
         List<Member> members = new ArrayList<>();
         for (Voter voter : voters.values()) {
@@ -69,7 +70,9 @@ public record ClusterPlan(
         return Configuration.ofVoters(members);
     }
 
-    /** The refusal of a start because the port for peers is taken, for the failure of whoever tried to listen on it. */
+    /**
+     * Converts a failure to bind the peer port into an error that names the setting. Returns other failures unchanged.
+     */
     public RuntimeException explainListenFailure(RuntimeException failure) {
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (isRefusedBind(cause)) {
@@ -85,27 +88,26 @@ public record ClusterPlan(
         return failure;
     }
 
-    /** Netty's native transport has an exception of its own in the place of the JDK's. */
+    /** Netty's native transport throws its own exception instead of {@link BindException}. */
     private static boolean isRefusedBind(Throwable cause) {
         return cause instanceof BindException
                 || (cause instanceof IOException && String.valueOf(cause.getMessage()).startsWith("bind("));
     }
 
-    /** Whether this node is on the list. One that is not can form nothing, and joins the cluster of those who are. */
+    /** Whether this node is an initial voter. Other nodes can only join an existing cluster. */
     public boolean isListed() {
         return bootstrap.isVoter(ReplicaKey.ofNode(nodeId));
     }
 
-    /** All on the list but this node. */
     public List<Member> others() {
         return bootstrap.voters().stream()
                 .filter(member -> !member.key().nodeId().equals(nodeId))
                 .toList();
     }
 
-    /** What decides what this node does with an empty data directory. */
+    /** The settings that decide how a node with an empty data directory starts. */
     public BootstrapSettings bootstrapSettings(KvProperties.Cluster cluster) {
-        // At a port that the system picks nobody can look for this node.
+        // No peer can know an ephemeral port, so there is no reason to wait for one.
         long listenNanos = bindPort == 0 ? 0 : cluster.formDelay().toNanos();
         return new BootstrapSettings(
                 nodeId,
@@ -171,18 +173,18 @@ public record ClusterPlan(
         Map<String, String> byAddress = new LinkedHashMap<>();
         for (String item : items) {
             if (item.isBlank()) {
-                throw refused(items, "one of its items is empty", "remove the comma that is too much");
+                throw refused(items, "one of its items is empty", "remove the extra comma");
             }
             Voter voter = Voter.parse(item);
             if (voters.putIfAbsent(voter.id(), voter) != null) {
-                throw refused(items, "it lists the node id " + voter.id() + " twice", "give each voter an id of its own");
+                throw refused(items, "it lists the node id " + voter.id() + " twice", "give each voter a unique id");
             }
             String other = byAddress.putIfAbsent(voter.address(), voter.id());
             if (other != null) {
                 throw refused(
                         items,
                         other + " and " + voter.id() + " have the same address " + voter.address(),
-                        "give each voter an address of its own");
+                        "give each voter a unique address");
             }
         }
         return voters;

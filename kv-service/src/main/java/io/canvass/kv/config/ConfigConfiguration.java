@@ -9,11 +9,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
 
-/** Binds the settings, and what is built of them alone. */
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(KvProperties.class)
 public class ConfigConfiguration {
-    /** Static: it is needed before other beans are made. */
+    /** Static, because the check runs before other beans are created. */
     @Bean
     static SettingsCheck settingsCheck(ConfigurableEnvironment environment) {
         return new SettingsCheck(environment);
@@ -24,7 +23,7 @@ public class ConfigConfiguration {
         return Exposure.of(properties.security(), environment);
     }
 
-    /** @param exposure judged first: a node that is refused for it has opened nothing */
+    /** @param exposure a dependency only, so that the exposure check fails before the node opens any file or port */
     @Bean
     ClusterPlan clusterPlan(
             KvProperties properties,
@@ -36,7 +35,7 @@ public class ConfigConfiguration {
         return ClusterPlan.of(properties, new OwnHttp(scheme, environment.getProperty("server.address", ""), httpPort));
     }
 
-    /** As Boot decides it: TLS is on with any of these, unless it is said to be off. */
+    /** Follows Spring Boot's rule: any of these settings enables TLS, unless it is explicitly disabled. */
     private static boolean speaksTls(Environment environment) {
         boolean configured = Stream.of("bundle", "key-store", "certificate")
                 .anyMatch(name -> !environment.getProperty("server.ssl." + name, "").isEmpty());

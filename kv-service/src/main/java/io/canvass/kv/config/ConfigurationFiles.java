@@ -19,8 +19,8 @@ import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.Resource;
 
 /**
- * The files that settings come from. Spring Boot looks in the working directory, which is {@code /} under systemd; this service also
- * reads those beside its jar. The log says which ones were read.
+ * Finds and logs the configuration files. Spring Boot looks in the working directory, which is {@code /} under systemd,
+ * so this service also reads the files next to its jar.
  */
 public final class ConfigurationFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFiles.class);
@@ -30,12 +30,12 @@ public final class ConfigurationFiles {
 
     private ConfigurationFiles() {}
 
-    /** Has the application read the files beside the jar that this class is in, and log all that it reads. */
+    /** Makes the application read the files next to the jar of {@code main}, and log every file it reads. */
     public static void attach(SpringApplication application, Class<?> main) {
         ApplicationHome home = new ApplicationHome(main);
         File source = home.getSource();
         if (source != null && source.isFile()) {
-            // Spring Boot separates locations by these two.
+            // Spring Boot treats commas and semicolons as separators between locations.
             String directory = home.getDir().toURI().toString().replace(",", "%2C").replace(";", "%3B");
             application.setDefaultProperties(Map.of(BESIDE_JAR, "optional:" + directory));
         }
@@ -53,14 +53,15 @@ public final class ConfigurationFiles {
             }
         }
         if (files.isEmpty()) {
-            LOG.info("No configuration file was read: there is no application.yaml in {}, in its directory config, or beside the jar",
+            LOG.info("No configuration file was read: there is no application.yaml in {}, in its config subdirectory,"
+                    + " or next to the jar",
                     Path.of("").toAbsolutePath());
         } else {
             LOG.info("Configuration files, the first one takes precedence: {}", String.join(", ", files));
         }
         if (!ownDefaults) {
-            LOG.warn("spring.config.location leaves out the defaults that this service needs, in application.yaml of its jar."
-                    + " Use spring.config.additional-location instead.");
+            LOG.warn("spring.config.location replaces the built-in defaults, which this service needs. Use"
+                    + " spring.config.additional-location instead.");
         }
     }
 

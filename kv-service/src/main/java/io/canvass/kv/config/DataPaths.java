@@ -2,7 +2,7 @@ package io.canvass.kv.config;
 
 import java.nio.file.Path;
 
-/** What lies where in a node's data directory. */
+/** The layout of a node's data directory. */
 public final class DataPaths {
     private DataPaths() {}
 
@@ -11,27 +11,29 @@ public final class DataPaths {
         return dataDir.resolve("raft");
     }
 
-    /** The state machine. */
     public static Path state(Path dataDir) {
         return dataDir.resolve("state");
     }
 
-    /** Snapshots on their way; of no use after a crash. */
+    /** Snapshots in transfer. They are useless after a crash. */
     public static Path snapshots(Path dataDir) {
         return dataDir.resolve("snapshots");
     }
 
-    /** For how long this node has promised its vote to a leader that reads by lease. */
+    /** Records how long this node has promised to refuse votes, for the leader's lease reads. */
     public static Path leasePromise(Path dataDir) {
         return dataDir.resolve("LEASE-PROMISE");
     }
 
-    /** The largest message between peers that this node was ever set to take: its log may hold an entry as large. */
+    /**
+     * Records the highest peer message limit ever configured on this node, because the log may hold an entry of that
+     * size.
+     */
     public static Path messageLimit(Path dataDir) {
         return dataDir.resolve("MESSAGE-LIMIT");
     }
 
-    /** There while a restore is under way, and after one that a crash interrupted: no node may start then. */
+    /** Marks a running or interrupted restore. A node refuses to start while this file exists. */
     public static Path restoring(Path dataDir) {
         return dataDir.resolve("restoring");
     }

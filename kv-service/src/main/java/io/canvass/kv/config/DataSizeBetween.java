@@ -13,7 +13,7 @@ import jakarta.validation.Payload;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.unit.DataSize;
 
-/** Bounds of a {@link DataSize}, both included. */
+/** Constrains a {@link DataSize} to an inclusive range. */
 @Documented
 @Target({ElementType.FIELD, ElementType.PARAMETER})
 @Retention(RetentionPolicy.RUNTIME)
@@ -29,7 +29,7 @@ import org.springframework.util.unit.DataSize;
 
     Class<? extends Payload>[] payload() default {};
 
-    /** Absent values are for others to refuse. */
+    /** Accepts null, as is usual in Bean Validation. */
     final class Validator implements ConstraintValidator<DataSizeBetween, DataSize> {
         private DataSize min = DataSize.ofBytes(0);
         private DataSize max = DataSize.ofBytes(Long.MAX_VALUE);

@@ -8,11 +8,11 @@ import java.util.List;
 import org.springframework.core.env.Environment;
 
 /**
- * Who can reach this node's HTTP, and whether it asks who they are. One that asks nobody is made only where nobody else can
- * reach it, or where the operator has said so.
+ * Whether other machines can reach the HTTP API, and whether it requires authentication. Without authentication, a node
+ * may listen only on loopback, unless {@code kv.security.insecure} is set.
  *
- * @param authentication whether requests must say who they are
- * @param listensBeyond what makes it reachable from elsewhere; empty where only this machine reaches it
+ * @param authentication whether authentication is on
+ * @param listensBeyond the non-loopback addresses that the node listens on
  */
 public record Exposure(boolean authentication, List<String> listensBeyond) {
     private static final List<String> ADDRESSES = List.of("server.address", "management.server.address");
@@ -21,7 +21,10 @@ public record Exposure(boolean authentication, List<String> listensBeyond) {
         listensBeyond = List.copyOf(listensBeyond);
     }
 
-    /** @throws InvalidSettingException if others could reach it, and it would do what anybody asks */
+    /**
+     * @throws InvalidSettingException if other machines would have unauthenticated access and
+     *     {@code kv.security.insecure} is not set
+     */
     static Exposure of(KvProperties.Security security, Environment environment) {
         Exposure exposure = new Exposure(security.authentication(), listensBeyond(environment));
         if (!security.authentication() && !security.insecure() && !exposure.listensBeyond().isEmpty()) {
@@ -30,15 +33,14 @@ public record Exposure(boolean authentication, List<String> listensBeyond) {
             throw new InvalidSettingException(
                     what.substring(0, equals),
                     what.substring(equals + 1),
-                    "others than this machine could reach the node there, and it would do whatever anybody asks:"
-                            + " kv.security.authentication is off. Nothing was started",
-                    "turn it on (docs/security.md), listen on 127.0.0.1, or, if the network keeps strangers out, say so by"
-                            + " kv.security.insecure=true");
+                    "other machines would have full access to the node, because kv.security.authentication is off."
+                            + " The node was not started",
+                    "enable authentication, listen on 127.0.0.1, or set kv.security.insecure=true if the network is trusted");
         }
         return exposure;
     }
 
-    /** Whether anybody who reaches it may do everything. */
+    /** Whether other machines have full access without authentication. */
     public boolean isOpenToStrangers() {
         return !authentication && !listensBeyond.isEmpty();
     }
@@ -49,7 +51,7 @@ public record Exposure(boolean authentication, List<String> listensBeyond) {
             boolean management = property.startsWith("management.");
             String port = environment.getProperty("management.server.port", "");
             if (management && (port.isEmpty() || port.equals("-1"))) {
-                // It has no port of its own.
+                // The actuator shares the main port.
                 continue;
             }
             String address = environment.getProperty(property, "");
@@ -60,12 +62,12 @@ public record Exposure(boolean authentication, List<String> listensBeyond) {
         return beyond;
     }
 
-    /** An empty one is all addresses. */
+    /** An empty address means all interfaces. */
     private static boolean isLoopback(String address) {
         try {
             return !address.isBlank() && InetAddress.getByName(address).isLoopbackAddress();
         } catch (UnknownHostException e) {
-            // The server says so itself when it starts to listen; until then it is not taken for a safe one.
+            // The server reports the bad address when it binds. Until then, treat it as unsafe.
             return false;
         }
     }

@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * Hosts as settings name them: names that the system can resolve, with underscores and a dot at the end if need be, IPv4 addresses, and
- * IPv6 addresses in brackets.
+ * Validates hosts in settings. A host is a name (underscores and a trailing dot are allowed), an IPv4 address, or an
+ * IPv6 address in brackets.
  */
 final class HostNames {
     private static final int MOST_CHARACTERS = 253;
@@ -17,7 +17,7 @@ final class HostNames {
 
     private HostNames() {}
 
-    /** Why nobody can be reached there, as a clause; empty if nothing speaks against it. */
+    /** Returns why the host is invalid, as part of a sentence, or empty if it is valid. */
     static Optional<String> problem(String host) {
         if (host.startsWith("[")) {
             return isIpv6(host) ? Optional.empty() : Optional.of("\"" + host + "\" is not an IPv6 address in brackets");
@@ -25,11 +25,11 @@ final class HostNames {
         if (NUMBERS.matcher(host).matches()) {
             return IPV4.matcher(host).matches()
                     ? Optional.empty()
-                    : Optional.of("\"" + host + "\" is neither a name nor an IPv4 address of four numbers up to 255");
+                    : Optional.of("\"" + host + "\" is neither a host name nor a valid IPv4 address");
         }
         return host.length() <= MOST_CHARACTERS && LABELS.matcher(host).matches()
                 ? Optional.empty()
-                : Optional.of("\"" + host + "\" is not the name of a host");
+                : Optional.of("\"" + host + "\" is not a valid host name");
     }
 
     private static boolean isIpv6(String host) {
@@ -37,7 +37,7 @@ final class HostNames {
         return host.endsWith("]") && address.indexOf(':') >= 0 && literal(address).isPresent();
     }
 
-    /** Whether only this machine is reached there, as far as the text alone says it. */
+    /** Decides from the text alone, without a DNS lookup. */
     static boolean isLoopback(String host) {
         String name = host.toLowerCase(Locale.ROOT);
         return name.equals("localhost")
@@ -45,17 +45,17 @@ final class HostNames {
                 || literal(bare(host)).filter(InetAddress::isLoopbackAddress).isPresent();
     }
 
-    /** Whether this stands for all addresses of a machine, as 0.0.0.0 does. */
+    /** Whether the host means all interfaces, like 0.0.0.0. */
     static boolean isWildcard(String host) {
         return literal(bare(host)).filter(InetAddress::isAnyLocalAddress).isPresent();
     }
 
-    /** With brackets around an IPv6 address. */
+    /** Adds brackets to an IPv6 address. */
     static String bracketed(String host) {
         return host.indexOf(':') >= 0 && !host.startsWith("[") ? "[" + host + "]" : host;
     }
 
-    /** Without the brackets of an IPv6 address. */
+    /** Removes the brackets from an IPv6 address. */
     static String bare(String host) {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }

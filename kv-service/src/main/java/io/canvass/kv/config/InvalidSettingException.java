@@ -1,18 +1,18 @@
 package io.canvass.kv.config;
 
-/** A setting with which this node cannot start. The message names the setting, the problem and the remedy. */
+/** A setting prevents the node from starting. The message names the setting, the problem and the fix. */
 public final class InvalidSettingException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** @param message whole sentences, for what is not one setting with one value */
+    /** @param message complete sentences, for a problem that is not about a single value */
     InvalidSettingException(String message) {
         super(message);
     }
 
     /**
-     * @param value as the operator wrote it
-     * @param problem what is wrong with it, to be read after "but"
-     * @param remedy what to do, as an order
+     * @param value the value as the operator wrote it
+     * @param problem what is wrong; follows the word "but" in the message
+     * @param remedy what to do, in the imperative
      */
     public InvalidSettingException(String property, String value, String problem, String remedy) {
         super(property + " is \"" + value + "\", but " + problem + ": " + remedy + ".");

@@ -22,38 +22,38 @@ import org.springframework.util.unit.DataSize;
 import org.springframework.validation.annotation.Validated;
 
 /**
- * All settings of this service, under {@code kv.}. A value outside its bounds, two that contradict each other and a name that does
- * not exist stop the start, each with a sentence that says what to do. Immutable.
+ * All settings under {@code kv.}. A value out of range, conflicting values or an unknown name stop the node from
+ * starting. Immutable.
  *
- * @param node who this node is
- * @param dataDir Directory that holds everything this node must not lose
- * @param cluster who the voters are
- * @param peer where this node listens for its peers
- * @param raft the consensus module
- * @param value bounds of values
- * @param request bounds of client requests
- * @param stream ranges that are sent line by line
- * @param forward hand-over of writes to the leader
- * @param health what probes ask for
- * @param shutdown how this node leaves
- * @param backup snapshots for people
- * @param disk the disks that the data is on
- * @param check what is verified in the background
- * @param history what is kept of values that were replaced
- * @param lease keys and locks that end by themselves
- * @param lock who waits for locks and elections
- * @param txn bounds of transactions
- * @param requirePreconditionPrefixes Prefixes of keys that are not overwritten or deleted without a precondition
- * @param watch streams of changes, and requests that wait for one
- * @param read how reads are answered
- * @param memory how much this process may take
- * @param security who may do what
+ * @param node this node's identity
+ * @param dataDir Directory for all of this node's persistent data
+ * @param cluster bootstrap and joining
+ * @param peer connections between nodes
+ * @param raft consensus
+ * @param value limits on values
+ * @param request limits on client requests
+ * @param stream streamed range reads
+ * @param forward forwarding of writes to the leader
+ * @param health health probes
+ * @param shutdown graceful shutdown
+ * @param backup backup snapshots
+ * @param disk free space monitoring
+ * @param check background integrity checks
+ * @param history retention of old revisions
+ * @param lease lease expiry
+ * @param lock limits on waiting for locks and elections
+ * @param txn limits on transactions
+ * @param requirePreconditionPrefixes Key prefixes under which overwrites and deletes require a precondition
+ * @param watch watch streams and long polls
+ * @param read read consistency
+ * @param memory memory budget
+ * @param security authentication and auditing
  */
 @Validated
 @ConfigurationProperties(prefix = KvProperties.PREFIX, ignoreUnknownFields = false)
 public record KvProperties(
         @Valid @DefaultValue Node node,
-        // Not a Path: Spring's editor would take a directory of the class path for a relative one.
+        // Not a Path, because Spring would resolve a relative path against the class path first.
         @NotBlank(message = "must name a directory") @DefaultValue("./data") String dataDir,
         @Valid @DefaultValue Cluster cluster,
         @Valid @DefaultValue Peer peer,
@@ -75,14 +75,14 @@ public record KvProperties(
         @Valid @DefaultValue Txn txn,
         @DefaultValue Memory memory,
         @Valid @DefaultValue Security security,
-        @DefaultValue List<@NotEmpty(message = "must name prefixes of at least one character") String>
+        @DefaultValue List<@NotEmpty(message = "must not contain an empty prefix") String>
                 requirePreconditionPrefixes) {
     public static final String PREFIX = "kv";
-    /** Below the data directory: the Raft store. */
+    /** Subdirectory of the data directory for the Raft store. */
     public static final String RAFT = "raft";
-    /** Below the data directory: the state store. */
+    /** Subdirectory of the data directory for the state store. */
     public static final String STATE = "state";
-    /** Below the data directory, a file: the state is to be fetched from a peer at the next start. */
+    /** Name of the {@link #healFile}. */
     public static final String HEAL = "HEAL";
 
     public KvProperties {
@@ -101,71 +101,76 @@ public record KvProperties(
                 "kv.value.max-size", value.maxSize(), "kv.forward.max-in-flight-size", forward.maxInFlightSize());
     }
 
-    /** Where the log, the epoch and the vote are. */
+    /** Holds the log, the epoch and the vote. */
     public Path raftDirectory() {
         return DataPaths.raft(Path.of(dataDir));
     }
 
-    /** Where the state machine is. */
     public Path stateDirectory() {
         return DataPaths.state(Path.of(dataDir));
     }
 
-    /** There if the state is to be fetched from a peer before anything runs. */
+    /** If this file exists, the next start first fetches the state from a peer. */
     public Path healFile() {
         return Path.of(dataDir).resolve(HEAL);
     }
 
-    /** Its content says when and how this node was removed from its cluster; missing if it was not. */
+    /** Exists if this node was removed from its cluster, and records when and how. */
     public Path removedFile() {
         return Path.of(dataDir).resolve("REMOVED");
     }
 
-    /** What this node remembers of its membership beside its log. */
+    /** Holds the membership information that this node keeps outside its log. */
     public Path membershipFile() {
         return Path.of(dataDir).resolve("MEMBERSHIP");
     }
 
-    /** There if this node formed a cluster of its own while the real one went on; its content says which. */
+    /** Exists if this node formed a separate cluster while its original cluster kept running, and names the cluster. */
     public Path outsideFile() {
         return Path.of(dataDir).resolve("OUTSIDE");
     }
 
-    /** There if the members refused this directory, because another process runs on a copy of it; its content says what happened. */
+    /**
+     * Exists if the members rejected this directory because another process runs on a copy of it. Contains the
+     * explanation.
+     */
     public Path copiedFile() {
         return Path.of(dataDir).resolve("COPIED");
     }
 
-    /** Where snapshots are on their way to peers and from them. */
+    /** Holds snapshots that are being sent to or received from peers. */
     public Path snapshotDirectory() {
         return DataPaths.snapshots(Path.of(dataDir));
     }
 
     /**
-     * @param id Name of this node; never changes. One that is not in kv.cluster.voters joins the cluster of those
-     * @param url Base URL of this node's HTTP API, as clients reach it; if left out, that in kv.cluster.voters, or made of the
-     *     host where its peers reach it and server.port
+     * @param id Permanent name of this node. A node that is not in kv.cluster.voters joins the cluster of the listed
+     *     nodes
+     * @param url Base URL at which clients reach this node. Defaults to the URL in kv.cluster.voters, or to this node's
+     *     peer host with server.port
      */
     public record Node(
             @Pattern(
                             regexp = Voter.ID_PATTERN,
-                            message = "must be 1 to 63 letters, digits, '.', '_' or '-', the first a letter or digit")
+                            message = "must be 1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit")
                     @DefaultValue("kv-1")
                     String id,
             @DefaultValue("") String url) {}
 
     /**
-     * @param id Cluster id; left out, each new cluster gets one of its own. Used only while the data directory is empty, and must match
-     *     afterwards. Never use the id of an earlier cluster for a new one
-     * @param voters Initial voters, each as id@host:peerPort or id@host:peerPort=httpUrl, the same list on all nodes; empty for a
-     *     cluster of this node alone. For a node that joins, some members of the cluster
-     * @param autoJoin Whether this node asks to be added where it is no member yet, and adds others that ask while it leads
-     * @param confirmNew Confirms that no earlier cluster of this node exists. A node with an empty data directory needs it to form a cluster
-     *     only if it is alone in kv.cluster.voters and other machines can reach its peer port. Remove it after the first start
-     * @param formDelay Time for which a node with an empty data directory listens for members of an earlier cluster before it forms a
-     *     new one
-     * @param replaceAfter Time without a connection to a voter after which a node with the same id and another data directory takes its
-     *     place without an operator. Set it above the longest restart of a machine
+     * @param id Cluster ID. By default, each new cluster generates one. It is stored at the first start and must match
+     *     afterwards. Never reuse the ID of an earlier cluster
+     * @param voters Initial voters, each as id@host:peerPort or id@host:peerPort=httpUrl. Use the same list on all
+     *     nodes, or leave it empty for a single node. On a joining node, list some current members
+     * @param autoJoin Whether this node asks to join if it is not a member, and accepts such requests while it is the
+     *     leader
+     * @param confirmNew Confirms that this node has no earlier cluster. Required only if the data directory is empty,
+     *     the node is alone in kv.cluster.voters, and other machines can reach its peer port. Remove it after the first
+     *     start
+     * @param formDelay How long a node with an empty data directory listens for members of an existing cluster before
+     *     it forms a new one
+     * @param replaceAfter How long a voter must be disconnected before a node with the same ID and a new data directory
+     *     replaces it automatically. Set it above the longest reboot time
      */
     public record Cluster(
             @Nullable UUID id,
@@ -187,15 +192,16 @@ public record KvProperties(
     }
 
     /**
-     * @param host Address to listen on for peers; if left out, 127.0.0.1 for a node whose peers all reach it there, else all
-     *     addresses
-     * @param port Port to listen on for peers; if left out, this node's port in kv.cluster.voters or in kv.peer.advertise, or 9080
-     * @param advertise Where its peers reach a node that is not in kv.cluster.voters, as host:port; may be left out if kv.peer.host
-     *     says it, or all are on this machine
-     * @param maxMessageSize Largest message between peers; the same on all nodes, larger than the largest request, and with
-     *     room for what a transaction may read (8 MiB). Do not lower it: the log can hold entries of the old size, which a new node
-     *     would refuse
-     * @param tls whom connections between nodes are for, and who may hear them
+     * @param host Address to listen on for peers. Defaults to loopback if this node's peer address is a loopback
+     *     address, otherwise to all interfaces
+     * @param port Port to listen on for peers. Defaults to this node's port in kv.cluster.voters or kv.peer.advertise,
+     *     otherwise to 9080
+     * @param advertise The host:port at which peers reach a node that is not in kv.cluster.voters. Optional if
+     *     kv.peer.host is a specific address or all nodes are on this machine
+     * @param maxMessageSize Maximum size of a message between peers. Use the same value on all nodes. It must exceed
+     *     the largest request and the read limit of a transaction (8 MiB). Do not lower it: a new node would reject
+     *     larger entries that are already in the log
+     * @param tls TLS between nodes
      */
     public record Peer(
             @DefaultValue("") String host,
@@ -206,11 +212,12 @@ public record KvProperties(
             @Valid @DefaultValue Tls tls) {}
 
     /**
-     * @param bundle Name of the spring.ssl.bundle with this node's certificate and the CAs of its peers; if left out, connections
-     *     between nodes are plain
-     * @param mode What is taken and dialled: require for TLS only; dial to take plain connections too, accept to make plain ones
-     *     besides, both for the time in which a running cluster comes to TLS
-     * @param identity How a certificate names its node, each as dns: or uri: and a text with {id}; one of them is enough
+     * @param bundle Name of the spring.ssl.bundle with this node's certificate and its peers' CAs. Without it,
+     *     connections between nodes are not encrypted
+     * @param mode With require, all connections use TLS. With dial, incoming connections may be plaintext. With accept,
+     *     outgoing connections are plaintext too. Use accept and dial only to move a running cluster to TLS
+     * @param identity Patterns for the node's name in its certificate. Each starts with dns: or uri: and contains {id}.
+     *     A certificate must match at least one
      */
     public record Tls(
             @DefaultValue("") String bundle,
@@ -220,31 +227,31 @@ public record KvProperties(
             identity = List.copyOf(identity);
         }
 
-        /** Whether there is TLS between nodes. */
         public boolean isOn() {
             return !bundle.isEmpty();
         }
     }
 
     /**
-     * @param electionTimeout Time without a leader after which a voter canvasses the others; timers are drawn from one to two
-     *     times this
-     * @param heartbeatInterval Time after which a leader that has nothing to send says so; at most half the election timeout
-     * @param commitDelay Time after which followers are told of a commit that nothing else has told them
-     * @param diskStallLimit Time that a write may wait for the disk before a leader resigns
-     * @param protocolVersion Highest protocol version to speak; 0 for peers that know no Pre-Vote, 1 for peers that
-     *     cannot read what members say of themselves beyond their address, 2 for peers that apply puts and deletes only, 3
-     *     for peers that know no roles, 4 for peers that stop if a transaction replaces the last key of an anonymous lease,
-     *     5 for peers that know no idempotency keys of one principal, no rotated tokens and no counters with a TTL
-     * @param maxAppendSize Most that one append to a peer carries
-     * @param maxInFlightAppends Most appends under way to one peer
-     * @param maxInFlightSize Most bytes under way to one peer
-     * @param maxUncommittedSize Most that a leader holds uncommitted before it refuses writes
-     * @param maxPendingReads Most reads that wait for the leader's confirmation
-     * @param maxTailSize Most of the log's newest entries that is kept in memory
-     * @param log when the log begins later
-     * @param snapshot snapshots for peers that need what the log no longer holds
-     * @param promotion when an observer becomes a voter
+     * @param electionTimeout Time without a leader after which a voter sends pre-vote requests. Each timer is random,
+     *     between one and two times this value
+     * @param heartbeatInterval Time between the heartbeats of an idle leader. At most half the election timeout
+     * @param commitDelay How long the leader waits for another message to carry a new commit index before it sends the
+     *     index separately
+     * @param diskStallLimit How long a write may wait for the disk before the leader resigns
+     * @param protocolVersion Highest peer protocol version to use. Version 1 adds Pre-Vote. Version 2 adds member
+     *     metadata. Version 3 adds commands other than put and delete. Version 4 adds roles. Version 5 lets a
+     *     transaction replace the last key of an anonymous lease. Version 6 adds idempotency keys per principal, token
+     *     rotation and counters with a TTL
+     * @param maxAppendSize Maximum size of one append request to a peer
+     * @param maxInFlightAppends Maximum number of append requests in flight to one peer
+     * @param maxInFlightSize Maximum bytes in flight to one peer
+     * @param maxUncommittedSize Size of uncommitted entries at which the leader rejects writes
+     * @param maxPendingReads Maximum number of reads waiting for the leader's confirmation
+     * @param maxTailSize Maximum size of the recent log entries kept in memory
+     * @param log log compaction
+     * @param snapshot snapshots for peers that need compacted entries
+     * @param promotion promotion of observers to voters
      */
     public record Raft(
             @DurationMin(millis = 50, message = ELECTION_RANGE) @DurationMax(seconds = 60, message = ELECTION_RANGE)
@@ -274,13 +281,14 @@ public record KvProperties(
     }
 
     /**
-     * @param compactSize Bytes of new entries after which the oldest are dropped from the log
-     * @param compactEntries The same in entries
-     * @param keepSize Bytes of the newest entries that stay for peers that are behind; who needs more is sent a snapshot
-     * @param keepEntries The same in entries
-     * @param holdSize Most bytes of entries that stay while a peer takes a snapshot, for what it needs after it; a peer that takes
-     *     longer than these take to be written needs another snapshot
-     * @param holdEntries The same in entries
+     * @param compactSize Size of new log entries that triggers compaction
+     * @param compactEntries Number of new log entries that triggers compaction
+     * @param keepSize Size of recent entries that compaction keeps for lagging peers. A peer that is further behind
+     *     gets a snapshot
+     * @param keepEntries Number of recent entries that compaction keeps for lagging peers
+     * @param holdSize Maximum size of the entries kept for a peer while it receives a snapshot. If more is written
+     *     during the transfer, the peer needs another snapshot
+     * @param holdEntries Maximum number of entries kept for a peer while it receives a snapshot
      */
     public record Log(
             @DataSizeBetween(min = "1KB", max = "64GB") @DefaultValue("64MB") DataSize compactSize,
@@ -295,23 +303,27 @@ public record KvProperties(
         }
     }
 
-    /** @param bytesPerSecond Most bytes of a snapshot that are sent to one peer in a second; 0 for no bound */
+    /** @param bytesPerSecond Rate limit for sending a snapshot to one peer, or 0 for no limit */
     public record Snapshot(
             @Min(value = 0, message = "must be at least 0") @DefaultValue("0") long bytesPerSecond) {}
 
-    /** @param maxLag Most entries that an observer may be behind, for ten seconds without a break, to become a voter */
+    /**
+     * @param maxLag An observer is promoted after it has stayed within this many entries of the leader for ten seconds
+     */
     public record Promotion(@Min(value = 0, message = "must be at least 0") @DefaultValue("1000") long maxLag) {}
 
-    /** @param maxSize Largest value that is stored */
+    /** @param maxSize Maximum size of a value */
     public record Value(@DataSizeBetween(min = "1B", max = "8MB") @DefaultValue("1MB") DataSize maxSize) {}
 
     /**
-     * @param timeout Time after which a client's request is answered in any case
-     * @param maxInFlight Most writes and linearizable reads under way on this node, those that wait for a leader included
-     * @param maxSize Most bytes of keys and values, decoded, that one transaction may carry
-     * @param maxRate Most requests of one client address in a second; 0 for no bound
-     * @param headTimeout Time from the first byte of a request to the last of its head, after which the client is hung up on
-     * @param bodyTimeout Time that a body may take to arrive, and each line of a batch or an import
+     * @param timeout Maximum time before a client request gets a response
+     * @param maxInFlight Maximum number of writes and linearizable reads in progress on this node, including those
+     *     waiting for a leader
+     * @param maxSize Maximum decoded size of the keys and values in one transaction
+     * @param maxRate Maximum requests per second from one client address, or 0 for no limit
+     * @param headTimeout Time limit for receiving a request's headers, counted from the first byte. After it, the
+     *     connection is closed
+     * @param bodyTimeout Time limit for receiving a request body, or one line of a batch or import
      */
     public record Request(
             @DurationMin(millis = 1, message = "must be from 1ms to 10m")
@@ -332,27 +344,27 @@ public record KvProperties(
     }
 
     /**
-     * @param total All memory that this process may take, as a size, or as a percentage of what the JVM sees, which in a container is
-     *     its limit: the state store gets what the heap (as the JVM was told), the JVM and the log leave of it. If left out, the
-     *     state store takes 64 MiB for its cache and 64 MiB for its write buffers, whatever the heap
+     * @param total Memory budget of the process, as a size or as a percentage of the machine's memory (in a container,
+     *     of its limit). The state store gets what remains after the heap, the JVM and the log. If unset, the state
+     *     store uses 64 MiB of cache and 64 MiB of write buffers
      */
     public record Memory(@DefaultValue("") String total) {}
 
-    /** @param maxOps Most comparisons and operations of one transaction */
+    /** @param maxOps Maximum number of comparisons and operations in one transaction */
     public record Txn(
             @Min(value = 1, message = "must be from 1 to 10000") @Max(value = 10_000, message = "must be from 1 to 10000")
                     @DefaultValue("512")
                     int maxOps) {}
 
-    /** @param maxOpen Most ranges and exports that are sent line by line from this node at once */
+    /** @param maxOpen Maximum number of concurrent streamed range reads and exports on this node */
     public record Stream(
             @Min(value = 1, message = "must be from 1 to 1000") @Max(value = 1000, message = "must be from 1 to 1000")
                     @DefaultValue("16")
                     int maxOpen) {}
 
     /**
-     * @param maxInFlight Most writes under way to one leader, and from one node
-     * @param maxInFlightSize Most bytes of writes under way to one leader
+     * @param maxInFlight Maximum number of forwarded writes in flight from one node to the leader
+     * @param maxInFlightSize Maximum size of the forwarded writes in flight to the leader
      */
     public record Forward(
             @Min(value = 1, message = "must be from 1 to 65536") @Max(value = 65_536, message = "must be from 1 to 65536")
@@ -361,9 +373,9 @@ public record KvProperties(
             @DataSizeBetween(min = "1KB", max = "1GB") @DefaultValue("64MB") DataSize maxInFlightSize) {}
 
     /**
-     * @param minFree Room that is kept free on the disks of the data, at most a tenth of each: with less, writes that grow are
-     *     refused
-     * @param interval Time between two looks at how much is free
+     * @param minFree Free space to reserve on each data disk, capped at a tenth of the disk. Below it, writes that need
+     *     space are rejected
+     * @param interval Time between free space checks
      */
     public record Disk(
             @DataSizeBetween(min = "0B", max = "1TB") @DefaultValue("512MB") DataSize minFree,
@@ -373,9 +385,9 @@ public record KvProperties(
                     Duration interval) {}
 
     /**
-     * @param interval Time between two comparisons of the replicas' states and disks by the leader
-     * @param scrubInterval Time between two passes over the files of the state; 0 for none
-     * @param scrubBytesPerSecond Most that such a pass reads in a second
+     * @param interval Time between the leader's checks of the replicas' state hashes and disks
+     * @param scrubInterval Time between scrubs, which verify the checksums of all state files. 0 disables scrubbing
+     * @param scrubBytesPerSecond Rate limit for the disk reads of a scrub
      */
     public record Check(
             @DurationMin(millis = 100, message = "must be from 100ms to 1h")
@@ -386,9 +398,9 @@ public record KvProperties(
             @DataSizeBetween(min = "1KB", max = "10GB") @DefaultValue("16MB") DataSize scrubBytesPerSecond) {}
 
     /**
-     * @param maxAge History is kept for so long, about ten seconds more where there are few writes
-     * @param maxRevisions So many revisions are kept at most, and a hundredth more
-     * @param interval Time between two looks at what may go
+     * @param maxAge How long history is kept. With few writes, it can last about ten seconds longer
+     * @param maxRevisions Maximum number of revisions to keep. It can be exceeded by 1%
+     * @param interval Time between checks for history to compact
      */
     public record History(
             @DurationMin(seconds = 1, message = "must be from 1s to 3650d")
@@ -401,7 +413,7 @@ public record KvProperties(
                     @DefaultValue("10s")
                     Duration interval) {}
 
-    /** @param tick Time between two looks of the leader at which leases are over; they end so much late at most */
+    /** @param tick Time between the leader's checks for expired leases. It adds up to this much delay to an expiry */
     public record Lease(
             @DurationMin(millis = 10, message = "must be from 10ms to 10s")
                     @DurationMax(seconds = 10, message = "must be from 10ms to 10s")
@@ -409,8 +421,8 @@ public record KvProperties(
                     Duration tick) {}
 
     /**
-     * @param maxWait Longest time that a request may wait for a lock
-     * @param maxWaiting Most requests that wait for locks and elections on this node
+     * @param maxWait Maximum time a request may wait for a lock
+     * @param maxWaiting Maximum number of requests waiting for locks and elections on this node
      */
     public record Lock(
             @DurationMin(seconds = 1, message = "must be from 1s to 1h")
@@ -422,12 +434,14 @@ public record KvProperties(
                     int maxWaiting) {}
 
     /**
-     * @param maxStreams Most streams and long polls open on this node
-     * @param bufferSize Bytes of keys and values that may wait for one stream to be read; with more, it ends as lagging
-     * @param bufferRevisions The same in revisions
-     * @param maxBufferedSize Most bytes that wait for all streams together, shared ones counted once: then the slowest ends
-     * @param progressInterval Time between two words of progress on each stream, which also find clients that are gone
-     * @param maxWait Longest time that a long poll may ask for
+     * @param maxStreams Maximum number of open watch streams and long polls on this node
+     * @param bufferSize Maximum size of the keys and values buffered for one stream. A stream that exceeds it is closed
+     *     as lagging
+     * @param bufferRevisions Maximum number of revisions buffered for one stream
+     * @param maxBufferedSize Maximum size of all stream buffers together, counting shared data once. Above it, the
+     *     slowest stream is closed
+     * @param progressInterval Time between progress events on a stream. They also detect disconnected clients
+     * @param maxWait Maximum wait time of a long poll
      */
     public record Watch(
             @Min(value = 1, message = "must be from 1 to 100000") @Max(value = 100_000, message = "must be from 1 to 100000")
@@ -452,34 +466,30 @@ public record KvProperties(
         }
     }
 
-    /** @param lease reads that a leader answers on its own */
+    /** @param lease reads that the leader serves without contacting a quorum */
     public record Read(@Valid @DefaultValue ReadLease lease) {}
 
     /**
-     * @param enabled Whether reads with consistency=lease are answered. They are by lease only while a majority of the voters
-     *     has this on; otherwise each is confirmed by a round, as linearizable reads are
-     * @param maxClockDrift Most by which what two nodes' monotonic clocks measure of one election timeout may differ
+     * @param enabled Whether to accept reads with consistency=lease. The lease is used only if a majority of the voters
+     *     enable this. Otherwise a quorum confirms each read, as for linearizable reads
+     * @param maxClockDrift Maximum drift between two nodes' monotonic clocks during one election timeout
      */
     public record ReadLease(
             @DefaultValue("false") boolean enabled,
             @DurationMin(millis = 1, message = "must be at least 1ms") @DefaultValue("100ms") Duration maxClockDrift) {}
 
-    /**
-     * @param readiness the readiness probe
-     * @param liveness the liveness probe
-     */
     public record Health(@DefaultValue Readiness readiness, @Valid @DefaultValue Liveness liveness) {}
 
-    /** @param requireLeader Whether a node that knows no leader for three election timeouts is not ready */
+    /** @param requireLeader Whether readiness fails after three election timeouts without a leader */
     public record Readiness(@DefaultValue("true") boolean requireLeader) {}
 
-    /** @param stuckLimit Time that the consensus loop or a write may hang before a restart is asked for */
+    /** @param stuckLimit How long the consensus loop or a disk write may hang before liveness fails */
     public record Liveness(
             @DurationMin(seconds = 1, message = "must be at least 1s") @DefaultValue("30s") Duration stuckLimit) {}
 
     /**
-     * @param lameDuck Time for which a node that stops goes on answering, each answer ending its connection, before it refuses
-     *     new ones
+     * @param lameDuck How long a stopping node keeps serving before it refuses new connections. During this time, each
+     *     response closes its connection
      */
     public record Shutdown(
             @DurationMin(millis = 0, message = LAME_DUCK_RANGE) @DurationMax(seconds = 15, message = LAME_DUCK_RANGE)
@@ -489,9 +499,11 @@ public record KvProperties(
     }
 
     /**
-     * @param bytesPerSecond Most bytes that a snapshot reads from the disk, or sends, in a second; 0 for no bound
-     * @param maxDuration Time after which a snapshot or its check is broken off; until then its copy takes up the disk
-     * @param maxVerifySize Largest snapshot that is checked; so much of the data directory's disk it takes meanwhile
+     * @param bytesPerSecond Rate limit for reading and sending a backup snapshot, or 0 for no limit
+     * @param maxDuration Time limit for downloading or verifying a snapshot. Its temporary copy uses disk space until
+     *     then
+     * @param maxVerifySize Maximum size of a snapshot to verify. Verification needs as much space as the snapshot on
+     *     the data disk
      */
     public record Backup(
             @Min(value = 0, message = "must be at least 0") @DefaultValue("0") long bytesPerSecond,
@@ -503,12 +515,13 @@ public record KvProperties(
     }
 
     /**
-     * @param authentication Whether requests must say who they are by a token or a client certificate: the same on all nodes.
-     *     Off, the node listens on loopback only
-     * @param insecure Whether a node listens elsewhere without authentication, for everybody who reaches it
-     * @param adminTokenFile File that holds the token of the first admin, or sha256: and its hash
-     * @param auditEntries Newest changes and refusals that a node keeps in memory for GET /v1/audit
-     * @param auditWrites Whether changes of keys, leases and locks are audited, too
+     * @param authentication Whether requests need a token or a client certificate. Use the same value on all nodes. If
+     *     it is off, the node may listen only on loopback
+     * @param insecure Allows listening on other addresses without authentication. Anyone who can reach the node then
+     *     has full access
+     * @param adminTokenFile File with the initial admin token, or with sha256: followed by the token's hash
+     * @param auditEntries Number of recent audit entries kept in memory for GET /v1/audit
+     * @param auditWrites Whether to also audit changes to keys, leases and locks
      */
     public record Security(
             @DefaultValue("false") boolean authentication,

@@ -3,23 +3,23 @@ package io.canvass.kv.config;
 import java.util.Optional;
 import java.util.regex.Pattern;
 
-/** How a member's names are written, for those who are told of one otherwise than by {@code kv.cluster.voters}. */
+/** Validates member IDs, addresses and URLs from sources other than {@code kv.cluster.voters}. */
 public final class MemberForms {
     private static final Pattern ID = Pattern.compile(Voter.ID_PATTERN);
 
     private MemberForms() {}
 
-    /** As {@code kv.node.id}: 1 to 63 letters, digits, '.', '_' or '-', the first a letter or digit. */
+    /** The rule of {@code kv.node.id}: 1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit. */
     public static boolean isNodeId(String text) {
         return ID.matcher(text).matches();
     }
 
-    /** {@code host:port}; an IPv6 address in brackets. */
+    /** Accepts {@code host:port}. An IPv6 address needs brackets. */
     public static boolean isAddress(String text) {
         return voter("m@" + text).map(Voter::address).filter(text::equals).isPresent();
     }
 
-    /** The base URL of an HTTP API, without a slash at its end; empty if the text is none. */
+    /** Returns the base URL without a trailing slash, or empty if the text is invalid. */
     public static Optional<String> baseUrl(String text) {
         return voter("m@h:1=" + text).flatMap(Voter::httpUrl).map(Object::toString);
     }

@@ -1,10 +1,10 @@
 package io.canvass.kv.config;
 
 /**
- * How this node's HTTP API is reached. Peers that name no URL are assumed to have the same scheme and port.
+ * The address of this node's HTTP API. Peers without a configured URL are assumed to use the same scheme and port.
  *
  * @param scheme {@code http} or {@code https}
- * @param address the address to listen on; empty for all
+ * @param address the address to listen on, or empty for all interfaces
  */
 public record OwnHttp(String scheme, String address, int port) {
     /** The host at which a client on this machine reaches the API. */
@@ -33,8 +33,9 @@ public record OwnHttp(String scheme, String address, int port) {
             throw new InvalidSettingException(
                     "server.ssl",
                     "on",
-                    "Java ends TLS connections of clients that ask for " + host + ", as that name has an underscore",
-                    "use another name or the address, or say in " + Voter.PROPERTY + " or kv.node.url by which URL clients reach the node");
+                    "Java rejects TLS connections to " + host + ", because the name contains an underscore",
+                    "use another name or the IP address, or set the client URL in " + Voter.PROPERTY
+                            + " or kv.node.url");
         }
         return scheme + "://" + host + ":" + port;
     }

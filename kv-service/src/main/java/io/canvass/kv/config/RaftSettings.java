@@ -6,11 +6,10 @@ import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import org.springframework.util.unit.DataSize;
 
-/** Settings as the consensus module takes them. */
+/** Converts settings to the Raft module's configuration types. */
 public final class RaftSettings {
     private RaftSettings() {}
 
-    /** What a core is built with. */
     public static RaftConfig of(KvProperties.Raft raft, KvProperties.ReadLease lease, UUID clusterId, ReplicaKey self) {
         RaftConfig config = new RaftConfig(
                 clusterId,

@@ -6,41 +6,41 @@ import io.canvass.raft.transport.PeerTls;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.unit.DataSize;
 
-/** Rules between two settings: what no bound on one of them can say. */
+/** Checks constraints that involve more than one setting. */
 final class Relations {
-    /** Room in a message between peers for what is around a value or a run of entries: the key, headers, framing. */
+    /** Space reserved in a peer message for the key, headers and framing. */
     private static final DataSize ENVELOPE = DataSize.ofMegabytes(1);
 
     private Relations() {}
 
-    /** The bound that {@code RaftConfig} asserts; here with the names under which an operator knows the two. */
+    /** Repeats a check of {@code RaftConfig}, so that the error uses the names of the settings. */
     static void requireHeartbeatFits(Duration heartbeatInterval, Duration electionTimeout) {
         Duration half = electionTimeout.dividedBy(2);
         if (heartbeatInterval.compareTo(half) > 0) {
             throw new InvalidSettingException(
                     "kv.raft.heartbeat-interval",
                     text(heartbeatInterval),
-                    "that is more than half of kv.raft.election-timeout (" + text(electionTimeout)
-                            + "), and one late heartbeat would cost the leader its office",
+                    "that is more than half of kv.raft.election-timeout (" + text(electionTimeout) + "), so one late"
+                            + " heartbeat could cause an election",
                     "set it to " + text(half) + " or less, or raise the election timeout");
         }
     }
 
-    /** A lease lasts for what the drift leaves of an election timeout. */
+    /** A read lease lasts for the election timeout minus the clock drift. */
     static void requireLeaseFits(KvProperties.ReadLease lease, Duration electionTimeout) {
         if (lease.enabled() && lease.maxClockDrift().compareTo(electionTimeout) >= 0) {
             throw new InvalidSettingException(
                     "kv.read.lease.max-clock-drift",
                     text(lease.maxClockDrift()),
-                    "that is not below kv.raft.election-timeout (" + text(electionTimeout)
-                            + "), so that no lease would ever be held",
+                    "that is not below kv.raft.election-timeout (" + text(electionTimeout) + "), so the leader could"
+                            + " never hold a lease",
                     "lower it, or raise the election timeout, or set kv.read.lease.enabled to false");
         }
     }
 
-    /** @param mode as the operator wrote it; empty if it was left out */
+    /** @param mode the configured text, or empty if unset */
     static void requireBundleForMode(KvProperties.Tls tls, String mode) {
-        // "accept" promises no TLS, and it remains when an operator turns TLS off step by step.
+        // "accept" does not promise TLS, and is still set in the last step of disabling TLS.
         if (!mode.isEmpty() && !tls.isOn() && tls.mode() != PeerTls.Mode.ACCEPT) {
             throw new InvalidSettingException(
                     "kv.peer.tls.mode",
@@ -55,7 +55,8 @@ final class Relations {
             throw new InvalidSettingException(
                     property,
                     text(value),
-                    "that is more than " + boundProperty + " (" + text(bound) + "), so that the largest value could never be written",
+                    "that is more than " + boundProperty + " (" + text(bound) + "), so the largest value could never"
+                            + " be written",
                     "lower it, or raise " + boundProperty);
         }
     }
@@ -76,17 +77,18 @@ final class Relations {
         return new InvalidSettingException(
                 property,
                 value,
-                "that is less than " + boundProperty + " (" + bound + "), which it may only add to",
+                "it must be at least " + boundProperty + " (" + bound + ")",
                 "raise it, or lower " + boundProperty);
     }
 
-    /** What does not fit would be in the leader's log, and never reach a peer. */
+    /** An oversized entry would enter the leader's log but could never be replicated. */
     static void requireFitsMessage(String property, DataSize value, DataSize message) {
         if (value.toBytes() > message.toBytes() - ENVELOPE.toBytes()) {
             throw new InvalidSettingException(
                     property,
                     text(value),
-                    "that with " + text(ENVELOPE) + " around it does not fit into kv.peer.max-message-size (" + text(message) + ")",
+                    "that plus " + text(ENVELOPE) + " of overhead exceeds kv.peer.max-message-size ("
+                            + text(message) + ")",
                     "lower it, or raise kv.peer.max-message-size on all nodes");
         }
     }

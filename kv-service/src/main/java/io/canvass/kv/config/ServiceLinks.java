@@ -14,9 +14,9 @@ import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /**
- * Variables that Kubernetes adds to a container for each Service of its namespace, and Docker for each link. For a Service named
- * {@code kv} they begin as our settings do. One named {@code kv-peer} or {@code server} sets {@code KV_PEER_PORT} or
- * {@code SERVER_PORT} to a URL: such a port is taken out of the environment, as it is nobody's setting.
+ * Handles the variables that Kubernetes injects for each Service, and Docker for each link. For a Service named
+ * {@code kv}, they look like settings. A Service named {@code kv-peer} or {@code server} even sets {@code KV_PEER_PORT}
+ * or {@code SERVER_PORT} to a URL. Such port variables are removed from the environment.
  */
 final class ServiceLinks implements EnvironmentPostProcessor, Ordered {
     private static final Pattern NAMES =
@@ -34,7 +34,7 @@ final class ServiceLinks implements EnvironmentPostProcessor, Ordered {
         return variable.endsWith("_PORT") && PORT_URL.matcher(value).matches();
     }
 
-    /** Before Boot's own processors, which read settings from the environment. */
+    /** Runs before Spring Boot's own processors, which read settings from the environment. */
     @Override
     public int getOrder() {
         return Ordered.HIGHEST_PRECEDENCE;

@@ -15,13 +15,13 @@ import org.springframework.boot.context.properties.bind.DataObjectPropertyName;
 
 /** The names of all settings under {@code kv.}, in the forms in which Spring Boot reads them. */
 final class SettingNames {
-    /** What an omitted character costs: names are often cut short, as in KV_AUTHENTICATION. */
+    /** Edit cost of an omitted character. It is low because names are often shortened, as in KV_AUTHENTICATION. */
     private static final int OMITTED = 1;
     private static final int SUPERFLUOUS = 2;
 
-    /** From the form that {@link #uniform} gives to the documented one. */
+    /** Maps the result of {@link #uniform} to the documented name. */
     private final Map<String, String> properties = new LinkedHashMap<>();
-    /** From the accepted names of environment variables to the documented name of the property. */
+    /** Maps each accepted environment variable to the documented property name. */
     private final Map<String, String> variables = new LinkedHashMap<>();
     /** The settings whose names can end with an index. */
     private final Set<String> lists = new HashSet<>();
@@ -50,17 +50,16 @@ final class SettingNames {
         }
     }
 
-    /** All of them, as they are documented. */
+    /** The documented names of all settings. */
     List<String> all() {
         return List.copyOf(properties.values());
     }
 
-    /** The setting that a property of a file or of the command line names; items of lists count as their list. */
+    /** Finds the setting for a property from a file or the command line. A list item maps to its list. */
     Optional<String> ofProperty(String name) {
         return Optional.ofNullable(properties.get(uniform(name.replaceFirst("\\[[0-9]+]$", ""))));
     }
 
-    /** The setting that an environment variable names. */
     Optional<String> ofVariable(String name) {
         String upper = name.toUpperCase(Locale.ROOT);
         return Optional.ofNullable(variables.get(upper))
@@ -73,7 +72,7 @@ final class SettingNames {
         return property.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
     }
 
-    /** The property whose name takes the fewest changes to the one given, which is in any form. */
+    /** Finds the property with the smallest edit distance to the name, which may be in any form. */
     String nearest(String name) {
         String flat = flat(name);
         return properties.values().stream()

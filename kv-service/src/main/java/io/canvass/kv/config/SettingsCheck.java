@@ -28,9 +28,9 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import org.springframework.util.unit.DataSize;
 
 /**
- * Refuses settings that Spring Boot would ignore or guess at: names under {@code kv.} that do not exist, wherever they are written
- * (Boot itself looks at neither the environment nor system properties), names that lack {@code kv.}, arguments that are not options,
- * and durations without a unit.
+ * Rejects settings that Spring Boot would ignore or misread: unknown names under {@code kv.}, names without that
+ * prefix, arguments that are not options, and durations without a unit. Spring Boot's own check skips the environment
+ * and system properties.
  */
 final class SettingsCheck implements ConfigurationPropertiesBindHandlerAdvisor {
     private static final Logger LOG = LoggerFactory.getLogger(SettingsCheck.class);
@@ -78,7 +78,7 @@ final class SettingsCheck implements ConfigurationPropertiesBindHandlerAdvisor {
                     property.getName().toString(),
                     text,
                     "a duration must be a whole number with its unit: ms, s, m, h or d, such as 500ms or 30s",
-                    "add the unit. A number without one meant milliseconds, so that " + text + "ms is the same as before");
+                    "add the unit, for example " + text + "ms. Earlier releases read a bare number as milliseconds");
         }
     }
 
@@ -133,11 +133,11 @@ final class SettingsCheck implements ConfigurationPropertiesBindHandlerAdvisor {
                 problems.add(unknown(name, "environment", SettingNames.variable(names.nearest(name))));
                 continue;
             }
-            // KV_DATADIR and KV_DATA_DIR are the same setting, of which Boot would silently take one.
+            // KV_DATADIR and KV_DATA_DIR are the same setting. Spring Boot would silently pick one.
             String other = seen.putIfAbsent(name.replace("_", "").toUpperCase(Locale.ROOT), name);
             if (other != null && !value.equals(source.getProperty(other))) {
-                problems.add(other + " and " + name + " are the same setting with different values: set "
-                        + SettingNames.variable(property.get()) + " alone.");
+                problems.add(other + " and " + name + " are the same setting with different values: set only "
+                        + SettingNames.variable(property.get()) + ".");
             }
         }
     }

@@ -10,8 +10,8 @@ import java.util.regex.Pattern;
 /**
  * One item of {@code kv.cluster.voters}.
  *
- * @param host a name or an address; an IPv6 address in brackets
- * @param httpUrl the base URL of its HTTP API, without a slash at the end; empty if the item names none
+ * @param host a name or an address; IPv6 addresses are in brackets
+ * @param httpUrl the base URL of the HTTP API without a trailing slash, if the item has one
  */
 record Voter(String id, String host, int port, Optional<URI> httpUrl) {
     static final String PROPERTY = "kv.cluster.voters";
@@ -26,20 +26,20 @@ record Voter(String id, String host, int port, Optional<URI> httpUrl) {
     private static final Pattern BARE_IPV6 = Pattern.compile(ID_PATTERN + "@[0-9A-Fa-f.]*:[0-9A-Fa-f.]*:[0-9A-Fa-f.:]*(=.*)?");
     private static final Pattern AUTHORITY = Pattern.compile("(?<host>[^:]+)(:(?<port>[0-9]{1,5}))?");
 
-    /** @throws InvalidSettingException if it is not of this form */
+    /** @throws InvalidSettingException if the item is malformed */
     static Voter parse(String item) {
         Matcher matcher = ITEM.matcher(item.strip());
         if (!matcher.matches()) {
             throw BARE_IPV6.matcher(item.strip()).matches()
-                    ? malformed(item, "an IPv6 address needs brackets", "write for example kv-0@[fd00::1]:9080")
-                    : malformed(item, "an item must have the form " + FORM, "write for example kv-0@kv-0.example.net:9080");
+                    ? malformed(item, "an IPv6 address needs brackets", "use a value such as kv-0@[fd00::1]:9080")
+                    : malformed(item, "an item must have the form " + FORM, "use a value such as kv-0@kv-0.example.net:9080");
         }
         HostNames.problem(matcher.group("host")).ifPresent(problem -> {
             throw malformed(item, problem, "correct it");
         });
         int port = Integer.parseInt(matcher.group("port"));
         if (!isPort(port)) {
-            throw malformed(item, "its port is not from 1 to " + MAX_PORT, "correct the port");
+            throw malformed(item, "its port is not between 1 and " + MAX_PORT, "correct the port");
         }
         return new Voter(
                 matcher.group("id"), matcher.group("host"), port, Optional.ofNullable(matcher.group("url")).map(url -> url(item, url)));
@@ -49,7 +49,7 @@ record Voter(String id, String host, int port, Optional<URI> httpUrl) {
         return host + ":" + port;
     }
 
-    /** Of the form host:port, with a port other than 0; an IPv6 address in brackets. */
+    /** Accepts host:port with a nonzero port. An IPv6 address needs brackets. */
     static boolean isAddress(String text) {
         Matcher matcher = ADDRESS.matcher(text);
         return matcher.matches()
@@ -57,7 +57,7 @@ record Voter(String id, String host, int port, Optional<URI> httpUrl) {
                 && HostNames.problem(matcher.group("host")).isEmpty();
     }
 
-    /** The base URL of an HTTP API, without a slash at the end; empty if the text is not one. */
+    /** Returns the base URL without a trailing slash, or empty if the text is invalid. */
     static Optional<URI> baseUrl(String text) {
         try {
             URI url = new URI(text.endsWith("/") ? text.substring(0, text.length() - 1) : text);
@@ -69,7 +69,7 @@ record Voter(String id, String host, int port, Optional<URI> httpUrl) {
         }
     }
 
-    /** {@link URI#getHost} knows no names with underscores. */
+    /** {@link URI#getHost} returns null for names with underscores. */
     private static boolean namesHost(URI url) {
         if (url.getHost() != null) {
             return HostNames.problem(url.getHost()).isEmpty() && url.getPort() <= MAX_PORT;
@@ -86,7 +86,7 @@ record Voter(String id, String host, int port, Optional<URI> httpUrl) {
 
     private static URI url(String item, String text) {
         return baseUrl(text).orElseThrow(() -> malformed(
-                item, "\"" + text + "\" is not the base URL of an HTTP API", "write for example http://kv-0.example.net:8080"));
+                item, "\"" + text + "\" is not the base URL of an HTTP API", "use a URL such as http://kv-0.example.net:8080"));
     }
 
     private static InvalidSettingException malformed(String item, String problem, String remedy) {

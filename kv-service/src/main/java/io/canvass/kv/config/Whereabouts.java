@@ -4,10 +4,10 @@ import java.util.Collection;
 import java.util.function.Supplier;
 
 /**
- * Where this node listens for its peers, and where others reach it.
+ * The address that this node binds for peers, and the addresses that it advertises.
  *
- * @param address for peers, host:port
- * @param url of its HTTP API
+ * @param address the advertised peer address, as host:port
+ * @param url the advertised URL of the HTTP API
  */
 record Whereabouts(String bindHost, int bindPort, String address, String url) {
     static final int DEFAULT_PEER_PORT = 9080;
@@ -15,7 +15,7 @@ record Whereabouts(String bindHost, int bindPort, String address, String url) {
     private static final String ALL_ADDRESSES = "0.0.0.0";
     private static final String ADVERTISE = "kv.peer.advertise";
 
-    /** Of a cluster of one: on this machine only, unless others are told how to reach it. */
+    /** For a single-node cluster. Binds to loopback unless an address is configured. */
     static Whereabouts alone(KvProperties properties, OwnHttp http) {
         String advertised = advertised(properties);
         String host = properties.peer().host();
@@ -26,12 +26,12 @@ record Whereabouts(String bindHost, int bindPort, String address, String url) {
         return new Whereabouts(bindHost, bindPort, address, ownUrl(properties, () -> http.at(reachedAt)));
     }
 
-    /** Of a node that the list tells of. */
+    /** For a node in the voter list. */
     static Whereabouts listed(KvProperties properties, Voter self, String listedUrl) {
         String advertised = advertised(properties);
         if (!advertised.isEmpty() && !advertised.equals(self.address())) {
             throw new InvalidSettingException(
-                    ADVERTISE, advertised, Voter.PROPERTY + " says that " + self.id() + " is reached at " + self.address(),
+                    ADVERTISE, advertised, Voter.PROPERTY + " lists " + self.id() + " at " + self.address(),
                     "leave it out, or correct the list on every node");
         }
         String host = properties.peer().host();
@@ -43,7 +43,7 @@ record Whereabouts(String bindHost, int bindPort, String address, String url) {
                 ownUrl(properties, () -> listedUrl));
     }
 
-    /** Of a node that joins the cluster of those on the list. */
+    /** For a node that is not in the voter list and joins the listed nodes. */
     static Whereabouts joining(KvProperties properties, Collection<Voter> voters, OwnHttp http) {
         String advertised = advertised(properties);
         String host = properties.peer().host();
@@ -75,25 +75,25 @@ record Whereabouts(String bindHost, int bindPort, String address, String url) {
             return LOOPBACK;
         }
         throw new InvalidSettingException(
-                ADVERTISE, "", "this node, " + properties.node().id() + ", is not in " + Voter.PROPERTY + ", so that it joins the"
-                        + " cluster of those who are, and nothing says where they reach it",
-                "set it to host:port, or correct kv.node.id or the list if this node is one of them");
+                ADVERTISE, "", "this node, " + properties.node().id() + ", is not in " + Voter.PROPERTY + " and needs"
+                        + " an advertised address to join the cluster",
+                "set it to host:port. If this node should be an initial voter, correct kv.node.id or the list");
     }
 
     private static int requireKnown(int port) {
         if (port == 0) {
             throw new InvalidSettingException(
-                    "kv.peer.port", "0", "a node that joins a cluster must be reached at a port that stays", "choose a port");
+                    "kv.peer.port", "0", "a node that joins a cluster needs a fixed port", "choose a port");
         }
         return port;
     }
 
-    /** Empty if it is not said. */
+    /** Empty if unset. */
     private static String advertised(KvProperties properties) {
         String advertised = properties.peer().advertise();
         if (!advertised.isEmpty() && !Voter.isAddress(advertised)) {
             throw new InvalidSettingException(
-                    ADVERTISE, advertised, "that is not host:port", "write for example kv-3.example.net:9080");
+                    ADVERTISE, advertised, "that is not host:port", "use a value such as kv-3.example.net:9080");
         }
         return advertised;
     }
@@ -115,7 +115,7 @@ record Whereabouts(String bindHost, int bindPort, String address, String url) {
                 : Voter.baseUrl(url)
                         .orElseThrow(() -> new InvalidSettingException(
                                 "kv.node.url", url, "that is not the base URL of an HTTP API",
-                                "write for example http://kv-3.example.net:8080"))
+                                "use a URL such as http://kv-3.example.net:8080"))
                         .toString();
     }
 
@@ -135,7 +135,6 @@ record Whereabouts(String bindHost, int bindPort, String address, String url) {
         return Character.isLetter(reachedAt.charAt(0)) ? LOOPBACK : HostNames.bare(reachedAt);
     }
 
-    /** Whether nobody on another machine reaches what listens on this address. */
     static boolean isThisMachineOnly(String bindHost) {
         return HostNames.isLoopback(bindHost);
     }

@@ -1,4 +1,4 @@
-/** The one validated record of settings, and what is built from it. */
+/** The settings, their validation, and values derived from them. */
 @NullMarked
 package io.canvass.kv.config;
 

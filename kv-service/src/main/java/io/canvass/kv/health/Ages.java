@@ -1,6 +1,5 @@
 package io.canvass.kv.health;
 
-/** Lengths of time for people. */
 final class Ages {
     private static final long SECOND = 1000;
     private static final long MINUTE = 60 * SECOND;

@@ -7,20 +7,23 @@ import java.util.Optional;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.runtime.RaftStatus;
 
-/** What an operator should look at, though it takes nothing out of service by itself (docs/api-admin.md, Alarms). */
+/**
+ * Builds the list of alarms. An alarm asks for an operator's attention, but does not itself take the node out of
+ * service.
+ */
 final class AlarmList {
     private static final String MARK = ": ";
 
     private AlarmList() {}
 
     /**
-     * @param seenMessages how many refused messages an operator has seen
-     * @param others each a code, a colon and a sentence ({@link io.canvass.kv.replica.Alarms})
+     * @param seenMessages the number of rejected messages that an operator has acknowledged
+     * @param others further alarms, each as "CODE: detail" ({@link io.canvass.kv.replica.Alarms})
      */
     static List<Alarm> of(Condition condition, long seenMessages, List<String> others) {
         RaftStatus status = condition.status();
         List<Alarm> alarms = new ArrayList<>();
-        // A node that halted for the reason of another alarm has no damaged data to repair.
+        // If another alarm explains the halt, there is no damaged data to repair.
         condition.damage()
                 .filter(what -> others.stream().noneMatch(other -> other.endsWith(MARK + what)))
                 .ifPresent(what -> alarms.add(alarm("CORRUPT", what)));
@@ -33,24 +36,25 @@ final class AlarmList {
         return alarms;
     }
 
-    /** It is over, so only who saw it can end it. */
+    /** This alarm reports a past event, so it stays until an operator disarms it. */
     static Optional<Alarm> strangeMessages(RaftStatus status, long seen) {
         long unseen = status.refusedMessages() - seen;
         return unseen > 0
                 ? Optional.of(alarm(
-                                "STRANGE_MESSAGES", unseen + " messages came that a sound peer of this cluster never sends")
+                                "STRANGE_MESSAGES", "Received " + unseen + " messages that a correct peer of this"
+                                        + " cluster never sends")
                         .toBuilder()
                         .setRemembered(true)
                         .build())
                 : Optional.empty();
     }
 
-    /** As health shows it. */
+    /** Formats an alarm for the health report. */
     static String text(Alarm alarm) {
         return alarm.getCode() + MARK + alarm.getDetail();
     }
 
-    /** @param text as {@link #of} takes it */
+    /** @param text "CODE: detail" */
     static Alarm remembered(String text) {
         return parsed(text).toBuilder().setRemembered(true).build();
     }

@@ -8,7 +8,7 @@ import org.springframework.boot.actuate.info.Info;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.info.BuildProperties;
 
-/** What runs here, for {@code /actuator/info}: version, commit, and which protocol versions it speaks to its peers. */
+/** Adds the version, commit and peer protocol versions to {@code /actuator/info}. */
 final class BuildInfo implements InfoContributor {
     private static final String UNKNOWN = "unknown";
     private static final int OLDEST_PROTOCOL = 0;
@@ -17,8 +17,8 @@ final class BuildInfo implements InfoContributor {
     private final int newestProtocol;
 
     /**
-     * @param build null where the classes were not packaged by the build
-     * @param newestProtocol the newest protocol version that the settings let it speak
+     * @param build null if the classes do not come from a packaged build
+     * @param newestProtocol the highest protocol version that the settings allow
      */
     BuildInfo(@Nullable BuildProperties build, int newestProtocol) {
         this.build = build;

@@ -7,9 +7,9 @@ import io.canvass.kv.members.Removal;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.raft.runtime.RaftStatus;
 
-/** What a status means: the questions that the probe table of OPERATIONS.md, section 3, asks of one. */
+/** Interprets the replica's status for the health probes. See the probe table in docs/monitoring.md. */
 record Condition(RaftStatus status, NodeGate.State gate, MemberState membership, Limits limits) {
-    /** A leader is known, and it was heard inside one election timeout; a leader: a quorum was. */
+    /** Whether this node heard from the leader within one election timeout. A leader must have heard from a quorum. */
     boolean hasFreshLeader() {
         if (status.leader().isNone()) {
             return false;
@@ -18,23 +18,23 @@ record Condition(RaftStatus status, NodeGate.State gate, MemberState membership,
         return aloneInOffice || (contactKnown() && contactMillis() <= limits.electionTimeoutMillis());
     }
 
-    /** No leader, but for no longer than an election may take. */
+    /** Whether the leader was lost so recently that an election may still be in progress. */
     boolean isElecting() {
         return !hasFreshLeader() && contactKnown() && contactMillis() < limits.graceMillis();
     }
 
-    /** What is damaged, if so: it has halted, and no restart helps. */
+    /** Describes the data damage that halted the replica, if any. A restart does not repair it. */
     Optional<String> damage() {
         return status.damaged() ? status.halted() : Optional.empty();
     }
 
-    /** Why only a restart can help, if so. */
+    /** Returns why the node needs a restart, if it does. */
     Optional<String> stuck() {
         if (status.halted().isPresent()) {
             return status.damaged() ? Optional.empty() : Optional.of("The replica has halted: " + status.halted().get());
         }
         if (status.loopAgeMillis() > limits.stuckMillis()) {
-            return Optional.of("The consensus loop has not gone round for " + Ages.text(status.loopAgeMillis()));
+            return Optional.of("The consensus loop has been stuck for " + Ages.text(status.loopAgeMillis()));
         }
         if (status.stalledWriteMillis() > limits.stuckMillis()) {
             return Optional.of("A write has waited for the disk for " + Ages.text(status.stalledWriteMillis()));
@@ -42,14 +42,14 @@ record Condition(RaftStatus status, NodeGate.State gate, MemberState membership,
         return Optional.empty();
     }
 
-    /** Why it runs but is not a full member at the moment, if so. */
+    /** Returns why the node is running but not in service, if that is the case. */
     Optional<String> outOfService() {
         if (damage().isPresent()) {
             return damage().map(what -> "The node's data is damaged: " + what);
         }
         return switch (gate) {
-            case STARTING -> Optional.of("The node starts");
-            case DRAINING -> Optional.of("The node stops");
+            case STARTING -> Optional.of("The node is starting");
+            case DRAINING -> Optional.of("The node is stopping");
             case OPEN -> {
                 Optional<String> noMember = removed().or(this::joins);
                 if (noMember.isPresent()) {
@@ -60,7 +60,7 @@ record Condition(RaftStatus status, NodeGate.State gate, MemberState membership,
         };
     }
 
-    /** That it belongs to its cluster no more, if so. */
+    /** Returns an explanation if the node no longer belongs to its cluster. */
     Optional<String> removed() {
         if (membership instanceof MemberState.Removed(Removal removal)) {
             return Optional.of("The node was removed from its cluster, by the entry at index " + removal.index() + " in epoch "
@@ -74,11 +74,11 @@ record Condition(RaftStatus status, NodeGate.State gate, MemberState membership,
 
     private Optional<String> joins() {
         return membership instanceof MemberState.Joining(String answer)
-                ? Optional.of("The node joins its cluster" + (answer.isEmpty() ? "" : ": " + answer))
+                ? Optional.of("The node is joining its cluster" + (answer.isEmpty() ? "" : ": " + answer))
                 : Optional.empty();
     }
 
-    /** An observer that is to stay one serves as it is; the others are on their way to vote. */
+    /** A permanent observer is in service. An observer that awaits automatic promotion is not. */
     private Optional<String> becomesVoter() {
         if (status.voter()) {
             return Optional.empty();
@@ -88,14 +88,14 @@ record Condition(RaftStatus status, NodeGate.State gate, MemberState membership,
                 .findFirst()
                 .map(member -> switch (member.promotion()) {
                     case MANUAL -> Optional.<String>empty();
-                    case AUTO -> Optional.of("The node is an observer, of which its leader makes a voter when it has caught up");
+                    case AUTO -> Optional.of("The node is an observer and will be promoted to voter when it has caught up");
                 })
-                .orElse(Optional.of("The node is no member of the configuration that it knows"));
+                .orElse(Optional.of("The node is not a member of its latest known configuration"));
     }
 
     String behind() {
-        return "The node has not yet applied what was committed when it started: " + status.log().appliedIndex() + " of at least "
-                + status.log().commitIndex();
+        return "The node is catching up after its start: it has applied index " + status.log().appliedIndex()
+                + " of at least " + status.log().commitIndex();
     }
 
     private boolean contactKnown() {

@@ -7,7 +7,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
-/** How full the disks are: the fullest of them counts. As it was last measured. */
+/** Metrics for the fullest data disk, from the latest measurement. */
 final class DiskMeters implements MeterBinder {
     private final FreeSpace space;
 
@@ -17,12 +17,12 @@ final class DiskMeters implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        bytes(registry, "kv.storage.free", "Bytes that this node may still write", FreeSpace.Disk::freeBytes);
-        bytes(registry, "kv.storage.total", "Bytes of the whole disk", FreeSpace.Disk::totalBytes);
-        bytes(registry, "kv.storage.reserve", "With fewer bytes free, writes that grow are refused",
+        bytes(registry, "kv.storage.free", "Free disk space available to this node", FreeSpace.Disk::freeBytes);
+        bytes(registry, "kv.storage.total", "Total size of the disk", FreeSpace.Disk::totalBytes);
+        bytes(registry, "kv.storage.reserve", "Free space below which writes that need space are rejected",
                 FreeSpace.Disk::reserveBytes);
         Gauge.builder("kv.storage.low", space, s -> s.shortage().isPresent() ? 1 : 0)
-                .description("1 while this node refuses writes that grow")
+                .description("1 while this node rejects writes because disk space is low")
                 .register(registry);
     }
 
@@ -34,7 +34,7 @@ final class DiskMeters implements MeterBinder {
                 .register(registry);
     }
 
-    /** Not a number if nothing could be measured yet. */
+    /** Returns NaN before the first successful measurement. */
     private static double ofFullest(FreeSpace space, ToDoubleFunction<FreeSpace.Disk> value) {
         return space.disks().stream()
                 .min((one, other) -> Long.compare(

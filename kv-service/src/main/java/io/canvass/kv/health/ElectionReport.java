@@ -7,7 +7,7 @@ import java.util.TreeMap;
 
 import io.canvass.raft.runtime.Election;
 
-/** An election as {@code /actuator/raft/elections} shows it: its story, and the same for programs. */
+/** Renders an election for {@code /actuator/raft/elections}, as text and as structured fields. */
 final class ElectionReport {
     private ElectionReport() {}
 

@@ -29,7 +29,10 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Indicators, endpoint and meters. A bean's name is what {@code management.endpoint.health.group} includes, without its suffix. */
+/**
+ * Health indicators, the Raft endpoint and metrics. {@code management.endpoint.health.group} refers to an indicator by
+ * its bean name, without the suffix.
+ */
 @Configuration(proxyBeanMethods = false)
 public class HealthConfiguration {
     @Bean
@@ -86,13 +89,13 @@ public class HealthConfiguration {
         return new QueueMeters(raft);
     }
 
-    /** Needs nothing of the replica: it is handed to the replica when that is opened. */
+    /** Must not depend on the replica, which needs its listeners when it opens. */
     @Bean
     RaftListener replicaMeters(MeterRegistry registry) {
         return new ReplicaMeters(registry);
     }
 
-    /** Needs nothing of the replica, for the same reason. */
+    /** Looks up the replica lazily, because the replica needs its listeners when it opens. */
     @Bean
     RaftListener peerMeters(MeterRegistry registry, ClusterPlan plan, ObjectProvider<RaftAccess> raft) {
         return new PeerMeters(registry, plan.nodeId(), raft::getObject);
@@ -112,22 +115,21 @@ public class HealthConfiguration {
     MeterBinder leaseCounts(LeaseTimes leases, QueueWatch queues) {
         return registry -> {
             Gauge.builder("kv.lease.count", leases, LeaseTimes::size)
-                    .description("Leases that exist, those of keys and locks of their own included")
+                    .description("Number of leases, including the anonymous leases of keys and locks")
                     .register(registry);
             Gauge.builder("kv.lock.waiting", queues, QueueWatch::count)
-                    .description("Requests that wait for a lock or an election on this node")
+                    .description("Requests waiting for a lock or an election on this node")
                     .register(registry);
         };
     }
 
-    /** Never DOWN: nothing that a restart or another node would mend. */
+    /** Always UP, because neither a restart nor a failover fixes an insecure configuration. */
     @Bean
     HealthIndicator securityHealthIndicator(Exposure exposure) {
         Health.Builder health = Health.up()
                 .withDetail("authentication", exposure.authentication() ? "on" : "off");
         Health told = exposure.isOpenToStrangers()
-                ? health.withDetail("warning", "Everybody who reaches this node may do everything"
-                        + " (kv.security.insecure=true).").build()
+                ? health.withDetail("warning", "Anyone who can reach this node has full access (kv.security.insecure=true).").build()
                 : health.build();
         return () -> told;
     }

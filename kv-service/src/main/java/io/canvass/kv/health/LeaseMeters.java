@@ -7,17 +7,18 @@ import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 
-/** Leases that this node, while it led, ended because their time was over, and how late they were. */
+/** Counts the leases that this node expired as leader, and measures the delay. */
 final class LeaseMeters implements ExpiryListener {
     private final Counter expired;
     private final Timer lateness;
 
     LeaseMeters(MeterRegistry registry) {
         expired = Counter.builder("kv.lease.expired")
-                .description("Leases that this node, as the leader, ended because their time was over")
+                .description("Leases that this node expired as leader")
                 .register(registry);
         lateness = Buckets.timer(
-                registry, "kv.lease.lateness", "How long after its time the latest lease of an entry was gone");
+                registry, "kv.lease.lateness", "Delay between a lease's deadline and its removal, for the most"
+                        + " overdue lease of each batch");
     }
 
     @Override

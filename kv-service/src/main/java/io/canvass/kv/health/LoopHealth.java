@@ -11,10 +11,11 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * Would a restart help? A loop or a write that hangs may come back, and then so does this answer. A replica that has halted does not:
- * unless its data is damaged, which no restart mends, the first answer that says so is published, so that whoever listens for {@link LivenessState#BROKEN} knows.
+ * The liveness indicator. A stuck loop or write can recover, and liveness then recovers too. A halted replica cannot,
+ * so {@link LivenessState#BROKEN} is published once. A replica with damaged data stays live, because a restart would
+ * not help.
  *
- * <p>A node that starts is alive: Boot would call it broken from the first answer of its port until all is started.
+ * <p>A starting node is also live. By default, Spring Boot reports it as broken until startup completes.
  */
 final class LoopHealth implements HealthIndicator, SmartInitializingSingleton {
     private final NodeHealth node;

@@ -6,7 +6,9 @@ import java.util.List;
 import io.canvass.raft.runtime.ElectionStory;
 import io.canvass.raft.runtime.RaftStatus;
 
-/** Explains in one sentence why no leader is known: the last round of votes, who refused and why, and who cannot be reached. */
+/**
+ * Explains why no leader is known: the last voting round, the voters that refused and why, and the unreachable voters.
+ */
 final class NoLeader {
     private NoLeader() {}
 
@@ -28,15 +30,16 @@ final class NoLeader {
     private static String campaign(Condition condition) {
         RaftStatus status = condition.status();
         if (!status.voter()) {
-            return "this node is not a voter and waits to hear of a leader";
+            return "this node is not a voter and is waiting for a leader";
         }
         if (status.leader().isKnown()) {
-            return status.leader().nodeId() + " led last, " + heard(status.leaderContactAgeMillis());
+            return status.leader().nodeId() + " was the last leader, " + heard(status.leaderContactAgeMillis());
         }
         return status.preVote().lastRound()
                 .filter(last -> explainsNow(last, condition))
                 .map(last -> ElectionStory.describe(last.round()))
-                .orElse("no round of votes has ended since the leader was lost, " + heard(status.leaderContactAgeMillis()));
+                .orElse("no voting round has ended since the leader was lost, "
+                        + heard(status.leaderContactAgeMillis()));
     }
 
     private static boolean explainsNow(RaftStatus.LastRound last, Condition condition) {
@@ -44,14 +47,15 @@ final class NoLeader {
     }
 
     private static String heard(long contactMillis) {
-        return contactMillis < 0 ? "none was heard since the start" : "contact was " + Ages.text(contactMillis) + " ago";
+        return contactMillis < 0 ? "no leader contact since startup" : "last contact " + Ages.text(contactMillis)
+                + " ago";
     }
 
     private static void reach(RaftStatus.Peer peer, Limits limits, List<String> parts) {
         String node = peer.key().nodeId();
         if (!peer.connected()) {
             String detail = peer.detail().isEmpty() ? "" : " (" + peer.detail() + ")";
-            parts.add(node + " not reachable since " + Ages.text(peer.stableMillis()) + detail);
+            parts.add(node + " not reachable for " + Ages.text(peer.stableMillis()) + detail);
         } else if (peer.contactAgeMillis() > limits.graceMillis()) {
             parts.add(node + " connected but silent for " + Ages.text(peer.contactAgeMillis()));
         }

@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Tells health and metrics what the two stores of this node hold. */
+/** Beans that need the real stores. Separate from {@link HealthConfiguration}, which tests use with a fake replica. */
 @Configuration(proxyBeanMethods = false)
 class NodeConfiguration {
     @Bean

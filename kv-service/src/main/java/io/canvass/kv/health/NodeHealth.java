@@ -18,7 +18,7 @@ import io.canvass.raft.runtime.RaftStatus;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.Status;
 
-/** The three answers about the replica, one per kind of probe (OPERATIONS.md, section 3), and its alarms. From memory. */
+/** Computes liveness, readiness, cluster health and alarms from in-memory state. */
 final class NodeHealth implements NodeAlarms {
     private final RaftAccess raft;
     private final NodeGate gate;
@@ -27,7 +27,7 @@ final class NodeHealth implements NodeAlarms {
     private final Map<String, String> urls;
     private final Limits limits;
     private final List<Alarms> others;
-    /** How many refused messages an operator has seen. */
+    /** The number of rejected messages that an operator has acknowledged. */
     private final AtomicLong seenMessages = new AtomicLong();
 
     NodeHealth(
@@ -56,7 +56,7 @@ final class NodeHealth implements NodeAlarms {
     }
 
     Map<String, Object> report(Condition condition) {
-        // In this order: both may be raised in between, and then the first must not be above the second.
+        // Read the compact revision first. Both can rise between the reads, and it must not exceed the revision.
         long compactRevision = store.compactRevision();
         List<String> alarms = alarms(condition).stream().map(AlarmList::text).toList();
         return RaftReport.of(condition, urls, store.revision(), compactRevision, alarms);
@@ -73,7 +73,6 @@ final class NodeHealth implements NodeAlarms {
         return condition.stuck().or(condition::outOfService);
     }
 
-    /** What an operator should look at, though it takes nothing out of service by itself. */
     List<Alarm> alarms(Condition condition) {
         List<String> more = others.stream().flatMap(each -> each.current().stream()).toList();
         List<Alarm> alarms = AlarmList.of(condition, seenMessages.get(), more);
@@ -98,7 +97,7 @@ final class NodeHealth implements NodeAlarms {
         return disarmed;
     }
 
-    /** Does this node see a working cluster? */
+    /** Whether this node sees a working cluster. */
     Health cluster() {
         Condition condition = condition();
         return Health.status(clusterStatus(condition)).withDetails(report(condition)).build();
@@ -112,7 +111,7 @@ final class NodeHealth implements NodeAlarms {
         return condition.outOfService().isPresent() ? Status.OUT_OF_SERVICE : Status.UP;
     }
 
-    /** Should clients come here? */
+    /** Whether this node should receive client requests. */
     Health readiness() {
         Condition condition = condition();
         if (condition.stuck().isPresent()) {
@@ -122,7 +121,7 @@ final class NodeHealth implements NodeAlarms {
         return answer(reason.isPresent() ? Status.OUT_OF_SERVICE : Status.UP, reason);
     }
 
-    /** Would a restart help? Never asks for a quorum, a leader or disk space. */
+    /** DOWN only if a restart would help. Does not depend on a quorum, a leader or disk space. */
     Health liveness() {
         Optional<String> stuck = condition().stuck();
         return answer(stuck.isPresent() ? Status.DOWN : Status.UP, stuck);

@@ -12,9 +12,12 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.MultiGauge;
 import io.micrometer.core.instrument.Tags;
 
-/** What this node knows of each member: a series for each, there as long as it is one. */
+/** Metrics for each peer. A series exists as long as the peer is a member. */
 final class PeerMeters implements RaftListener {
-    /** The series of members that stay are left alone: taken out and put in again, a scrape meanwhile met them twice, and failed. */
+    /**
+     * Keep the series of remaining members. If they were registered again, a concurrent scrape could see duplicates and
+     * fail.
+     */
     private static final boolean KEEP = false;
 
     private final String self;
@@ -24,21 +27,21 @@ final class PeerMeters implements RaftListener {
     private final MultiGauge lag;
 
     /**
-     * @param self this node's id, of which nothing is told
-     * @param raft asked when a value is read, for the members are told of before it is there
+     * @param self this node's ID, which gets no series
+     * @param raft resolved lazily, because the first membership event arrives before the replica is available
      */
     PeerMeters(MeterRegistry registry, String self, Supplier<RaftAccess> raft) {
         this.self = self;
         this.raft = raft;
         this.contact = MultiGauge.builder("kv.peer.contact")
                 .baseUnit("seconds")
-                .description("Since a message of this member arrived; not a number if none ever did")
+                .description("Time since the last message from this member; NaN if there was none")
                 .register(registry);
         this.connected = MultiGauge.builder("kv.peer.connected")
                 .description("1 while there is a connection to this member")
                 .register(registry);
         this.lag = MultiGauge.builder("kv.peer.lag")
-                .description("On the leader: entries of the log that this member lacks; elsewhere not a number")
+                .description("Log entries that this member is behind the leader; NaN except on the leader")
                 .register(registry);
     }
 

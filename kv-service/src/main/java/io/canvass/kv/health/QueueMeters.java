@@ -10,7 +10,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
-/** What waits in the replica, and how far snapshots are. Counted when it is scraped. */
+/** Queue lengths and snapshot progress, computed at scrape time. */
 final class QueueMeters implements MeterBinder {
     private final RaftAccess raft;
 
@@ -28,7 +28,7 @@ final class QueueMeters implements MeterBinder {
         queue(registry, "apply", ReplicaQueues::apply);
         Gauge.builder("kv.raft.apply.waiting", raft, r -> r.queues().applyBytes())
                 .baseUnit("bytes")
-                .description("Committed entries in memory that wait to be applied")
+                .description("Committed entries in memory, waiting to be applied")
                 .register(registry);
         Gauge.builder("kv.raft.snapshots.sending", raft, r -> r.queues().snapshotsSent())
                 .description("Snapshots that are being sent to peers")
@@ -40,14 +40,14 @@ final class QueueMeters implements MeterBinder {
     private void queue(MeterRegistry registry, String name, ToDoubleFunction<ReplicaQueues> depth) {
         Gauge.builder("kv.raft.queue", raft, r -> depth.applyAsDouble(r.queues()))
                 .tag("queue", name)
-                .description("What waits there")
+                .description("Items waiting in the queue")
                 .register(registry);
     }
 
     private void progress(MeterRegistry registry, String direction, Function<ReplicaQueues, OptionalDouble> part) {
         Gauge.builder("kv.raft.snapshot.progress", raft, r -> part.apply(r.queues()).orElse(Double.NaN))
                 .tag("direction", direction)
-                .description("How much of the snapshot under way is there, from 0 to 1; not a number if none is")
+                .description("Progress of the current snapshot transfer, from 0 to 1; NaN if there is none")
                 .register(registry);
     }
 }

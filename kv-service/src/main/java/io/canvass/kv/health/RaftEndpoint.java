@@ -11,12 +11,14 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
-/** {@code /actuator/raft}: the report of health, and the two views that KRaft's quorum tool knows, and the last elections. */
+/**
+ * {@code /actuator/raft}: the health report, recent elections, and the status and replication views known from KRaft's
+ * quorum tool.
+ */
 @Endpoint(id = "raft")
 public class RaftEndpoint {
     private final NodeHealth node;
 
-    /** The views beside the whole report. */
     public enum View {
         STATUS,
         REPLICATION,

@@ -20,7 +20,7 @@ import io.micrometer.core.instrument.TimeGauge;
 import io.micrometer.core.instrument.binder.MeterBinder;
 import org.springframework.boot.health.contributor.Status;
 
-/** The meters of OPERATIONS.md, section 2. Each is read from memory when it is scraped. */
+/** Raft metrics, read from memory at scrape time. */
 final class RaftMeters implements MeterBinder {
     private static final List<String> ROLES = List.of(
             "STARTING", "UNATTACHED", "VOTED", "PROSPECTIVE", "CANDIDATE", "LEADER", "FOLLOWER", "RESIGNED", "REMOVED");
@@ -51,49 +51,49 @@ final class RaftMeters implements MeterBinder {
         sizes.bytes().keySet().forEach(store -> Gauge.builder("kv.storage.bytes", sizes, s -> s.bytes().getOrDefault(store, 0L))
                 .tag("store", store)
                 .baseUnit("bytes")
-                .description("Bytes on disk, roughly")
+                .description("Approximate size on disk")
                 .register(registry));
         peers.refusals().keySet().forEach(reason -> FunctionCounter.builder(
                         "kv.peer.refusals", peers, p -> p.refusals().getOrDefault(reason, 0L))
                 .tag("reason", reason)
-                .description("What was refused at the peer port")
+                .description("Connections and calls rejected at the peer port")
                 .register(registry));
     }
 
     private void bindReplica(MeterRegistry registry) {
         gauge(registry, "kv.raft.last.index", "Last index of the log", r -> r.status().log().lastIndex());
-        gauge(registry, "kv.raft.applied.index", "Last log index that is applied here", r -> r.status().log().appliedIndex());
-        gauge(registry, "kv.raft.snapshot.index", "The log begins after this index", r -> r.status().log().snapshotIndex());
-        gauge(registry, "kv.raft.voters", "Voters of the configuration in force", r -> r.status().quorum().voters());
-        gauge(registry, "kv.raft.observers", "Observers of the configuration in force", r -> r.status().quorum().observers());
-        gauge(registry, "kv.raft.voters.needed", "Voters that are a majority", r -> r.status().quorum().needed());
+        gauge(registry, "kv.raft.applied.index", "Last log index applied on this node", r -> r.status().log().appliedIndex());
+        gauge(registry, "kv.raft.snapshot.index", "Index up to which the log is compacted", r -> r.status().log().snapshotIndex());
+        gauge(registry, "kv.raft.voters", "Voters in the current configuration", r -> r.status().quorum().voters());
+        gauge(registry, "kv.raft.observers", "Observers in the current configuration", r -> r.status().quorum().observers());
+        gauge(registry, "kv.raft.voters.needed", "Voters needed for a majority", r -> r.status().quorum().needed());
         gauge(registry, "kv.raft.voter", "1 if this node is a voter", r -> r.status().voter() ? 1 : 0);
-        gauge(registry, "kv.raft.halted", "1 once the replica has stopped for good", r -> r.status().halted().isPresent() ? 1 : 0);
-        gauge(registry, "kv.raft.damaged", "1 once what this node stores proved to be damaged", r -> r.status().damaged() ? 1 : 0);
-        millis(registry, "kv.raft.loop.age", "Since the consensus loop last went round", RaftStatus::loopAgeMillis);
+        gauge(registry, "kv.raft.halted", "1 if the replica has halted", r -> r.status().halted().isPresent() ? 1 : 0);
+        gauge(registry, "kv.raft.damaged", "1 if this node's data is damaged", r -> r.status().damaged() ? 1 : 0);
+        millis(registry, "kv.raft.loop.age", "Time since the last iteration of the consensus loop", RaftStatus::loopAgeMillis);
         millis(registry, "kv.raft.write.stalled", "How long the oldest write has waited for the disk", RaftStatus::stalledWriteMillis);
         Gauge.builder("kv.node.ready", node, n -> n.readiness().getStatus().equals(Status.UP) ? 1 : 0)
-                .description("1 while this node answers that it is ready")
+                .description("1 while this node is ready")
                 .register(registry);
         for (String kind : ALARMS) {
             Gauge.builder("kv.alarms", node, n -> n.alarms().stream().filter(alarm -> kindOf(alarm).equals(kind)).count())
                     .tag("kind", kind)
-                    .description("Alarms that health shows")
+                    .description("Active alarms")
                     .register(registry);
         }
         gauge(registry, "kv.raft.epoch", "Epoch (Raft term)", r -> r.status().epoch());
         gauge(registry, "kv.raft.commit.index", "Last log index known to be committed", r -> r.status().log().commitIndex());
-        gauge(registry, "kv.raft.apply.lag", "Entries committed and not applied here", r -> RaftReport.applyLag(r.status().log()));
-        gauge(registry, "kv.raft.voters.reachable", "Voters heard from within an election timeout, this one included",
+        gauge(registry, "kv.raft.apply.lag", "Entries committed but not yet applied on this node", r -> RaftReport.applyLag(r.status().log()));
+        gauge(registry, "kv.raft.voters.reachable", "Voters heard from within an election timeout, including this node",
                 r -> r.status().quorum().reachable());
         Gauge.builder("kv.raft.leader.known", node, n -> n.condition().hasFreshLeader() ? 1 : 0)
-                .description("1 if a leader is known and was heard within an election timeout (on the leader: a quorum)")
+                .description("1 if this node heard from the leader (or, as leader, from a quorum) within an election timeout")
                 .register(registry);
         TimeGauge.builder("kv.raft.leader.contact", raft, TimeUnit.MILLISECONDS, RaftMeters::contactMillis)
-                .description("Time since the leader was heard (on the leader: a quorum); not a number if never")
+                .description("Time since this node heard from the leader (or, as leader, from a quorum); NaN if it never has")
                 .register(registry);
         FunctionCounter.builder("kv.raft.refused.messages", raft, r -> r.status().refusedMessages())
-                .description("Messages that a sound peer of this cluster never sends")
+                .description("Rejected messages that a correct peer of this cluster never sends")
                 .register(registry);
     }
 
@@ -106,7 +106,7 @@ final class RaftMeters implements MeterBinder {
         for (String role : ROLES) {
             Gauge.builder("kv.raft.role", node, n -> RaftReport.role(n.condition()).equals(role) ? 1 : 0)
                     .tag("role", lower(role))
-                    .description("1 for the role that this replica has")
+                    .description("1 for the replica's current role")
                     .register(registry);
         }
     }
@@ -118,7 +118,7 @@ final class RaftMeters implements MeterBinder {
                 FunctionCounter.builder("kv.raft.elections", raft, r -> r.rounds().getOrDefault(round, 0L))
                         .tag("phase", phase == RoundSummary.Phase.PRE_VOTE ? "prevote" : "vote")
                         .tag("outcome", lower(ending.name()))
-                        .description("Rounds of votes that ended")
+                        .description("Completed pre-vote and vote rounds")
                         .register(registry);
             }
         }
@@ -128,7 +128,7 @@ final class RaftMeters implements MeterBinder {
         for (WriteOutcomes.Outcome outcome : WriteOutcomes.Outcome.values()) {
             FunctionCounter.builder("kv.raft.proposals", writes, w -> w.count(outcome))
                     .tag("outcome", lower(outcome.name()))
-                    .description("Writes asked of this node that ended, forwarded ones included")
+                    .description("Completed writes on this node, including forwarded writes")
                     .register(registry);
         }
     }
@@ -139,7 +139,7 @@ final class RaftMeters implements MeterBinder {
                 .register(registry);
     }
 
-    /** By the word in capitals that an alarm for which there is a runbook begins with. */
+    /** Maps an alarm code to the {@code kind} tag. Codes that have a runbook get their own value. */
     private static String kindOf(Alarm alarm) {
         String word = lower(alarm.getCode());
         return ALARMS.contains(word) ? word : OTHER_ALARM;

@@ -10,17 +10,17 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.runtime.RaftStatus;
 
-/** The JSON of OPERATIONS.md, section 2, field by field and in its order. What is not known is left out. */
+/** Builds the JSON health report. Unknown values are omitted. */
 final class RaftReport {
     private static final String OK = "ok";
 
     private RaftReport() {}
 
     /**
-     * @param urls node id to base URL of the HTTP API, for members that tell none
-     * @param revision the store's
-     * @param compactRevision the store's: a recovery or a restore raises it, nothing else compacts revisions
-     * @param alarms each a code, a colon and a sentence
+     * @param urls base URLs by node ID, for members that do not advertise one
+     * @param revision the store's current revision
+     * @param compactRevision the revision below which history is compacted
+     * @param alarms each as "CODE: detail"
      */
     static Map<String, Object> of(
             Condition condition, Map<String, String> urls, long revision, long compactRevision, List<String> alarms) {
@@ -51,7 +51,7 @@ final class RaftReport {
         return report;
     }
 
-    /** The role as operators know it: KRaft's names, and what surrounds them. */
+    /** The role shown to operators: a KRaft role name or a lifecycle state. */
     static String role(Condition condition) {
         if (condition.gate() == NodeGate.State.STARTING) {
             return "STARTING";
@@ -161,7 +161,7 @@ final class RaftReport {
         Map<String, String> checks = new LinkedHashMap<>();
         checks.put("hasLeader", condition.hasFreshLeader() ? OK : NoLeader.explain(condition));
         checks.put("caughtUp", status.caughtUp() ? OK : condition.behind());
-        checks.put("votingMember", status.voter() ? OK : "The node gets the log and decides nothing");
+        checks.put("votingMember", status.voter() ? OK : "The node replicates the log but does not vote");
         checks.put("notRemoved", condition.removed().orElse(OK));
         checks.put("noCorruption", condition.damage().orElse(OK));
         return checks;

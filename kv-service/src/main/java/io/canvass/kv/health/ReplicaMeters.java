@@ -14,7 +14,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import org.jspecify.annotations.Nullable;
 
-/** What the replica's work takes, told as it happens; once for each batch, not for each entry. */
+/** Records the replica's timings and events, once per batch rather than once per entry. */
 final class ReplicaMeters implements RaftListener {
     private final Timer fsync;
     private final DistributionSummary batch;
@@ -29,23 +29,24 @@ final class ReplicaMeters implements RaftListener {
     private final Map<SnapshotEnding, Counter> taken;
 
     ReplicaMeters(MeterRegistry registry) {
-        fsync = Buckets.timer(registry, "kv.raft.append.fsync", "Synced writes of the Raft store");
+        fsync = Buckets.timer(registry, "kv.raft.append.fsync", "Duration of synced writes to the Raft store");
         append = Buckets.timer(
-                registry, "kv.raft.append", "From handing the oldest write of a batch to the log's writer until it is durable");
+                registry, "kv.raft.append", "Time from queuing the oldest write of a batch until it is durable");
         commit = Buckets.timer(
-                registry, "kv.raft.commit", "On the leader: from appending proposals until they are committed");
-        apply = Buckets.timer(registry, "kv.raft.apply", "Applying one batch of entries to the state machine");
+                registry, "kv.raft.commit", "Time from appending proposals until they are committed, on the leader");
+        apply = Buckets.timer(registry, "kv.raft.apply", "Time to apply one batch of entries to the state machine");
         readIndex = Buckets.timer(
-                registry, "kv.raft.read.index", "From asking until reads were told from which index on they are linearizable");
-        leaderless = Buckets.timer(registry, "kv.raft.leaderless", "Times without a known leader, each counted when it is over");
-        batch = summary(registry, "kv.raft.append.batch", "Writes joined in one synced write");
-        applied = summary(registry, "kv.raft.apply.batch", "Entries applied at once");
+                registry, "kv.raft.read.index", "Time to obtain the read index for linearizable reads");
+        leaderless = Buckets.timer(registry, "kv.raft.leaderless", "Duration of periods without a known leader,"
+                + " recorded when each ends");
+        batch = summary(registry, "kv.raft.append.batch", "Writes combined in one synced write");
+        applied = summary(registry, "kv.raft.apply.batch", "Entries applied in one batch");
         for (Election.Cause cause : Election.Cause.values()) {
             elections.put(
                     cause,
                     Counter.builder("kv.raft.leader.changes")
                             .tag("cause", lower(cause))
-                            .description("Elections that are over, as this node saw them, by why they began")
+                            .description("Completed elections seen by this node, by cause")
                             .register(registry));
         }
         sent = snapshots(registry, "sent");
@@ -64,7 +65,7 @@ final class ReplicaMeters implements RaftListener {
                     Counter.builder("kv.raft.snapshots")
                             .tag("direction", direction)
                             .tag("outcome", lower(ending))
-                            .description("Snapshots between this node and its peers that ended")
+                            .description("Finished snapshot transfers to and from peers")
                             .register(registry));
         }
         return counters;

@@ -10,7 +10,7 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.boot.health.contributor.Status;
 
-/** Does the disk take writes, and how full is it? Its free space is as it was last measured, on another thread. */
+/** Reports whether the disk accepts writes, and its free space as last measured in the background. */
 final class StorageHealth implements HealthIndicator {
     private final RaftAccess raft;
     private final StorageSizes sizes;

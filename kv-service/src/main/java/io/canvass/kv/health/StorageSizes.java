@@ -2,7 +2,7 @@ package io.canvass.kv.health;
 
 import java.util.Map;
 
-/** Bytes on disk by store ({@code raft}, {@code state}), roughly and from memory. The set of stores never changes. */
+/** Approximate bytes on disk for each store ({@code raft}, {@code state}). Implementations must not block. */
 @FunctionalInterface
 public interface StorageSizes {
     Map<String, Long> bytes();

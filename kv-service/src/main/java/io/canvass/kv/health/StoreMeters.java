@@ -8,7 +8,7 @@ import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
 
-/** How far the state is, what of its history is kept, and whether removing the rest keeps up. */
+/** Metrics for the store's size, revision and history compaction. */
 public final class StoreMeters implements MeterBinder {
     private final KvStore store;
 
@@ -18,17 +18,17 @@ public final class StoreMeters implements MeterBinder {
 
     @Override
     public void bindTo(MeterRegistry registry) {
-        gauge(registry, "kv.store.keys", "Keys that exist", KvStore::keyCount);
-        gauge(registry, "kv.store.revision", "Newest revision", KvStore::revision);
-        gauge(registry, "kv.store.compact.revision", "History below this revision is not kept", KvStore::compactRevision);
-        gauge(registry, "kv.store.reclaim.lag", "Revisions that are compacted and not yet removed here", StoreMeters::lag);
+        gauge(registry, "kv.store.keys", "Number of keys", KvStore::keyCount);
+        gauge(registry, "kv.store.revision", "Current revision", KvStore::revision);
+        gauge(registry, "kv.store.compact.revision", "Revision below which history is compacted", KvStore::compactRevision);
+        gauge(registry, "kv.store.reclaim.lag", "Compacted revisions not yet removed from this node's disk", StoreMeters::lag);
     }
 
     private void gauge(MeterRegistry registry, String name, String description, ToDoubleFunction<KvStore> value) {
         Gauge.builder(name, store, value).description(description).register(registry);
     }
 
-    /** Not a number if the state cannot be read. */
+    /** Returns NaN if the state cannot be read. */
     private static double lag(KvStore store) {
         long compacted = store.compactRevision();
         try {

@@ -1,4 +1,4 @@
-/** What operators and probes see, from memory. */
+/** Health probes, reports and metrics, served from memory. */
 @NullMarked
 package io.canvass.kv.health;
 

@@ -5,14 +5,14 @@ import java.util.concurrent.Callable;
 import org.slf4j.MDC;
 
 /**
- * The request that a thread works for: while one is open, each line that the thread logs has the request's id under {@value #KEY}
- * (SLF4J's MDC). Opened and closed on the same thread, the last opened first.
+ * Binds a request ID to the current thread. While the scope is open, log lines carry the ID under {@value #KEY} in
+ * SLF4J's MDC. Close scopes on the thread that opened them, in reverse order.
  */
 public final class RequestScope implements AutoCloseable {
-    /** The name of the id in the log, as the Elastic Common Schema calls it. */
+    /** The Elastic Common Schema field for a request ID. */
     public static final String KEY = "http.request.id";
 
-    /** Of an id, in characters. */
+    /** Maximum length of an ID, in characters. */
     public static final int MAX_LENGTH = 128;
 
     private final String before;
@@ -21,25 +21,25 @@ public final class RequestScope implements AutoCloseable {
         this.before = before;
     }
 
-    /** @param id empty: from here on the thread works for no request */
+    /** @param id the request ID, or empty to clear it within this scope */
     public static RequestScope open(String id) {
         RequestScope scope = new RequestScope(current());
         set(id);
         return scope;
     }
 
-    /** As {@link #open}, with no id where this one is not sound: it came over the wire and would stand in the log. */
+    /** Like {@link #open}, but drops an invalid ID. Use it for IDs from the network, which could corrupt the log. */
     public static RequestScope openIfSound(String id) {
         return open(isSound(id) ? id : "");
     }
 
-    /** The id of the request that this thread works for; empty if it works for none. */
+    /** The current thread's request ID, or empty if there is none. */
     public static String current() {
         String id = MDC.get(KEY);
         return id == null ? "" : id;
     }
 
-    /** The task on another thread, for the request of this one. */
+    /** Wraps the task so that it runs with the current request ID on any thread. */
     public static Runnable carried(Runnable task) {
         String id = current();
         return () -> {
@@ -49,7 +49,7 @@ public final class RequestScope implements AutoCloseable {
         };
     }
 
-    /** As the other. */
+    /** Like {@link #carried(Runnable)}. */
     public static <T> Callable<T> carried(Callable<T> task) {
         String id = current();
         return () -> {
@@ -60,8 +60,8 @@ public final class RequestScope implements AutoCloseable {
     }
 
     /**
-     * Whether somebody else's id may stand in headers, JSON and logs as it is: 1 to {@value #MAX_LENGTH} letters, digits and
-     * {@code . _ ~ : + / = @ -}, which nothing there has to escape.
+     * Whether an ID is safe to put in headers, JSON and logs without escaping: 1 to {@value #MAX_LENGTH} letters,
+     * digits and {@code . _ ~ : + / = @ -}.
      */
     public static boolean isSound(String id) {
         return !id.isEmpty() && id.length() <= MAX_LENGTH && id.chars().allMatch(RequestScope::isSound);

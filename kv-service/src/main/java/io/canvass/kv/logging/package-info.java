@@ -1,4 +1,4 @@
-/** Which request a line of the log is of. */
+/** Adds request IDs to log lines. */
 @NullMarked
 package io.canvass.kv.logging;
 

@@ -16,9 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first admin's token, from a file: the token, or {@code sha256:} and its hash in hexadecimal. The file is read again when
- * somebody shows a token that nobody else has, at most once in a second; a file that is gone, or not readable any more, is no
- * admin any more. Thread-safe.
+ * The file with the initial admin token. It holds the token, or {@code sha256:} followed by the token's hex hash. An
+ * unknown token triggers a reload, at most once per second. A missing or unreadable file grants no access. Thread-safe.
  */
 public final class AdminFile {
     static final int MIN_CHARACTERS = 32;
@@ -40,16 +39,15 @@ public final class AdminFile {
         this.nanoTime = nanoTime;
     }
 
-    /** Nobody's. */
     public static AdminFile none() {
         return new AdminFile(Optional.empty(), System::nanoTime);
     }
 
     /**
-     * A file that does not exist is no mistake: it is removed once an admin has a token of the cluster's own. Whether one has is not
-     * known here yet, because the newest entries of the log may not be applied.
+     * Accepts a missing file, because operators remove it after they create an admin token in the cluster. That token
+     * cannot be looked up here, since the log may not be fully applied yet.
      *
-     * @throws IOException if it cannot be read, or holds neither a token nor a hash; the message is a clause
+     * @throws IOException if the file is unreadable or malformed; the message is part of a sentence
      */
     public static AdminFile open(Path file) throws IOException {
         return open(file, System::nanoTime);
@@ -59,15 +57,15 @@ public final class AdminFile {
         AdminFile opened = new AdminFile(Optional.of(file), nanoTime);
         opened.readNanos = nanoTime.getAsLong();
         if (Files.notExists(file)) {
-            LOG.warn("There is no file {}, as kv.security.admin-token-file names it, and so no admin by it. If no admin has a token of"
-                    + " the cluster's own, write one there: it is read without a restart", file);
+            LOG.warn("The admin token file {} (kv.security.admin-token-file) does not exist. If the cluster has no"
+                    + " other admin token, write one to that file. No restart is needed", file);
         } else {
             opened.hash = Optional.of(read(file));
         }
         return opened;
     }
 
-    /** Whether there is such a file now, as far as is known. */
+    /** Whether the file held a token when it was last read. */
     public synchronized boolean isThere() {
         return hash.isPresent();
     }
@@ -90,7 +88,7 @@ public final class AdminFile {
             String warning = String.valueOf(e.getMessage());
             if (!warning.equals(lastWarning)) {
                 lastWarning = warning;
-                LOG.warn("The file of the admin's token is no good any more, so there is no admin by it: {}", warning);
+                LOG.warn("The admin token file is no longer usable, so its token is rejected: {}", warning);
             }
         }
     }
@@ -107,8 +105,8 @@ public final class AdminFile {
             return Bytes.wrap(HexFormat.of().parseHex(text.substring(HASH.length())));
         }
         if (text.startsWith(HASH) || !TOKEN_FORM.matcher(text).matches()) {
-            throw new IOException("it holds neither a token, which is " + MIN_CHARACTERS + " to 512 visible characters of ASCII,"
-                    + " nor 'sha256:' and 64 hexadecimal digits");
+            throw new IOException("it holds neither a token (" + MIN_CHARACTERS + " to 512 visible ASCII characters)"
+                    + " nor 'sha256:' followed by 64 hexadecimal digits");
         }
         return Tokens.sha256(text);
     }

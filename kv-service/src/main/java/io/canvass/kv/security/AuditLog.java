@@ -10,14 +10,14 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Who changed what, and who was refused what, on this node: each as one event of the logger {@value #LOGGER}, with its parts as
- * key-value pairs, and the newest of them in memory. Never a token, never a value. Thread-safe.
+ * Records changes and denied requests on this node. Each becomes a structured event of the logger {@value #LOGGER}, and
+ * recent entries stay in memory. Tokens and values are never recorded. Thread-safe.
  */
 public final class AuditLog {
-    /** The name of the logger, to be sent elsewhere or kept longer than the others. */
+    /** A separate logger, so that operators can route and retain audit events separately. */
     public static final String LOGGER = "canvass.audit";
 
-    /** Of a path in an entry; a longer one is cut. */
+    /** Longer paths are truncated. */
     static final int MAX_PATH_CHARACTERS = 1024;
 
     private static final Logger LOG = LoggerFactory.getLogger(LOGGER);
@@ -31,8 +31,9 @@ public final class AuditLog {
     private long dropped;
 
     /**
-     * @param capacity entries that are kept in memory, above zero
-     * @param writesToo whether changes of keys, leases and locks are told, too, and not only those of rights and the cluster
+     * @param capacity the number of entries to keep in memory; positive
+     * @param writesToo whether to record changes to keys, leases and locks, in addition to permission and cluster
+     *     changes
      */
     public AuditLog(int capacity, boolean writesToo, LongSupplier clockMillis) {
         this.capacity = capacity;
@@ -40,7 +41,6 @@ public final class AuditLog {
         this.clockMillis = clockMillis;
     }
 
-    /** What an entry is of. */
     public enum Event {
         CHANGED("changed"),
         REFUSED("refused");
@@ -57,9 +57,9 @@ public final class AuditLog {
     }
 
     /**
-     * @param sequence rises by one with each entry of this run of the node, from 1
-     * @param status of the answer; 0 where that was not decided yet
-     * @param detail a sentence; empty for a change
+     * @param sequence counts from 1 at each start of the node
+     * @param status the HTTP status, or 0 if it was not yet known
+     * @param detail the reason for a denial; empty for a change
      */
     public record Entry(
             long sequence,
@@ -74,11 +74,9 @@ public final class AuditLog {
             String detail) {}
 
     /**
-     * Some of what is kept.
-     *
-     * @param entries ascending
-     * @param oldest the sequence of the oldest that is kept, 0 for none
-     * @param newest the sequence of the newest, 0 for none
+     * @param entries in ascending order
+     * @param oldest the lowest sequence number in memory, or 0 if there is none
+     * @param newest the highest sequence number, or 0 if there is none
      */
     public record Page(List<Entry> entries, long oldest, long newest) {
         public Page {
@@ -90,7 +88,7 @@ public final class AuditLog {
         return writesToo;
     }
 
-    /** One of a flood is counted, and told with others of it as one: {@link RefusalFlood}. */
+    /** Denials above the rate limit of {@link RefusalFlood} are combined into one entry. */
     void refused(Call call, String detail) {
         List<Entry> told;
         synchronized (this) {
@@ -104,7 +102,7 @@ public final class AuditLog {
         told.forEach(AuditLog::tell);
     }
 
-    /** A request that changed something, or was sent to, was answered. */
+    /** Records the response to a request for a change. */
     public void changed(Call call, int status) {
         List<Entry> told;
         synchronized (this) {
@@ -114,7 +112,7 @@ public final class AuditLog {
         told.forEach(AuditLog::tell);
     }
 
-    /** Refusals that were not told one by one, since the node started. */
+    /** The number of denials since startup that got no individual entry. */
     public synchronized long dropped() {
         return dropped;
     }
@@ -123,7 +121,7 @@ public final class AuditLog {
         List<Entry> entries = new ArrayList<>();
         for (RefusalFlood.Dropped flooded : flood.over(clockMillis.getAsLong())) {
             entries.add(keep(Event.REFUSED, flooded.last(), 0, "This is the last of " + flooded.count()
-                    + " refusals within a second that are not told one by one."));
+                    + " refusals within one second that were not logged individually."));
         }
         return entries;
     }
@@ -156,7 +154,7 @@ public final class AuditLog {
                         entry.event() == Event.REFUSED ? oneLine(entry.detail()) : Integer.toString(entry.status()));
     }
 
-    /** It comes over the wire percent-encoded, so it is one line already. */
+    /** The path is still percent-encoded, so it cannot contain a line break. */
     private static String shortened(String path) {
         return path.length() <= MAX_PATH_CHARACTERS ? path : path.substring(0, MAX_PATH_CHARACTERS) + "…";
     }
@@ -165,7 +163,7 @@ public final class AuditLog {
         return text.replaceAll("\\p{Cntrl}", "?");
     }
 
-    /** @param after the sequence of the last entry that is known already; 0: from the oldest on */
+    /** @param after the last sequence number that the caller has seen, or 0 to start at the oldest entry */
     public Page page(long after, int limit) {
         List<Entry> told;
         Page page;

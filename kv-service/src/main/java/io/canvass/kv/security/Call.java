@@ -1,17 +1,17 @@
 package io.canvass.kv.security;
 
 /**
- * A request, as far as rights and the audit are concerned.
+ * The parts of a request that authorization and auditing need.
  *
- * @param path as it came over the wire, without the query
+ * @param path the raw path, without the query
  * @param remote the client's address
- * @param id the request's
+ * @param id the request ID
  */
 public record Call(Caller caller, String method, String path, String remote, String id) {
-    /** What the current thread answers; where nothing is bound, nobody asks. */
+    /** The request that the current thread is serving. If unbound, the caller is unauthenticated. */
     public static final ScopedValue<Call> CURRENT = ScopedValue.newInstance();
 
-    /** Of no request. */
+    /** Creates a call that has no HTTP request. */
     static Call of(Caller caller) {
         return new Call(caller, "", "", "", "");
     }

@@ -4,12 +4,12 @@ import java.util.Optional;
 
 import io.canvass.raft.core.Bytes;
 
-/** On whose behalf a request is answered. */
+/** The identity behind a request. */
 public sealed interface Caller {
-    /** As the audit and {@code whoami} name it. */
+    /** The name shown in the audit log and by {@code whoami}. */
     String name();
 
-    /** Where authentication is off: everybody may do everything. */
+    /** The caller when authentication is off. Has full access. */
     record Anybody() implements Caller {
         @Override
         public String name() {
@@ -18,13 +18,13 @@ public sealed interface Caller {
     }
 
     /**
-     * Whoever shows nothing, or nothing that is of use.
+     * A caller without valid credentials.
      *
-     * @param why a sentence
+     * @param why the explanation for the client
      */
     record Nobody(String why) implements Caller {
-        /** Who shows nothing at all. */
-        static final Nobody SILENT = new Nobody("This cluster asks who you are, and the request does not say.");
+        /** A caller that sent no credentials. */
+        static final Nobody SILENT = new Nobody("Authentication is required, but the request has no credentials.");
 
         @Override
         public String name() {
@@ -32,7 +32,7 @@ public sealed interface Caller {
         }
     }
 
-    /** The holder of the token in this node's file ({@code kv.security.admin-token-file}), who may do everything. */
+    /** The holder of the token in {@code kv.security.admin-token-file}. Has full access. */
     record FileAdmin() implements Caller {
         @Override
         public String name() {
@@ -41,12 +41,12 @@ public sealed interface Caller {
     }
 
     /**
-     * A principal of the replicated state. Holds no rights: they are looked up each time, as they stand then.
+     * A principal from the replicated state. Its permissions are looked up on each use, so changes apply immediately.
      *
-     * @param principal its name
-     * @param since tells it from another one of the same name
-     * @param secret the hash of the one that was shown, which may count no longer than a part of the principal's time; empty: it was
-     *     told by a certificate
+     * @param principal the principal's name
+     * @param since distinguishes principals that had the same name at different times
+     * @param secret the hash of the presented secret, which can expire before the principal does; empty for a
+     *     certificate
      */
     record Known(String principal, long since, Optional<Bytes> secret) implements Caller {
         @Override

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 
-/** What a client's certificate says of who holds it. That it is valid, and trusted, was judged when the connection was made. */
+/** Extracts identities from a client certificate. The TLS handshake has already validated the certificate. */
 final class Certificates {
     private static final int RFC822_NAME = 1;
     private static final int DNS_NAME = 2;
@@ -14,7 +14,7 @@ final class Certificates {
 
     private Certificates() {}
 
-    /** With its kind in front, as principals name it; the subject as in RFC 2253. Exactly as written: no wildcards. */
+    /** Each identity is prefixed with its kind. The subject is in RFC 2253 format. Wildcards are not expanded. */
     static List<String> identities(X509Certificate certificate) {
         List<String> identities = new ArrayList<>();
         String subject = certificate.getSubjectX500Principal().getName();
@@ -29,7 +29,7 @@ final class Certificates {
         } catch (CertificateParsingException e) {
             throw new DeniedException(
                     DeniedException.Why.UNAUTHENTICATED,
-                    "The client certificate's alternative names cannot be read. Nothing was done. Show another one.");
+                    "The client certificate's alternative names cannot be read. Nothing was done. Use another certificate.");
         }
         return identities;
     }
@@ -41,7 +41,7 @@ final class Certificates {
                 case URI_NAME -> identities.add("uri:" + text);
                 case RFC822_NAME -> identities.add("email:" + text);
                 default -> {
-                    // Addresses and the like name no principal.
+                    // IP addresses and other kinds of name do not identify a principal.
                 }
             }
         }

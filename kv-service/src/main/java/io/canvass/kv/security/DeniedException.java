@@ -1,6 +1,9 @@
 package io.canvass.kv.security;
 
-/** A request that was refused for who it came from. Nothing was done. The message is a sentence for the caller, without secrets. */
+/**
+ * A request failed authentication or authorization and had no effect. The message is for the client and contains no
+ * secrets.
+ */
 public final class DeniedException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
@@ -15,11 +18,10 @@ public final class DeniedException extends RuntimeException {
         return why;
     }
 
-    /** What would help. */
     public enum Why {
-        /** Another token or certificate. */
+        /** The credentials are missing or invalid. */
         UNAUTHENTICATED,
-        /** Another right. */
+        /** The caller lacks a permission. */
         FORBIDDEN
     }
 }

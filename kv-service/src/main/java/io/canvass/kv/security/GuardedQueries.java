@@ -16,8 +16,8 @@ import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 
 /**
- * Reads on behalf of the request that the current thread answers: each asks for the right on what it reads, whichever endpoint
- * it is for, and on each page anew. A lease of somebody else is as if it did not exist.
+ * Checks the current caller's permissions on every read, including each page, for all endpoints. Another principal's
+ * lease is reported as not found.
  */
 public final class GuardedQueries implements KvQueries {
     private final KvQueries queries;
@@ -48,7 +48,7 @@ public final class GuardedQueries implements KvQueries {
 
     @Override
     public RangePage range(RangeQuery query) {
-        // Whoever may delete is told how many that were, so it may ask before.
+        // A delete returns the number of keys, so permission to delete also allows counting.
         require(query.content() == RangeQuery.Content.COUNT
                 ? new Need(List.of(Right.READ, Right.WRITE), query.span(), false)
                 : Need.on(Right.READ, query.span()));
@@ -61,7 +61,7 @@ public final class GuardedQueries implements KvQueries {
         return queries.history(key, before, limit, maxBytes);
     }
 
-    /** Of all keys: a watch reads the feed by the hub, and asks for its range itself. */
+    /** Covers all keys. Watches read the feed through the hub instead, and check their own range. */
     @Override
     public FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         require(Need.on(Right.READ, KeySpan.ALL));
@@ -95,7 +95,7 @@ public final class GuardedQueries implements KvQueries {
         if (security.isOn()
                 && !keys.stream().allMatch(key -> security.may(caller, Need.on(Right.READ, key))
                         || security.may(caller, Need.on(Right.WRITE, key)))) {
-            throw security.forbidden("The lease holds keys on which the principal has neither the right 'read' nor 'write'.");
+            throw security.forbidden("The lease has keys that the principal may neither read nor write.");
         }
         return keys;
     }

@@ -5,15 +5,12 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Which refusals are told one by one: so many of one caller at one address in a second, by the seconds of the clock; what comes
- * beyond is counted. Not thread-safe.
- */
+/** Limits the denials logged per second for each caller and address. The excess is only counted. Not thread-safe. */
 final class RefusalFlood {
-    /** Of one caller at one address. */
+    /** Per caller and address. */
     static final int MOST_A_SECOND = 100;
 
-    /** Callers and addresses that are told apart in a second; further ones are counted together. */
+    /** Maximum number of sources tracked in one second. Further sources share one counter. */
     static final int MOST_SOURCES = 1000;
 
     private static final long MILLIS = 1000;
@@ -34,14 +31,14 @@ final class RefusalFlood {
     }
 
     /**
-     * Refusals that were not told.
+     * Denials that were not logged individually.
      *
-     * @param last of them
-     * @param count above zero
+     * @param last the most recent one
+     * @param count positive
      */
     record Dropped(Call last, long count) {}
 
-    /** Whether this one is to be told. What was dropped in the second before must have been taken by {@link #over}. */
+    /** Whether to log this denial. Call {@link #over} first to collect the previous second's dropped denials. */
     boolean admits(Call call) {
         Source source = new Source(call.caller().name(), call.remote());
         Source known = counts.containsKey(source) || counts.size() < MOST_SOURCES ? source : OTHERS;
@@ -51,7 +48,7 @@ final class RefusalFlood {
         return count.all <= MOST_A_SECOND;
     }
 
-    /** What was dropped in a second that is over by now, once. */
+    /** Returns and clears the dropped denials, if their second has ended. */
     List<Dropped> over(long nowMillis) {
         long now = Math.floorDiv(nowMillis, MILLIS);
         if (now == second) {

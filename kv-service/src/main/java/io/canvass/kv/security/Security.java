@@ -19,9 +19,9 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
 
 /**
- * The one place that says who calls and what they may do. Judges by the roles and principals that this node has applied, as they
- * stand at the moment of the question: an answer is as fresh as the state that it guards, and a write is judged once more where
- * it is applied. Whoever it does not know may do nothing. Thread-safe.
+ * Authenticates and authorizes all requests, using the roles and principals that this node has applied. A decision is
+ * therefore as fresh as the data it protects. Writes are authorized again when they are applied. Unknown callers are
+ * denied. Thread-safe.
  */
 public final class Security {
     private static final String BEARER = "bearer ";
@@ -43,17 +43,17 @@ public final class Security {
     }
 
     /**
-     * Everybody may do everything.
+     * Grants full access to every caller.
      *
-     * @param auth as this node has applied it: it can be prepared before it counts
+     * @param auth the applied roles and principals, which can be set up before authentication is enabled
      */
     public static Security off(Supplier<AuthState> auth, AuditLog audit) {
         return new Security(false, auth, AdminFile.none(), System::currentTimeMillis, audit);
     }
 
     /**
-     * @param auth as this node has applied it
-     * @param clockMillis since 1970: by it, principals expire
+     * @param auth the applied roles and principals
+     * @param clockMillis Unix time, used to expire principals
      */
     public static Security on(
             Supplier<AuthState> auth, AdminFile file, LongSupplier clockMillis, AuditLog audit) {
@@ -64,16 +64,16 @@ public final class Security {
         return on;
     }
 
-    /** Roles and principals as this node has applied them. */
+    /** The roles and principals that this node has applied. */
     public AuthState auth() {
         return auth.get();
     }
 
     /**
-     * Who shows this. A token counts before a certificate: whoever shows a wrong one is nobody, whatever else they show.
+     * Identifies the caller. A token takes precedence, so an invalid token is rejected even with a valid certificate.
      *
-     * @param authorization the header of that name
-     * @param certificates of the client, its own first
+     * @param authorization the Authorization header
+     * @param certificates the client's chain, leaf first
      */
     public Caller identify(Optional<String> authorization, List<X509Certificate> certificates) {
         if (!on) {
@@ -87,7 +87,7 @@ public final class Security {
 
     private Caller ofToken(String header) {
         if (!header.toLowerCase(Locale.ROOT).startsWith(BEARER)) {
-            return new Caller.Nobody("The header Authorization is of another scheme than Bearer.");
+            return new Caller.Nobody("The Authorization header must use the Bearer scheme.");
         }
         String token = header.substring(BEARER.length()).strip();
         Optional<Tokens.Presented> presented = Tokens.parse(token);
@@ -99,8 +99,7 @@ public final class Security {
         }
         return file.holds(token)
                 ? new Caller.FileAdmin()
-                : new Caller.Nobody("The token is not known on this node: it was never made, or is revoked, or this node has"
-                        + " not heard of it yet.");
+                : new Caller.Nobody("The token is not known on this node: it is invalid, revoked, or not yet replicated here.");
     }
 
     private Caller ofCertificate(X509Certificate certificate) {
@@ -110,15 +109,15 @@ public final class Security {
             state.ofCertificate(identity).ifPresent(principal -> found.put(principal.name(), principal));
         }
         if (found.isEmpty()) {
-            return new Caller.Nobody("The client certificate names no principal of this cluster.");
+            return new Caller.Nobody("The client certificate matches no principal of this cluster.");
         }
         return found.size() > 1
-                ? new Caller.Nobody("The client certificate is that of several principals: "
+                ? new Caller.Nobody("The client certificate matches several principals: "
                         + String.join(", ", found.keySet()) + ".")
                 : known(found.firstEntry().getValue(), Optional.empty());
     }
 
-    /** @param hash of the secret that was shown; empty: a certificate was */
+    /** @param hash the hash of the presented secret; empty for a certificate */
     private boolean accepts(Principal principal, Optional<Bytes> hash) {
         return switch (principal.credential()) {
             case Principal.Credential.Certificate _ -> hash.isEmpty();
@@ -133,7 +132,7 @@ public final class Security {
                 : new Caller.Known(principal.name(), principal.since(), hash);
     }
 
-    /** Whether the caller, as things stand now, may do that. */
+    /** Whether the caller currently has the permission. */
     public boolean may(Caller caller, Need need) {
         return switch (caller) {
             case Caller.Anybody _ -> !on;
@@ -146,14 +145,14 @@ public final class Security {
         };
     }
 
-    /** As it stands, if it is still the same and has not expired. */
+    /** Returns the current principal, unless it was replaced or has expired. */
     public Optional<Principal> principal(AuthState state, Caller.Known known) {
         return state.principal(known.principal())
                 .filter(principal -> principal.since() == known.since() && accepts(principal, known.secret()))
                 .filter(principal -> !principal.isExpired(clockMillis.getAsLong()));
     }
 
-    /** @throws DeniedException if the caller may not; that is in the audit then */
+    /** @throws DeniedException if the caller lacks the permission; the denial is audited */
     public void require(Call call, Need need) {
         if (!may(call.caller(), need)) {
             throw denied(call, Optional.of(need));
@@ -161,9 +160,9 @@ public final class Security {
     }
 
     /**
-     * That somebody calls who is known, with whatever rights.
+     * Requires an authenticated caller, with any permissions.
      *
-     * @throws DeniedException if not; that is in the audit then
+     * @throws DeniedException if the caller is not authenticated; the denial is audited
      */
     public void requireKnown(Call call) {
         boolean known = switch (call.caller()) {
@@ -182,8 +181,8 @@ public final class Security {
             case Caller.Nobody(String why) -> denied(call, Why.UNAUTHENTICATED, why);
             case Caller.Known known when principal(auth.get(), known).isEmpty() ->
                 denied(call, Why.UNAUTHENTICATED, "The principal '" + known.principal() + "' was revoked or has expired.");
-            case Caller.FileAdmin _ -> denied(call, Why.UNAUTHENTICATED, "The file of the admin's token is gone.");
-            case Caller.Anybody _ -> denied(call, Why.UNAUTHENTICATED, "Authentication is on by now.");
+            case Caller.FileAdmin _ -> denied(call, Why.UNAUTHENTICATED, "The admin token file was removed.");
+            case Caller.Anybody _ -> denied(call, Why.UNAUTHENTICATED, "Authentication is now required.");
             case Caller.Known known ->
                 denied(call, Why.FORBIDDEN, "The principal '" + known.principal() + "' lacks "
                         + need.map(Need::describe).orElse("any right") + ".");
@@ -195,22 +194,22 @@ public final class Security {
         return new DeniedException(why, what + UNDONE);
     }
 
-    /** A refusal of the current caller for what was found out only when its request was carried out. */
+    /** Denies the current request for a reason found during its execution. */
     public DeniedException forbidden(String detail) {
         return denied(current(), Why.FORBIDDEN, detail);
     }
 
-    /** That nothing is served under a rule: nobody, an admin neither, gets what nobody declared. */
+    /** Denies a path that has no access rule, even to admins. */
     public DeniedException undeclared(Call call) {
-        return denied(call, Why.FORBIDDEN, "No right is declared for this path, so nobody may use it.");
+        return denied(call, Why.FORBIDDEN, "Access is denied, because this path has no access rule.");
     }
 
-    /** Of the request that this thread answers. */
+    /** Like {@link #require}, for the current thread's request. */
     public void requireCurrent(Need need) {
         require(current(), need);
     }
 
-    /** Of the request that this thread answers; nobody's where no request is answered. */
+    /** The current thread's request. Outside a request, the call has no credentials. */
     public Call current() {
         return Call.CURRENT.isBound()
                 ? Call.CURRENT.get()
@@ -218,9 +217,9 @@ public final class Security {
     }
 
     /**
-     * A command as it is to be proposed for the current caller: apply judges it again, by the rights as they stand then.
+     * Authorizes a command and attaches the current caller, so that permissions are checked again when it is applied.
      *
-     * @throws DeniedException if the caller may not
+     * @throws DeniedException if the caller lacks a permission
      */
     public Command onBehalf(Command command) {
         if (!on) {
@@ -237,12 +236,11 @@ public final class Security {
                 : command;
     }
 
-    /** Whether nobody could come in: no principal, and no file. */
+    /** Whether all requests will be rejected, because there is no principal and no admin token file. */
     public boolean isLockedOut() {
         return on && auth.get().principals().isEmpty() && !file.isThere();
     }
 
-    /** Whether the current caller is an admin. */
     public boolean isAdmin() {
         return may(current().caller(), Need.of(Right.ADMIN));
     }

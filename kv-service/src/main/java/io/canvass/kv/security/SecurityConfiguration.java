@@ -16,7 +16,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.event.EventListener;
 
-/** Who may do what on this node, and warnings where that is everybody, or nobody. */
+/** Sets up authentication, and warns if the node is open to everyone or to no one. */
 @Configuration(proxyBeanMethods = false)
 class SecurityConfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(SecurityConfiguration.class);
@@ -30,7 +30,7 @@ class SecurityConfiguration {
     @Bean
     MeterBinder auditMeters(AuditLog audit) {
         return registry -> FunctionCounter.builder("kv.audit.dropped", audit, AuditLog::dropped)
-                .description("Refusals that the audit told together with others of the same second, and not one by one")
+                .description("Denied requests that the audit log combined instead of logging them individually")
                 .register(registry);
     }
 
@@ -47,7 +47,7 @@ class SecurityConfiguration {
                     "kv.security.admin-token-file",
                     file,
                     String.valueOf(e.getMessage()),
-                    "write a token there, as 'openssl rand -base64 32' makes one, or leave the setting out");
+                    "write a token to the file (for example with 'openssl rand -base64 32'), or remove the setting");
         }
     }
 
@@ -63,19 +63,19 @@ class SecurityConfiguration {
         return new Warnings(exposure, security);
     }
 
-    /** Told once, when the node is up. */
+    /** Logged once, after startup. */
     record Warnings(Exposure exposure, Security security) {
         @EventListener(ApplicationReadyEvent.class)
         void warn() {
             if (exposure.isOpenToStrangers()) {
-                LOG.warn("Everybody who reaches this node may do everything: it listens on {} without authentication, as"
-                        + " kv.security.insecure=true says.", String.join(" and ", exposure.listensBeyond()));
+                LOG.warn("Anyone who can reach this node has full access: it listens on {} without authentication"
+                        + " (kv.security.insecure=true).", String.join(" and ", exposure.listensBeyond()));
             } else if (!exposure.authentication()) {
-                LOG.info("Authentication is off: everybody on this machine may do everything, nobody else can reach this node's HTTP");
+                LOG.info("Authentication is off: all local users have full access. Other machines cannot reach the HTTP API");
             }
             if (security.isLockedOut()) {
-                LOG.warn("All requests will be rejected: authentication is on, this node knows no token or certificate, and there is"
-                        + " no file with the token of an admin (kv.security.admin-token-file).");
+                LOG.warn("All requests will be rejected: authentication is on, but this node has no token,"
+                        + " certificate or admin token file (kv.security.admin-token-file).");
             }
         }
     }

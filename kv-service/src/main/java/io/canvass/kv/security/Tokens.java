@@ -10,12 +10,11 @@ import java.util.Optional;
 import io.canvass.raft.core.Bytes;
 
 /**
- * How tokens look: {@code cvt_}, the principal's name, a dot, and 256 random bits in base64url. The name is no secret: it says
- * which hash to compare with. The bits are as good as a key, so that one round of SHA-256 hides them (no password is ever
- * hashed here).
+ * The token format: {@code cvt_}, the principal's name, a dot, and 256 random bits in base64url. The name is public and
+ * selects the stored hash. One round of SHA-256 is enough, because the secret is random and never a password.
  */
 public final class Tokens {
-    /** Known to scanners that look for secrets in the wrong places. */
+    /** Lets secret scanners recognize a leaked token. */
     public static final String PREFIX = "cvt_";
 
     static final int SECRET_BYTES = 32;
@@ -24,8 +23,8 @@ public final class Tokens {
     private Tokens() {}
 
     /**
-     * @param text whole, to be shown once and kept nowhere
-     * @param sha256 of the secret, to be stored
+     * @param text the complete token, which is returned once and never stored
+     * @param sha256 the hash of the secret, which is stored
      */
     public record Minted(String text, Bytes sha256) {
         @Override
@@ -34,7 +33,6 @@ public final class Tokens {
         }
     }
 
-    /** A new one. */
     public static Minted mint(String principal, SecureRandom random) {
         byte[] bits = new byte[SECRET_BYTES];
         random.nextBytes(bits);
@@ -42,7 +40,7 @@ public final class Tokens {
         return new Minted(PREFIX + principal + "." + secret, sha256(secret));
     }
 
-    /** @param secret never told in an error or a log */
+    /** @param secret must never appear in an error or a log */
     record Presented(String principal, String secret) {
         @Override
         public String toString() {
@@ -54,7 +52,7 @@ public final class Tokens {
         }
     }
 
-    /** What a text of the right form says; empty for any other. */
+    /** Returns empty if the text is malformed. */
     static Optional<Presented> parse(String text) {
         int dot = text.length() - SECRET_CHARACTERS - 1;
         if (!text.startsWith(PREFIX) || dot <= PREFIX.length() || text.charAt(dot) != '.') {

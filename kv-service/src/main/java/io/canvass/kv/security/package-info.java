@@ -1,6 +1,6 @@
 /**
- * Who calls, and what they may do: tokens, certificates, rights, the audit. Knows the store, where roles and principals are, and
- * nothing of how requests come in; a new way in asks {@link io.canvass.kv.security.Security} and nobody else.
+ * Authentication, authorization and auditing. This package reads roles and principals from the store and is independent
+ * of the transport. Every entry point must check access through {@link io.canvass.kv.security.Security}.
  */
 @NullMarked
 package io.canvass.kv.security;

@@ -18,8 +18,8 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
 
 /**
- * Knows when the certificates of this node end, and says so in time: a metric, and a warning 30 and 7 days before. A probe does not
- * look at them: no restart makes a certificate new.
+ * Tracks certificate expiry with a metric, and logs warnings 30 and 7 days ahead. Health probes ignore expiry, because
+ * a restart does not renew a certificate.
  */
 final class CertificateWatch implements MeterBinder, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CertificateWatch.class);
@@ -35,10 +35,10 @@ final class CertificateWatch implements MeterBinder, AutoCloseable {
     private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
             1, task -> Thread.ofPlatform().name("kv-certificates").daemon(true).unstarted(task));
 
-    /** @param days so many, 30, 7 or 0, were said to be left of a certificate with this end */
+    /** @param days the last threshold (30, 7 or 0) logged for the certificate with this expiry time */
     private record Warned(Instant end, long days) {}
 
-    /** @param names of bundles that are in use */
+    /** @param names the bundles in use */
     CertificateWatch(Set<String> names, SslBundles bundles, Clock clock) {
         this.names = Set.copyOf(names);
         this.clock = clock;
@@ -55,7 +55,7 @@ final class CertificateWatch implements MeterBinder, AutoCloseable {
         try {
             ends.put(name, NodeCertificate.of(bundle).end());
         } catch (RuntimeException e) {
-            LOG.warn("When the certificate of the bundle {} ends cannot be told: {}", name, e.getMessage());
+            LOG.warn("Cannot read the expiry time of the certificate in bundle {}: {}", name, e.getMessage());
         }
     }
 
@@ -63,7 +63,7 @@ final class CertificateWatch implements MeterBinder, AutoCloseable {
         var _ = executor.scheduleWithFixedDelay(this::look, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Warns once of each certificate at each of the marks. */
+    /** Warns once per certificate and threshold. */
     void look() {
         ends.forEach((name, end) -> {
             Duration left = Duration.between(clock.instant(), end);
@@ -74,15 +74,15 @@ final class CertificateWatch implements MeterBinder, AutoCloseable {
             Warned now = new Warned(end, mark);
             if (!now.equals(warned.put(name, now))) {
                 if (left.isNegative()) {
-                    LOG.error("The certificate of the bundle {} ended {}: new connections with it fail. Replace its files.", name, end);
+                    LOG.error("The certificate in bundle {} expired at {}, so new connections fail. Replace its files.", name, end);
                 } else {
-                    LOG.warn("The certificate of the bundle {} ends {}, in {} days. Replace its files before.", name, end, left.toDays());
+                    LOG.warn("The certificate in bundle {} expires at {}, in {} days. Replace its files before then.", name, end, left.toDays());
                 }
             }
         });
     }
 
-    /** Negative if it is over. */
+    /** Negative after expiry. */
     double daysLeft(String name) {
         Instant end = ends.get(name);
         return end == null ? Double.NaN : Duration.between(clock.instant(), end).toSeconds() / SECONDS_OF_A_DAY;
@@ -94,7 +94,7 @@ final class CertificateWatch implements MeterBinder, AutoCloseable {
             Gauge.builder("kv.tls.certificate.expiry", this, watch -> watch.daysLeft(name))
                     .tag("bundle", name)
                     .baseUnit("days")
-                    .description("Time until the first certificate of the bundle's chain ends; negative if it has")
+                    .description("Time until the earliest expiry in the bundle's certificate chain; negative after expiry")
                     .register(registry);
         }
     }

@@ -10,8 +10,8 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Bundles that are judged before they are taken anew: Tomcat would take a key that is not the certificate's, and refuse every connection
- * from then on. That of the peers is judged further where it is used ({@link PeerBundle}).
+ * Validates SSL bundles before a reload. Tomcat would accept a key that does not match the certificate, and then fail
+ * every connection. {@link PeerBundle} makes further checks on the peer bundle.
  */
 final class CheckedBundles extends DefaultSslBundleRegistry {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedBundles.class);
@@ -20,41 +20,41 @@ final class CheckedBundles extends DefaultSslBundleRegistry {
     private final String ofPeers;
 
     /**
-     * @param ofClients the name of the HTTP port's; empty for none
-     * @param ofPeers the name of the peer port's; empty for none
+     * @param ofClients the name of the HTTP port's bundle, or empty
+     * @param ofPeers the name of the peer port's bundle, or empty
      */
     CheckedBundles(String ofClients, String ofPeers) {
         this.ofClients = ofClients;
         this.ofPeers = ofPeers;
     }
 
-    /** Where it will not do, the last good one stays, and that is logged. */
+    /** If the new bundle is invalid, logs the problem and keeps the previous one. */
     @Override
     public void updateBundle(String name, SslBundle next) {
         boolean shownToClients = name.equals(ofClients);
         if (shownToClients || name.equals(ofPeers)) {
             Optional<String> problem = problem(name, next, shownToClients);
             if (problem.isPresent()) {
-                LOG.error("The bundle {} was changed, and {}. This node goes on with what it was before; correct the files, which are"
-                        + " read again then.", name, problem.get());
+                LOG.error("The bundle {} was changed, but {}. The previous certificate stays in use. Correct the"
+                        + " files to trigger another reload.", name, problem.get());
                 return;
             }
         }
         super.updateBundle(name, next);
         if (shownToClients) {
-            LOG.info("New connections of clients are shown the certificate that the bundle {} has now, which ends {}",
+            LOG.info("New client connections use the reloaded certificate of bundle {}, which expires at {}",
                     name, NodeCertificate.of(next).end());
         }
     }
 
     private Optional<String> problem(String name, SslBundle next, boolean shownToClients) {
         try {
-            // The other file of it: whose certificates count.
+            // Check that the trust store is readable too.
             next.getStores().getTrustStore();
             return Replacement.problem(getBundle(name), next, Instant.now());
         } catch (RuntimeException e) {
             if (!shownToClients) {
-                // PeerBundle says so.
+                // PeerBundle reports this problem.
                 return Optional.empty();
             }
             return Optional.of(e instanceof IllegalArgumentException ? String.valueOf(e.getMessage()) : unreadable(e));

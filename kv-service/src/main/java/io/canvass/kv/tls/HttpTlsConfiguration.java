@@ -7,12 +7,12 @@ import org.springframework.boot.ssl.DefaultSslBundleRegistry;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The bundles of this node in place of Boot's own registry, which hands on whatever the files hold. */
+/** Replaces Spring Boot's bundle registry, which reloads files without validating them. */
 @Configuration(proxyBeanMethods = false)
 public class HttpTlsConfiguration {
     /**
-     * @param ofClients of the HTTP API, empty for none
-     * @param ofPeers of the connections between nodes, empty for none
+     * @param ofClients the name of the HTTP port's bundle, or empty
+     * @param ofPeers the name of the peer port's bundle, or empty
      */
     @Bean
     DefaultSslBundleRegistry sslBundleRegistry(

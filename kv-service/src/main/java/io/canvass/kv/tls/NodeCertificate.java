@@ -19,9 +19,9 @@ import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslStoreBundle;
 
 /**
- * The certificate that a bundle shows to others, with those behind it. Immutable.
+ * The certificate chain of a bundle. Immutable.
  *
- * @param chain this node's own first; at least one
+ * @param chain not empty; this node's certificate comes first
  */
 record NodeCertificate(List<X509Certificate> chain) {
     private static final byte[] PROBE = {1, 2, 3, 4};
@@ -31,14 +31,15 @@ record NodeCertificate(List<X509Certificate> chain) {
     }
 
     /**
-     * @throws IllegalArgumentException if the bundle shows none, or one that its key does not fit: a clause that says so
-     * @throws RuntimeException if its files cannot be read; by Boot
+     * @throws IllegalArgumentException if the certificate is missing or does not match the key; the message is part of
+     *     a sentence
+     * @throws RuntimeException if Spring Boot cannot read the files
      */
     static NodeCertificate of(SslBundle bundle) {
         SslStoreBundle stores = bundle.getStores();
         KeyStore store = stores.getKeyStore();
         if (store == null) {
-            throw new IllegalArgumentException("it has no key store, so that there is no certificate to show");
+            throw new IllegalArgumentException("it has no key store, and therefore no certificate");
         }
         try {
             return of(store, bundle.getKey().getAlias(), password(bundle));
@@ -80,7 +81,7 @@ record NodeCertificate(List<X509Certificate> chain) {
         return chain;
     }
 
-    /** Of two files, one may be new and the other still old: nobody could be reached with that. */
+    /** During a rotation, one of the two files can be new while the other is still old. */
     private static void requireFits(Key key, X509Certificate certificate) throws GeneralSecurityException {
         if (!(key instanceof PrivateKey secret)) {
             return;
@@ -107,7 +108,7 @@ record NodeCertificate(List<X509Certificate> chain) {
             fits = false;
         }
         if (!fits) {
-            throw new IllegalArgumentException("its private key is not the one of its certificate ("
+            throw new IllegalArgumentException("its private key does not match its certificate ("
                     + certificate.getSubjectX500Principal().getName() + ")");
         }
     }
@@ -116,7 +117,7 @@ record NodeCertificate(List<X509Certificate> chain) {
         return chain.getFirst();
     }
 
-    /** When the last of the chain begins. */
+    /** The latest start of validity in the chain. */
     Instant begin() {
         return chain.stream()
                 .map(certificate -> certificate.getNotBefore().toInstant())
@@ -124,7 +125,7 @@ record NodeCertificate(List<X509Certificate> chain) {
                 .orElseThrow();
     }
 
-    /** When the first of the chain ends. */
+    /** The earliest expiry in the chain. */
     Instant end() {
         return chain.stream()
                 .map(certificate -> certificate.getNotAfter().toInstant())

@@ -17,8 +17,8 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.boot.ssl.SslOptions;
 
 /**
- * TLS between nodes as a bundle of Spring's has it, and as it has it next: what is reloaded is judged as at the start, and where it
- * will not do, the last good one stays.
+ * Configures peer TLS from a Spring SSL bundle. A reloaded bundle gets the same checks as at startup. If it fails them,
+ * the previous one stays in use.
  */
 final class PeerBundle {
     static final String BUNDLE = "kv.peer.tls.bundle";
@@ -35,7 +35,7 @@ final class PeerBundle {
         this.identity = identity;
     }
 
-    /** @throws InvalidSettingException if nothing can be made of it */
+    /** @throws InvalidSettingException if the bundle or an identity pattern is invalid */
     static PeerTls open(String nodeId, KvProperties.Tls settings, SslBundles bundles) {
         PeerBundle bundle = new PeerBundle(nodeId, settings.bundle(), identity(settings.identity()));
         PeerTls tls = new PeerTls(settings.mode(), bundle.identity, bundle.first(bundles));
@@ -49,7 +49,7 @@ final class PeerBundle {
         } catch (IllegalArgumentException e) {
             throw new InvalidSettingException(
                     IDENTITY, String.join(",", forms), String.valueOf(e.getMessage()),
-                    "write for example " + PeerIdentity.DEFAULT_FORM + " or dns:{id}.kv.example.net");
+                    "use a pattern such as " + PeerIdentity.DEFAULT_FORM + " or dns:{id}.kv.example.net");
         }
     }
 
@@ -57,7 +57,7 @@ final class PeerBundle {
         try {
             return material(bundles.getBundle(name));
         } catch (NoSuchSslBundleException e) {
-            throw refused("there is no such bundle: name one of spring.ssl.bundle.pem or .jks", e);
+            throw refused("there is no such bundle under spring.ssl.bundle.pem or spring.ssl.bundle.jks", e);
         } catch (IllegalArgumentException e) {
             throw refused(String.valueOf(e.getMessage()), e);
         } catch (RuntimeException e) {
@@ -67,7 +67,7 @@ final class PeerBundle {
 
     private InvalidSettingException refused(String problem, RuntimeException cause) {
         InvalidSettingException refused = new InvalidSettingException(
-                BUNDLE, name, problem, "correct spring.ssl.bundle, or what its files hold (docs/tls.md); the node was not started");
+                BUNDLE, name, problem, "correct spring.ssl.bundle or its files. The node was not started");
         refused.addSuppressed(cause);
         return refused;
     }
@@ -75,29 +75,30 @@ final class PeerBundle {
     private void reload(PeerTls tls, SslBundle next) {
         try {
             tls.update(material(next));
-            LOG.info("New connections between nodes are made with the certificate that the bundle {} has now, which ends {}",
+            LOG.info("New connections between nodes use the reloaded certificate of bundle {}, which expires at {}",
                     name, NodeCertificate.of(next).end());
         } catch (RuntimeException e) {
-            LOG.error("The bundle {} was changed, and {}. This node goes on with what it was before; correct the files, which are read"
-                    + " again then.", name, e instanceof IllegalArgumentException ? e.getMessage() : innermost(e));
+            LOG.error("The bundle {} was changed, but {}. The previous certificate stays in use. Correct the files to"
+                    + " trigger another reload.", name, e instanceof IllegalArgumentException ? e.getMessage() : innermost(e));
         }
     }
 
-    /** @throws IllegalArgumentException if it will not do: a clause that says so */
+    /** @throws IllegalArgumentException if the bundle is unusable; the message is part of a sentence */
     private PeerTls.Material material(SslBundle bundle) {
         NodeCertificate certificate = NodeCertificate.of(bundle);
         Set<String> ids = identity.nodeIds(certificate.own());
         if (!ids.contains(nodeId)) {
-            throw new IllegalArgumentException("its certificate (" + certificate.own().getSubjectX500Principal().getName()
-                    + ") names " + (ids.isEmpty() ? "no node" : String.join(", ", ids)) + " by the form " + identity
+            throw new IllegalArgumentException("its certificate ("
+                    + certificate.own().getSubjectX500Principal().getName() + ") names "
+                    + (ids.isEmpty() ? "no node" : String.join(", ", ids)) + " under the pattern " + identity
                     + ", and this node is " + nodeId);
         }
         if (bundle.getStores().getTrustStore() == null) {
-            // The JVM's own would be taken: whoever has a certificate of any public CA would be a peer.
-            throw new IllegalArgumentException("it has no trust store, so that nothing says whose certificates count");
+            // The JVM's default trust store would accept a certificate from any public CA as a peer.
+            throw new IllegalArgumentException("it has no trust store to verify peers with");
         }
         if (certificate.end().isBefore(Instant.now())) {
-            LOG.error("The certificate for peers ended {}: no other node takes this one until its files are replaced",
+            LOG.error("The peer certificate expired at {}. Other nodes will reject this node until the certificate is replaced",
                     certificate.end());
         }
         SslOptions options = bundle.getOptions();

@@ -12,19 +12,19 @@ import javax.net.ssl.X509TrustManager;
 import org.springframework.boot.ssl.SslBundle;
 
 /**
- * Whether a certificate may take the place of the one in use. A valid one is not given up for one that nobody would accept: that
- * would cut off all new connections, while a restart is not due.
+ * Decides whether a new certificate may replace the current one. Replacing a valid certificate with an invalid one
+ * would break all new connections.
  */
 final class Replacement {
-    /** The clock of the authority can be ahead of this one. */
+    /** The CA's clock can be ahead of this node's clock. */
     private static final Duration TOLERANCE = Duration.ofMinutes(5);
 
     private Replacement() {}
 
     /**
-     * Why it may not, as a clause; empty if it may.
+     * Returns why the replacement is rejected, as part of a sentence, or empty if it is allowed.
      *
-     * @throws RuntimeException if the next one cannot be read
+     * @throws RuntimeException if the new bundle cannot be read
      */
     static Optional<String> problem(SslBundle current, SslBundle next, Instant now) {
         NodeCertificate offered = NodeCertificate.of(next);
@@ -45,14 +45,15 @@ final class Replacement {
         String name = offered.own().getSubjectX500Principal().getName();
         String instead = "; the one in use is valid until " + used.end();
         if (offered.end().isBefore(now)) {
-            return Optional.of("its certificate (" + name + ") ended " + offered.end() + instead);
+            return Optional.of("its certificate (" + name + ") expired at " + offered.end() + instead);
         }
         if (!isValid(offered, now)) {
             return Optional.of("its certificate (" + name + ") is not valid before " + offered.begin() + instead);
         }
         if (isTrusted(current, used) && !isTrusted(next, offered)) {
             return Optional.of("its certificate (" + name + ", issued by "
-                    + offered.own().getIssuerX500Principal().getName() + ") is of no CA in its own trust store" + instead);
+                    + offered.own().getIssuerX500Principal().getName() + ") is not signed by a CA in its trust store"
+                    + instead);
         }
         return Optional.empty();
     }
@@ -61,7 +62,10 @@ final class Replacement {
         return !certificate.end().isBefore(now) && !certificate.begin().isAfter(now.plus(TOLERANCE));
     }
 
-    /** False also where the bundle says nothing of whom to trust, or trusts clients of another CA: then nothing is compared. */
+    /**
+     * Also false if the bundle has no trust store, or trusts only a separate client CA. The caller then skips the
+     * issuer check.
+     */
     private static boolean isTrusted(SslBundle bundle, NodeCertificate certificate) {
         if (bundle.getStores().getTrustStore() == null) {
             return false;

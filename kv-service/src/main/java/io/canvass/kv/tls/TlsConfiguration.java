@@ -12,7 +12,7 @@ import org.springframework.boot.ssl.SslBundles;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** TLS of this node, by the bundles that the settings name. */
+/** Sets up TLS from the configured bundles. */
 @Configuration(proxyBeanMethods = false)
 public class TlsConfiguration {
     @Bean
@@ -21,7 +21,7 @@ public class TlsConfiguration {
         return tls.isOn() ? PeerBundle.open(plan.nodeId(), tls, bundles) : PeerSecurity.plain();
     }
 
-    /** @param ofClients of the HTTP API, empty for none */
+    /** @param ofClients the name of the HTTP port's bundle, or empty */
     @Bean(initMethod = "start", destroyMethod = "close")
     CertificateWatch certificateWatch(
             KvProperties properties, @Value("${server.ssl.bundle:}") String ofClients, SslBundles bundles, PeerSecurity checked) {

@@ -1,4 +1,4 @@
-/** Certificates of this node: what its peers and clients are shown, when that changes, and when it ends. */
+/** Loading, reloading and expiry monitoring of this node's certificates. */
 @NullMarked
 package io.canvass.kv.tls;
 

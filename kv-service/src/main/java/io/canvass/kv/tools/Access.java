@@ -8,13 +8,13 @@ import java.util.Optional;
 import javax.net.ssl.SSLContext;
 
 /**
- * With what nodes are spoken to. Immutable.
+ * The TLS context and token for connecting to nodes. Immutable.
  *
- * @param tls empty: as the JVM does it, which trusts public CAs and shows no certificate
- * @param token of the API; empty: none is sent
+ * @param tls empty for the JVM's default, which trusts public CAs and sends no client certificate
+ * @param token the API token, if any
  */
 record Access(Optional<SSLContext> tls, Optional<String> token) {
-    /** Whom the JVM trusts, and nothing to show. */
+    /** Uses the JVM's trust store and no credentials. */
     static Access plain() {
         return new Access(Optional.empty(), Optional.empty());
     }
@@ -25,14 +25,14 @@ record Access(Optional<SSLContext> tls, Optional<String> token) {
         return builder;
     }
 
-    /** @throws ToolException if the host cannot be found */
+    /** @throws ToolException if the host cannot be resolved */
     HttpRequest.Builder request(URI uri) {
         HttpRequest.Builder request = HttpRequest.newBuilder(NodeUrls.forClient(uri));
         token.ifPresent(secret -> request.header("Authorization", "Bearer " + secret));
         return request;
     }
 
-    /** A secret is not printed. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return "Access[tls=" + tls.isPresent() + ", token=" + token.isPresent() + "]";

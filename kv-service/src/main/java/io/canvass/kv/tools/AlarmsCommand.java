@@ -12,11 +12,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/** {@code kvctl alarms}. */
 @Command(
         name = "alarms",
-        description = "Shows what the members would have an operator look at. Exit status 0 if there is nothing and all of them"
-                + " answered, else 1.")
+        description = "Show the alarms of all members. Exit status 0 if all members respond and have no alarms, otherwise 1.")
 final class AlarmsCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
@@ -24,7 +22,7 @@ final class AlarmsCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Option(names = "--disarm", description = "Says that it was seen: what is only remembered is forgotten. What is still so stays.")
+    @Option(names = "--disarm", description = "Clear alarms about past events. Alarms about ongoing conditions remain.")
     private boolean disarm;
 
     @Override
@@ -52,7 +50,7 @@ final class AlarmsCommand implements Callable<Integer> {
             out.println(line(alarm));
         }
         for (JsonNode member : json.path("silent")) {
-            out.println(MemberTable.text(member, "node") + " did not say: " + MemberTable.text(member, "detail"));
+            out.println(MemberTable.text(member, "node") + " did not respond: " + MemberTable.text(member, "detail"));
         }
         if (json.path("alarms").isEmpty() && json.path("silent").isEmpty()) {
             out.println("No alarms.");

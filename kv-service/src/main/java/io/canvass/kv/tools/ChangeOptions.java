@@ -2,14 +2,14 @@ package io.canvass.kv.tools;
 
 import picocli.CommandLine.Option;
 
-/** What all changes of the members take. */
+/** Options shared by all membership changes. */
 final class ChangeOptions {
-    @Option(names = "--dry-run", description = "Asks whether it could be done, and changes nothing.")
+    @Option(names = "--dry-run", description = "Check whether the change is possible, without making it.")
     private boolean dryRun;
 
     @Option(
             names = "--force",
-            description = "Even though too few voters would be left that answer. The cluster may then stand still.")
+            description = "Proceed even if too few reachable voters would remain. The cluster may become unavailable.")
     private boolean force;
 
     boolean dryRun() {

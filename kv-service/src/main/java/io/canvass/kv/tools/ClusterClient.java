@@ -18,13 +18,13 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Speaks to one node; whatever is not a success becomes the sentence that the node gave. Repeats nothing. */
+/** Sends requests to one node, without retries. Reports a failure with the node's error message. */
 final class ClusterClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int UNAUTHENTICATED = 401;
-    /** The node speaks of a header, which is not what is typed here. */
+    /** The node's message mentions an HTTP header, but kvctl users need the options. */
     private static final String SHOW_A_TOKEN =
-            " --token-file names a file with a token, or KVCTL_TOKEN holds one; --cert and --key show a certificate.";
+            " Pass a token with --token-file or KVCTL_TOKEN, or a certificate with --cert and --key.";
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private final String root;
@@ -32,7 +32,7 @@ final class ClusterClient implements AutoCloseable {
     private final Access access;
     private final HttpClient http;
 
-    /** @param url of the node, with or without a slash at its end */
+    /** @param url the node's base URL, with or without a trailing slash */
     ClusterClient(URI url, Duration timeout, Access access) {
         this.access = access;
         String text = url.toString();
@@ -44,24 +44,24 @@ final class ClusterClient implements AutoCloseable {
                 .build();
     }
 
-    /** @param status 200 to 299 where it was not asked for otherwise */
+    /** @param status 2xx, except in the result of {@link ClusterClient#look} */
     record Answer(int status, String text, JsonNode json) {}
 
-    /** @throws ToolException for anything but a success */
+    /** @throws ToolException if the request fails */
     Answer get(String path) {
         return requireSuccess(send(request(path).GET(), ExitStatus.UNAVAILABLE));
     }
 
-    /** As the node answered, whatever it did. */
+    /** Like {@link #get}, but also returns error responses. */
     Answer look(String path) {
         return send(request(path).GET(), ExitStatus.UNAVAILABLE);
     }
 
     /**
-     * Asks for a change.
+     * Sends a request that changes the cluster.
      *
-     * @param members of the body; none for no body
-     * @throws ToolException for anything but a success, with {@link ExitStatus#UNKNOWN} if the change may have happened
+     * @param members the JSON fields of the body; empty for no body
+     * @throws ToolException if the request fails, with {@link ExitStatus#UNKNOWN} if the change may have been applied
      */
     Answer change(String method, String path, Map<String, String> members) {
         HttpRequest.Builder request = request(path);
@@ -74,7 +74,7 @@ final class ClusterClient implements AutoCloseable {
         return requireSuccess(send(request, ExitStatus.UNKNOWN));
     }
 
-    /** As one segment of a path. */
+    /** Encodes the text as one path segment. */
     static String segment(String text) {
         return URLEncoder.encode(text, StandardCharsets.UTF_8).replace("+", "%20");
     }
@@ -88,7 +88,7 @@ final class ClusterClient implements AutoCloseable {
         return access.request(URI.create(root + path));
     }
 
-    /** @param lost the exit status if the request may have arrived, and no answer came */
+    /** @param lost the exit status to use if the request may have arrived but got no response */
     private Answer send(HttpRequest.Builder request, int lost) {
         try {
             HttpResponse<String> response = http.send(
@@ -97,20 +97,23 @@ final class ClusterClient implements AutoCloseable {
             return new Answer(response.statusCode(), response.body(), parsed(response.body()));
         } catch (ConnectException | HttpConnectTimeoutException e) {
             throw new ToolException(
-                    ExitStatus.UNAVAILABLE, "No node answers at " + root + ". Nothing was done. Is it running? --url or KVCTL_URL names another.");
+                    ExitStatus.UNAVAILABLE, "No node answers at " + root + ". Nothing was done. Check that it is"
+                            + " running, or choose another with --url or KVCTL_URL.");
         } catch (SSLException e) {
-            throw new ToolException(ExitStatus.UNAVAILABLE, "No secure connection to " + root + " (" + e.getMessage() + ")."
-                    + " Nothing was done. --ca names the CA of the nodes' certificates, --cert and --key what they ask for.");
+            throw new ToolException(ExitStatus.UNAVAILABLE, "No secure connection to " + root + " ("
+                    + e.getMessage() + "). Nothing was done. Set the nodes' CA with --ca and, if required, a client"
+                    + " certificate with --cert and --key.");
         } catch (IOException e) {
-            throw new ToolException(lost, "The node at " + root + " gave no answer (" + e + ")."
-                    + (lost == ExitStatus.UNKNOWN ? " It may have been done, or may still be: 'kvctl status' shows it." : ""));
+            throw new ToolException(lost, "The node at " + root + " did not respond (" + e + ")."
+                    + (lost == ExitStatus.UNKNOWN ? " The change may have been applied, or may be applied later."
+                            + " Check with 'kvctl status'." : ""));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new ToolException(lost, "Interrupted while the node at " + root + " was asked.");
+            throw new ToolException(lost, "Interrupted while waiting for the node at " + root + ".");
         }
     }
 
-    /** Who asked for a change and was told that its outcome is unknown must be told otherwise than who was refused. */
+    /** An unknown outcome and a rejection get different exit statuses. */
     private static Answer requireSuccess(Answer answer) {
         if (answer.status() >= 200 && answer.status() < 300) {
             return answer;
@@ -124,7 +127,7 @@ final class ClusterClient implements AutoCloseable {
                 ? ExitStatus.UNKNOWN
                 : answer.status() == 503 || answer.status() == 429 ? ExitStatus.UNAVAILABLE : ExitStatus.REFUSED;
         if (detail.isEmpty()) {
-            return new ToolException(exit, "The node answered " + answer.status() + ", which is not what Canvass answers.");
+            return new ToolException(exit, "The server returned status " + answer.status() + ", but not a Canvass response.");
         }
         return new ToolException(exit, answer.status() == UNAUTHENTICATED ? detail + SHOW_A_TOKEN : detail);
     }

@@ -6,10 +6,10 @@ import java.time.Duration;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What all commands to a running cluster take. */
+/** Options shared by all commands that connect to a running cluster. */
 final class ClusterOptions {
-    /** Not picocli's mixin of the same: its {@code --version} would be each command's. */
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this.")
+    /** Not picocli's standard help mixin, which would add {@code --version} to every command. */
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
 
     @Option(
@@ -19,14 +19,14 @@ final class ClusterOptions {
             description = "Any node of the cluster. Default: KVCTL_URL, or ${DEFAULT-VALUE}.")
     private URI url = URI.create("");
 
-    @Option(names = "--json", description = "Prints what the node answered, as it is.")
+    @Option(names = "--json", description = "Print the node's raw JSON response.")
     private boolean json;
 
     @Option(
             names = "--timeout",
             paramLabel = "SECONDS",
             defaultValue = "30",
-            description = "Most time to wait for an answer. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum time to wait for a response. Default: ${DEFAULT-VALUE}.")
     private int timeoutSeconds;
 
     @Mixin
@@ -36,11 +36,11 @@ final class ClusterOptions {
         return json;
     }
 
-    /** @throws ToolException if the options make no sense */
+    /** @throws ToolException if an option is invalid */
     ClusterClient client() {
         NodeUrls.require(url);
         if (timeoutSeconds < 1) {
-            throw new ToolException(ExitStatus.USAGE, "--timeout is at least 1, not " + timeoutSeconds + ".");
+            throw new ToolException(ExitStatus.USAGE, "--timeout must be at least 1, not " + timeoutSeconds + ".");
         }
         return new ClusterClient(url, Duration.ofSeconds(timeoutSeconds), access.access());
     }

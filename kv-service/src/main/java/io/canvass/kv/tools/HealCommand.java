@@ -23,39 +23,42 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** Sets a damaged state aside, so that the node builds it anew. */
 @Command(
         name = "heal",
         mixinStandardHelpOptions = true,
         description = {
-            "Sets the damaged state of a node that does not run aside, so that its next start builds it anew: from its own log"
-                    + " if that still holds everything, else by a copy from a peer.",
-            "Log, epoch and vote stay. If they are damaged themselves, nothing is done: such a node cannot keep what it has"
-                    + " promised, and has to be replaced as one that lost its disk."
+            "Move a damaged state directory aside (node stopped). The next start rebuilds it from the log if the log"
+                    + " is complete, otherwise from a peer.",
+            "The log, epoch and vote are kept. If they are damaged too, the command changes nothing. In that case,"
+                    + " replace the node as if it had lost its disk."
         })
 final class HealCommand implements Callable<Integer> {
+    private static final String REPLACE = " To replace it, first check that the other voters form a healthy majority."
+            + " Then move the whole data directory aside, start the node, and run 'kvctl member replace'.";
+
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
 
     @Spec
     @SuppressWarnings("NullAway.Init")
     private CommandSpec spec;
 
-    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "kv.data-dir of the node")
+    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's kv.data-dir.")
     @SuppressWarnings("NullAway.Init")
     private Path dataDir;
 
-    @Option(names = "--dry-run", description = "Only say what would be done")
+    @Option(names = "--dry-run", description = "Show what would be done, without doing it.")
     private boolean dryRun;
 
-    /** The log stays locked until all is done: no supervisor can start the node in between. */
+    /** Holds the log's lock throughout, so that a supervisor cannot start the node in between. */
     @Override
     public Integer call() {
         Path data = dataDir.toAbsolutePath().normalize();
         try {
             return RocksRaftStore.inspect(data.resolve(KvProperties.RAFT), log -> heal(data, log));
         } catch (StorageException e) {
-            throw new ToolException(ExitStatus.REFUSED, e.getMessage() + " Nothing was changed by kvctl heal, which mends a state"
-                    + " and not a log: see docs/runbooks/corrupt-replica.md.");
+            throw new ToolException(ExitStatus.REFUSED, e.getMessage() + " Nothing was changed: kvctl heal repairs"
+                    + " the state, not the log. If the log is damaged, the node must be replaced."
+                    + REPLACE);
         }
     }
 
@@ -63,12 +66,11 @@ final class HealCommand implements Callable<Integer> {
         PrintWriter out = spec.commandLine().getOut();
         boolean fromPeer = log.begin().index() > 0;
         if (fromPeer && log.installing() != null) {
-            throw new ToolException(ExitStatus.REFUSED, "A snapshot was about to be installed in " + data
-                    + ", so that it is not sure which state its log goes with. Nothing was changed. Replace this node as one that"
-                    + " lost its disk (docs/runbooks/lost-disk.md).");
+            throw new ToolException(ExitStatus.REFUSED, "A snapshot installation in " + data + " was interrupted, so"
+                    + " the log may not match the state. Nothing was changed. The node must be replaced." + REPLACE);
         }
-        out.println("The log of " + log.identity().nodeId() + " is sound: after index " + log.begin().index() + " up to "
-                + log.end().index() + ", epoch " + log.state().epoch() + ".");
+        out.println("The log of " + log.identity().nodeId() + " is intact: after index " + log.begin().index()
+                + " up to " + log.end().index() + ", epoch " + log.state().epoch() + ".");
         Path state = data.resolve(KvProperties.STATE);
         Path aside = data.resolve(KvProperties.STATE + ".damaged-" + NAME.format(Instant.now()));
         if (dryRun) {
@@ -77,31 +79,34 @@ final class HealCommand implements Callable<Integer> {
         }
         setAside(data, state, aside, fromPeer, out);
         out.println(fromPeer
-                ? "Start the node: it fetches the state from a peer, while at least one runs."
-                : "Start the node: it builds the state from its log, as far as that is committed.");
+                ? "Start the node: it fetches the state from a peer. At least one peer must be running."
+                : "Start the node: it builds the state from its log, up to the commit index.");
         return ExitStatus.DONE;
     }
 
-    /** Moved first: a crash before the request is written leaves a node that refuses to start, and this to be run again. */
+    /**
+     * Moves the state before it writes the marker. After a crash in between, the node refuses to start until heal is
+     * run again.
+     */
     private static void setAside(Path data, Path state, Path aside, boolean fromPeer, PrintWriter out) {
         try {
             if (Files.exists(state, LinkOption.NOFOLLOW_LINKS)) {
                 Files.move(state, aside, StandardCopyOption.ATOMIC_MOVE);
                 sync(data);
-                out.println(state + " was moved to " + aside + "; remove it when nobody needs it for analysis.");
+                out.println(state + " was moved to " + aside + ". Delete it when you no longer need it for analysis.");
             } else {
                 out.println("There is no " + state + ".");
             }
             if (fromPeer) {
                 Files.writeString(
                         data.resolve(KvProperties.HEAL),
-                        "The state is to be fetched from a peer at the next start." + System.lineSeparator(),
+                        "The next start fetches the state from a peer." + System.lineSeparator(),
                         StandardCharsets.UTF_8);
             }
             sync(data);
         } catch (IOException e) {
-            throw new ToolException(ExitStatus.REFUSED, "The state in " + state + " could not be set aside: " + e
-                    + ". See to the disk and run this again.");
+            throw new ToolException(ExitStatus.REFUSED, "Cannot move the state in " + state + " aside: " + e
+                    + ". Check the disk and run this command again.");
         }
     }
 

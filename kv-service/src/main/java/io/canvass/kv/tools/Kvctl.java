@@ -13,7 +13,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
 
-/** The root of all subcommands; a new one is added to the list here. */
+/** The root command. Register new subcommands here. */
 @Command(
         name = Kvctl.NAME,
         description = "Administer a Canvass cluster, and read and write its keys.",
@@ -41,9 +41,9 @@ import picocli.CommandLine.Model.CommandSpec;
         exitCodeList = {
             "0:done, or the answer is yes",
             "1:refused, failed, or the answer is no; nothing was changed",
-            "2:wrong usage",
-            "3:no answer, or nobody can do it now; nothing was changed",
-            "4:whether it happened is not known"
+            "2:invalid usage",
+            "3:node or cluster unavailable; nothing was changed",
+            "4:outcome unknown"
         })
 public final class Kvctl {
     static final String NAME = "kvctl";
@@ -52,20 +52,16 @@ public final class Kvctl {
     private Kvctl() {}
 
     /**
-     * Whether the arguments of the jar are for the tools and not for a node, whose arguments all begin with {@code --}. A word that
-     * no tool has is for them too: to start a node because of a slip of the pen would be no help.
+     * Whether the jar's arguments are a kvctl command. A node's arguments all start with {@code --}. Unknown words also
+     * go to kvctl, so that a typo does not start a node.
      */
     public static boolean isMeant(String... args) {
         return args.length > 0 && (!args[0].startsWith("-") || ASKS_FOR_HELP.contains(args[0]));
     }
 
-    /**
-     * Runs a subcommand on this thread, to its end.
-     *
-     * @return the exit status
-     */
+    /** Runs a subcommand on the calling thread and returns its exit status. */
     public static int run(String... args) {
-        // What stores say of their doings is for a node's log.
+        // The stores' routine log output is noise in a command-line tool.
         LoggingSystem.get(Kvctl.class.getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
         return run(writer(System.out), writer(System.err), args);
     }
@@ -81,12 +77,11 @@ public final class Kvctl {
         return root.execute(command);
     }
 
-    /** All commands, each with its own. */
     static CommandLine commands() {
         return new CommandLine(new Kvctl());
     }
 
-    /** In the charset of the terminal. */
+    /** Uses the terminal's charset. */
     private static PrintWriter writer(PrintStream stream) {
         return new PrintWriter(stream, true, stream.charset());
     }
@@ -97,7 +92,7 @@ public final class Kvctl {
         return rest;
     }
 
-    /** A sentence for what was foreseen; for the rest, which is a fault of ours, where it happened. */
+    /** Prints the message for an expected failure, and a stack trace for a bug. */
     private static int failed(Exception failure, CommandLine line) {
         PrintWriter err = line.getErr();
         if (failure instanceof ToolException foreseen) {
@@ -108,17 +103,16 @@ public final class Kvctl {
         return ExitStatus.REFUSED;
     }
 
-    /** Where a command that is running prints. */
     static PrintWriter out(@Nullable CommandSpec spec) {
         return Objects.requireNonNull(spec, "picocli sets it before the call").commandLine().getOut();
     }
 
-    /** That of the jar. */
+    /** Reads the version from the jar. */
     static final class Version implements IVersionProvider {
         @Override
         public String[] getVersion() {
             @Nullable String version = Kvctl.class.getPackage().getImplementationVersion();
-            return new String[] {NAME + " " + (version == null ? "of a build without a version" : version)};
+            return new String[] {NAME + " " + (version == null ? "(unknown version)" : version)};
         }
     }
 }

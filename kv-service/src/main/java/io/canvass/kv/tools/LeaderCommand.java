@@ -10,21 +10,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kvctl leader}. */
 @Command(name = "leader", description = "Leadership.", synopsisSubcommandLabel = "COMMAND")
 final class LeaderCommand {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this.")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
 
-    @Command(name = "transfer", description = "Hands leadership to a voter; nobody needs an election for it.")
+    @Command(name = "transfer", description = "Transfer leadership to a voter, without waiting for an election timeout.")
     int transfer(
             @Mixin ClusterOptions cluster,
-            @Option(names = "--dry-run", description = "Asks whether it could be done, and changes nothing.") boolean dryRun,
+            @Option(names = "--dry-run", description = "Check whether the transfer is possible, without starting it.") boolean dryRun,
             @Parameters(arity = "0..1", paramLabel = "ID", defaultValue = "",
-                            description = "Who is to lead; without one, the voter with the longest log.")
+                            description = "The new leader. Default: the voter with the longest log.")
                     String id) {
         try (ClusterClient client = cluster.client()) {
             Map<String, String> body = id.isEmpty() ? Map.of() : Map.of("to", id);
@@ -33,7 +32,7 @@ final class LeaderCommand {
                 Kvctl.out(spec).print(answer.text());
                 Kvctl.out(spec).flush();
             } else if (dryRun) {
-                Kvctl.out(spec).println("It could be done. Nothing was changed.");
+                Kvctl.out(spec).println("The dry run succeeded. Nothing was changed.");
             } else {
                 Kvctl.out(spec).println(MemberTable.text(answer.json().path("leader"), "id") + " leads epoch "
                         + MemberTable.text(answer.json(), "epoch") + ".");

@@ -12,10 +12,9 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kvctl member}. */
 @Command(
         name = "member",
-        description = "The members of the cluster.",
+        description = "Manage the cluster's members.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = RejoinCommand.class)
 final class MemberCommand {
@@ -24,10 +23,10 @@ final class MemberCommand {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this.")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
 
-    @Command(name = "list", description = "Lists the members.")
+    @Command(name = "list", description = "List the members.")
     int list(@Mixin ClusterOptions cluster) {
         try (ClusterClient client = cluster.client()) {
             ClusterClient.Answer answer = client.get(MEMBERS);
@@ -42,18 +41,20 @@ final class MemberCommand {
         }
     }
 
-    @Command(name = "add", description = "Adds a node as an observer; its leader makes a voter of it once it has caught up.")
+    @Command(name = "add", description = "Add a node as an observer. The leader promotes it to voter when it has caught up.")
     int add(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions change,
-            @Parameters(index = "0", paramLabel = "ID", description = "Its node id.") String id,
-            @Parameters(index = "1", paramLabel = "HOST:PORT", description = "Where its peer port is reached.") String address,
-            @Option(names = "--http-url", paramLabel = "URL", defaultValue = "", description = "Where its HTTP API is reached.")
+            @Parameters(index = "0", paramLabel = "ID", description = "The new node's ID.") String id,
+            @Parameters(index = "1", paramLabel = "HOST:PORT", description = "The node's peer address.") String address,
+            @Option(names = "--http-url", paramLabel = "URL", defaultValue = "", description = "The base URL of the"
+                    + " node's HTTP API.")
                     String url,
             @Option(names = "--directory-id", paramLabel = "UUID", defaultValue = "",
-                            description = "The data directory it must come with; without one, the first that comes.")
+                            description = "The required directory ID. Default: that of the first node to connect with"
+                                    + " this node ID.")
                     String directory,
-            @Option(names = "--manual", description = "It stays an observer until it is promoted.") boolean manual) {
+            @Option(names = "--manual", description = "Keep the node an observer until it is promoted manually.") boolean manual) {
         Map<String, String> body = members("id", id, "address", address, "url", url, "directoryId", directory);
         if (manual) {
             body.put("promote", "manual");
@@ -61,62 +62,66 @@ final class MemberCommand {
         return done(cluster, change, "POST", MEMBERS, body, id + " is an observer");
     }
 
-    @Command(name = "update", description = "Changes where a member is reached, or how it is promoted.")
+    @Command(name = "update", description = "Change a member's addresses or promotion mode.")
     int update(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions change,
-            @Parameters(paramLabel = "ID", description = "The member.") String id,
-            @Option(names = "--address", paramLabel = "HOST:PORT", defaultValue = "", description = "Where its peer port is reached.")
+            @Parameters(paramLabel = "ID", description = "The member's node ID.") String id,
+            @Option(names = "--address", paramLabel = "HOST:PORT", defaultValue = "", description = "The node's peer address.")
                     String address,
-            @Option(names = "--http-url", paramLabel = "URL", defaultValue = "", description = "Where its HTTP API is reached.")
+            @Option(names = "--http-url", paramLabel = "URL", defaultValue = "", description = "The base URL of the"
+                    + " node's HTTP API.")
                     String url,
-            @Option(names = "--promote", paramLabel = "auto|manual", defaultValue = "", description = "How it becomes a voter.")
+            @Option(names = "--promote", paramLabel = "auto|manual", defaultValue = "", description = "Whether promotion"
+                    + " to voter is automatic or manual.")
                     String promote) {
         Map<String, String> body = members("address", address, "url", url, "promote", promote);
         if (body.isEmpty()) {
             throw new ToolException(ExitStatus.USAGE, "Nothing to change: give --address, --http-url or --promote.");
         }
-        return done(cluster, change, "PATCH", path(id, ""), body, id + " is changed");
+        return done(cluster, change, "PATCH", path(id, ""), body, id + " was updated");
     }
 
-    @Command(name = "promote", description = "Makes a voter of an observer.")
+    @Command(name = "promote", description = "Promote an observer to voter.")
     int promote(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions change,
-            @Parameters(paramLabel = "ID", description = "The member.") String id) {
+            @Parameters(paramLabel = "ID", description = "The member's node ID.") String id) {
         return done(cluster, change, "POST", path(id, "/promote"), Map.of(), id + " is a voter");
     }
 
-    @Command(name = "demote", description = "Makes an observer of a voter, until it is promoted again.")
+    @Command(name = "demote", description = "Demote a voter to observer until it is promoted again.")
     int demote(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions change,
-            @Parameters(paramLabel = "ID", description = "The member.") String id) {
+            @Parameters(paramLabel = "ID", description = "The member's node ID.") String id) {
         return done(cluster, change, "POST", path(id, "/demote"), Map.of(), id + " is an observer");
     }
 
-    @Command(name = "remove", description = "Removes a member for good; a leader hands over first.")
+    @Command(name = "remove", description = "Remove a member permanently. A leader transfers leadership first.")
     int remove(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions change,
-            @Parameters(paramLabel = "ID", description = "The member.") String id) {
-        return done(cluster, change, "DELETE", path(id, ""), Map.of(), id + " is no member any more");
+            @Parameters(paramLabel = "ID", description = "The member's node ID.") String id) {
+        return done(cluster, change, "DELETE", path(id, ""), Map.of(), id + " was removed");
     }
 
     @Command(
             name = "replace",
-            description = "The node's disk is lost and it came back with another: that takes the place of the lost one, as an"
-                    + " observer that will vote when it has caught up.")
+            description = "Replace a member's lost data directory with a new one. The node is an observer until it"
+                    + " has caught up.")
     int replace(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions change,
-            @Parameters(paramLabel = "ID", description = "The member.") String id,
+            @Parameters(paramLabel = "ID", description = "The member's node ID.") String id,
             @Option(names = "--directory-id", paramLabel = "UUID", defaultValue = "",
-                            description = "The new data directory; without one, that with which the node has connected.")
+                            description = "The new directory ID. Default: the one that the node connected with.")
                     String directory,
-            @Option(names = "--address", paramLabel = "HOST:PORT", defaultValue = "", description = "Its new address, if it moved.")
+            @Option(names = "--address", paramLabel = "HOST:PORT", defaultValue = "", description = "The new peer"
+                    + " address, if the node moved.")
                     String address,
-            @Option(names = "--http-url", paramLabel = "URL", defaultValue = "", description = "Its new URL, if it moved.")
+            @Option(names = "--http-url", paramLabel = "URL", defaultValue = "", description = "The new HTTP URL, if"
+                    + " the node moved.")
                     String url) {
         Map<String, String> body = members("directoryId", directory, "address", address, "url", url);
         return done(cluster, change, "POST", path(id, "/replace"), body, id + " is an observer with its new directory");
@@ -131,9 +136,9 @@ final class MemberCommand {
                 out.print(answer.text());
                 out.flush();
             } else if (change.dryRun()) {
-                out.println("It could be done. Nothing was changed.");
+                out.println("The dry run succeeded. Nothing was changed.");
             } else {
-                out.println(done + ", by the entry at index " + MemberTable.text(answer.json(), "index") + ".");
+                out.println(done + " (log index " + MemberTable.text(answer.json(), "index") + ").");
             }
             return ExitStatus.DONE;
         }
@@ -143,7 +148,7 @@ final class MemberCommand {
         return MEMBERS + "/" + ClusterClient.segment(id) + verb;
     }
 
-    /** Names and texts in turn; what is empty was not said. */
+    /** Takes alternating names and values, and omits empty values. */
     private static Map<String, String> members(String... namesAndTexts) {
         Map<String, String> members = new LinkedHashMap<>();
         for (int i = 0; i < namesAndTexts.length; i += 2) {

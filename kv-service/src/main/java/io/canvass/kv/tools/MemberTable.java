@@ -4,13 +4,12 @@ import java.io.PrintWriter;
 
 import tools.jackson.databind.JsonNode;
 
-/** The members, as people read them. */
 final class MemberTable {
     private static final String UNKNOWN = "-";
 
     private MemberTable() {}
 
-    /** @param members as {@code GET /v1/cluster} has them */
+    /** @param members the members from {@code GET /v1/cluster} */
     static void print(PrintWriter out, JsonNode members) {
         Table table = new Table("ID", "ROLE", "PROMOTE", "ADDRESS", "CONNECTED", "CONTACT", "LAG", "DIRECTORY", "URL");
         for (JsonNode member : members) {
@@ -31,8 +30,8 @@ final class MemberTable {
                 out.println(text(member, "id") + " is not connected: " + text(member, "detail"));
             }
             if (member.has("seenDirectoryId")) {
-                out.println(text(member, "id") + " has come with another directory, " + text(member, "seenDirectoryId")
-                        + ": it lost its disk, or another node bears its name.");
+                out.println(text(member, "id") + " connected with a different directory, "
+                        + text(member, "seenDirectoryId") + ": it lost its disk, or another node uses its ID.");
             }
         }
     }

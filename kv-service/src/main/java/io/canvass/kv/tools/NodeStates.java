@@ -12,7 +12,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Asks nodes for what they say of themselves, as JSON. */
+/** Fetches JSON status reports from nodes. */
 final class NodeStates implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
@@ -25,10 +25,10 @@ final class NodeStates implements AutoCloseable {
     }
 
     /**
-     * Asks once. A health that is DOWN comes with 503 and is an answer too.
+     * Sends one request. A 503 response is accepted, because health reports DOWN with that status.
      *
-     * @param base of a node's API
-     * @throws IOException if nobody answers within {@link #TIMEOUT}, or not with JSON; a clause that names the URL
+     * @param base the node's base URL
+     * @throws IOException if no JSON arrives within {@link #TIMEOUT}; the message names the URL
      */
     JsonNode get(String base, String path) throws IOException, InterruptedException {
         String url = (base.endsWith("/") ? base.substring(0, base.length() - 1) : base) + path;
@@ -40,9 +40,9 @@ final class NodeStates implements AutoCloseable {
         } catch (HttpTimeoutException e) {
             throw new IOException(url + " does not answer within " + TIMEOUT.toSeconds() + " s", e);
         } catch (ConnectException e) {
-            throw new IOException(url + " does not answer: nobody listens there, or it cannot be reached", e);
+            throw new IOException(url + " does not answer: connection refused or host unreachable", e);
         } catch (IOException | IllegalArgumentException | ToolException e) {
-            throw new IOException(url + " does not answer as a node does (" + e.getMessage() + ")", e);
+            throw new IOException(url + " did not return a valid response (" + e.getMessage() + ")", e);
         }
         if (response.statusCode() != 200 && response.statusCode() != 503) {
             throw new IOException(url + " answered " + response.statusCode());

@@ -6,25 +6,28 @@ import java.net.UnknownHostException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** URLs of nodes, whose hosts may have names with underscores. Java's HTTP client takes no such URL, so that it gets the address. */
+/**
+ * Validates node URLs. Java's HTTP client rejects host names with underscores, so those are replaced with their IP
+ * address.
+ */
 final class NodeUrls {
     private static final Pattern UNUSUAL = Pattern.compile("(?<host>[A-Za-z0-9._-]+)(?<port>:[0-9]{1,5})?");
 
     private NodeUrls() {}
 
-    /** @throws ToolException if this cannot be where a node answers HTTP */
+    /** @throws ToolException if the URL is not a valid HTTP or HTTPS URL */
     static void require(URI url) {
         boolean http = "http".equals(url.getScheme()) || "https".equals(url.getScheme());
         String authority = url.getRawAuthority();
         boolean named = url.getHost() != null || (authority != null && UNUSUAL.matcher(authority).matches());
         if (!http || !named || url.getRawQuery() != null) {
             throw new ToolException(
-                    ExitStatus.USAGE, "'" + url + "' is not the URL of a node. Write for example http://kv-1.example.net:8080.");
+                    ExitStatus.USAGE, "'" + url + "' is not the URL of a node. Use a URL such as http://kv-1.example.net:8080.");
         }
     }
 
     /**
-     * The same for Java's HTTP client.
+     * Returns an equivalent URL that Java's HTTP client accepts.
      *
      * @throws ToolException if the name cannot be resolved, or cannot be checked against a certificate
      */
@@ -38,8 +41,9 @@ final class NodeUrls {
             return url;
         }
         if ("https".equals(url.getScheme())) {
-            throw new ToolException(ExitStatus.USAGE, "The host in " + url + " cannot be checked against a certificate, for it is"
-                    + " not a host name of DNS. Nothing was done. Use another name of the node, or its address.");
+            throw new ToolException(ExitStatus.USAGE, "The host in " + url + " cannot be checked against a"
+                    + " certificate, because it is not a valid DNS host name. Nothing was done. Use another name or"
+                    + " the IP address.");
         }
         try {
             String address = InetAddress.getByName(named.group("host")).getHostAddress();

@@ -9,16 +9,16 @@ import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.store.StoreException;
 import io.canvass.raft.storage.StorageException;
 
-/** What commands on files and data directories share: the failures that are told in a sentence. */
+/** Error handling for commands that work on files and data directories. */
 final class Offline {
     private Offline() {}
 
-    /** @throws ToolException for whatever the operator can do something about */
+    /** @throws ToolException for failures that the operator can fix */
     static <T> T call(Callable<T> task) throws Exception {
         try {
             return task.call();
         } catch (InvalidSnapshotException e) {
-            throw refused("This is no sound snapshot: " + e.what() + ". Nothing was written. Use another one.");
+            throw refused("The snapshot is invalid: " + e.what() + ". Nothing was written. Use another one.");
         } catch (StorageException | StoreException | InvalidSettingException | IllegalArgumentException e) {
             throw refused(String.valueOf(e.getMessage()));
         } catch (NoSuchFileException e) {

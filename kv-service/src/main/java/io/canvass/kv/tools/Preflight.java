@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The checks before a rollout, by what the leader knows of the members and each member says of itself. For one thread,
- * once.
+ * Checks a cluster before a rollout, using the leader's view and each member's own report. Single-use and not
+ * thread-safe.
  */
 final class Preflight {
     private static final String CLUSTER = "/v1/cluster";
     private static final String VERSION = "/v1/version";
     private static final String HEALTH = "/actuator/health/cluster/raft";
-    /** So much two clocks may differ and both be right. */
+    /** Tolerated clock skew. */
     private static final Duration CLOCKS_DIFFER = Duration.ofMinutes(-5);
     private static final Pattern RELEASE = Pattern.compile("(\\d{1,6})\\.(\\d{1,6})(\\..*|-.*)?");
 
@@ -40,8 +40,8 @@ final class Preflight {
     private final List<Check> checks = new ArrayList<>();
 
     /**
-     * @param pods what pods are called before their dash and number, of which the first so many stay; empty: the nodes are no pods
-     * @param snapshot null: none was named
+     * @param pods the StatefulSet's name, or empty if the nodes are not pods
+     * @param snapshot the latest snapshot, or null if none was given
      */
     record Limits(
             int replicas, String pods, String version, long maxLag, @Nullable Path snapshot, Duration maxSnapshotAge) {}
@@ -60,12 +60,12 @@ final class Preflight {
         this.clock = clock;
     }
 
-    /** @throws ToolException if the node does not say who the members are, or the version is none */
+    /** @throws ToolException if the node does not return the members, or the version is invalid */
     List<Check> run(URI url) throws InterruptedException {
         Release target = Release.parse(limits.version());
         if (target == null) {
-            throw new ToolException(ExitStatus.USAGE, "--version " + limits.version() + " is no version; write for"
-                    + " example 1.4.0.");
+            throw new ToolException(ExitStatus.USAGE, "--version " + limits.version() + " is invalid. Use a version"
+                    + " such as 1.4.0.");
         }
         JsonNode cluster = ofLeader(asked(url));
         leader(cluster);
@@ -77,12 +77,12 @@ final class Preflight {
         return List.copyOf(checks);
     }
 
-    /** @throws IOException if nobody there says who the members are; a clause */
+    /** @throws IOException if the node does not return the members; the message is part of a sentence */
     private JsonNode cluster(String url) throws IOException, InterruptedException {
         JsonNode told = nodes.get(url, CLUSTER);
         if (!told.path("members").isArray() || told.path("members").isEmpty()) {
             String detail = told.path("detail").asString("");
-            throw new IOException(url + " does not say who the members are" + (detail.isEmpty() ? "" : ": " + detail));
+            throw new IOException(url + " did not return the member list" + (detail.isEmpty() ? "" : ": " + detail));
         }
         return told;
     }
@@ -91,12 +91,11 @@ final class Preflight {
         try {
             return cluster(url.toString());
         } catch (IOException e) {
-            throw new ToolException(ExitStatus.UNAVAILABLE, "Nothing was checked: " + e.getMessage() + ". Name"
-                    + " another node.");
+            throw new ToolException(ExitStatus.UNAVAILABLE, "Nothing was checked: " + e.getMessage() + ". Try another node.");
         }
     }
 
-    /** Only the leader knows how far the others are. One that does not answer is a finding, not the end. */
+    /** Only the leader knows each member's lag. If it does not respond, the remaining checks still run. */
     private JsonNode ofLeader(JsonNode told) throws InterruptedException {
         String url = told.path("leader").path("url").asString("");
         if (told.path("source").path("leads").asBoolean(false) || url.isEmpty()) {
@@ -115,7 +114,7 @@ final class Preflight {
         if (leader.isEmpty()) {
             add(Verdict.FAILED, "leader", "none is known");
         } else if (!cluster.path("configuration").path("committed").asBoolean(true)) {
-            add(Verdict.FAILED, "leader", leader + "; a change of members is under way");
+            add(Verdict.FAILED, "leader", leader + "; a membership change is in progress");
         } else {
             add(Verdict.OK, "leader", leader + " in epoch " + cluster.path("epoch").asLong());
         }
@@ -126,8 +125,8 @@ final class Preflight {
         List<String> leaving = membersWhosePodsGo(cluster.path("members"));
         String counts = limits.replicas() + " for " + members + " members";
         if (!leaving.isEmpty()) {
-            add(Verdict.FAILED, "replicas", counts + "; a pod that goes is still a member. First run: kvctl member remove "
-                    + String.join(", then kvctl member remove ", leaving));
+            add(Verdict.FAILED, "replicas", counts + "; a pod that would be deleted is still a member. First run:"
+                    + " kvctl member remove " + String.join(", then kvctl member remove ", leaving));
         } else if (limits.replicas() < members) {
             add(Verdict.FAILED, "replicas", counts + "; remove members first (kvctl member remove), then scale down");
         } else {
@@ -136,9 +135,8 @@ final class Preflight {
     }
 
     /**
-     * A StatefulSet deletes its highest numbers, whoever the members are: of kv-2, kv-3 and kv-4 it would leave one.
-     *
-     * @return the last first
+     * Returns the members that scaling would delete, highest ordinal first. A StatefulSet ignores membership: with
+     * three replicas and the members kv-2, kv-3 and kv-4, only kv-2 would remain.
      */
     private List<String> membersWhosePodsGo(JsonNode members) {
         if (limits.pods().isEmpty()) {
@@ -159,14 +157,14 @@ final class Preflight {
         String name = member.path("id").asString();
         String url = member.path("url").asString("");
         if (url.isEmpty()) {
-            add(Verdict.FAILED, name, "its URL is not known, so it cannot be asked");
+            add(Verdict.FAILED, name, "its URL is unknown, so it cannot be checked");
             return;
         }
         try {
             JsonNode health = nodes.get(url, HEALTH);
             JsonNode details = health.path("details");
             if (!isAt(member, details)) {
-                add(Verdict.FAILED, name, "at its URL " + url + " there is " + who(details) + ", not " + who(member));
+                add(Verdict.FAILED, name, "its URL " + url + " leads to " + who(details) + ", not " + who(member));
                 return;
             }
             lag(name, member);
@@ -178,7 +176,7 @@ final class Preflight {
         }
     }
 
-    /** A URL that leads to another node would have that one looked at twice, and the member never. */
+    /** With a wrong URL, another node would be checked twice and this member not at all. */
     private static boolean isAt(JsonNode member, JsonNode details) {
         String directory = member.path("directoryId").asString("");
         return details.path("nodeId").asString("").equals(member.path("id").asString(""))
@@ -191,7 +189,7 @@ final class Preflight {
         return directory.isEmpty() ? id : id + "/" + directory;
     }
 
-    /** A node that starts, stops, joins or catches up is a member that the others may have to do without. */
+    /** The cluster cannot rely on a node that is starting, stopping, joining or catching up. */
     private void service(String name, JsonNode member, JsonNode health) {
         String status = health.path("status").asString("unknown");
         if (status.equals("UP")) {
@@ -221,8 +219,8 @@ final class Preflight {
         } else {
             Verdict verdict = voter ? Verdict.FAILED : Verdict.WARNING;
             add(verdict, name, lag.isNumber()
-                    ? lag.asLong() + " entries behind; at most " + limits.maxLag() + " is current"
-                    : "how far it is behind is not known");
+                    ? lag.asLong() + " entries behind; the limit is " + limits.maxLag()
+                    : "its lag is unknown");
         }
     }
 
@@ -239,9 +237,9 @@ final class Preflight {
         if (release == null) {
             add(Verdict.FAILED, name, "runs the version \"" + running + "\", which cannot be compared");
         } else if (release.major() != target.major()) {
-            add(Verdict.FAILED, name, "runs " + running + ", another major version than " + limits.version());
+            add(Verdict.FAILED, name, "runs " + running + ", a different major version from " + limits.version());
         } else if (Math.abs(release.minor() - target.minor()) > 1) {
-            add(Verdict.FAILED, name, "runs " + running + ", more than one minor from " + limits.version());
+            add(Verdict.FAILED, name, "runs " + running + ", more than one minor version from " + limits.version());
         } else {
             add(Verdict.OK, name, "runs " + running);
         }
@@ -250,8 +248,7 @@ final class Preflight {
     private void snapshot(String clusterId) {
         Path file = limits.snapshot();
         if (file == null) {
-            add(Verdict.WARNING, "snapshot", "none was named (--snapshot), so it is not known whether there is a"
-                    + " recent one");
+            add(Verdict.WARNING, "snapshot", "not checked; pass the latest snapshot with --snapshot");
             return;
         }
         try (InputStream in = Files.newInputStream(file)) {
@@ -260,8 +257,8 @@ final class Preflight {
             if (bytes == header.totalBytes()) {
                 age(header, clusterId);
             } else {
-                add(Verdict.WARNING, "snapshot", "it is broken: it has " + bytes + " bytes, not the "
-                        + header.totalBytes() + " that it says");
+                add(Verdict.WARNING, "snapshot", "it is broken: it has " + bytes + " bytes, but its header declares "
+                        + header.totalBytes());
             }
         } catch (InvalidSnapshotException e) {
             add(Verdict.WARNING, "snapshot", "it is broken: " + e.what());
@@ -275,16 +272,15 @@ final class Preflight {
     private void age(SnapshotHeader header, String clusterId) {
         Duration age = Duration.between(header.createdAt(), clock.instant());
         if (!header.clusterId().equals(uuid(clusterId))) {
-            add(Verdict.WARNING, "snapshot", "it is one of cluster " + header.clusterId() + ", not of this one");
+            add(Verdict.WARNING, "snapshot", "it belongs to a different cluster, " + header.clusterId());
         } else if (age.compareTo(limits.maxSnapshotAge()) > 0) {
-            add(Verdict.WARNING, "snapshot", age.toHours() + " hours old; at most "
-                    + limits.maxSnapshotAge().toHours() + " is recent");
+            add(Verdict.WARNING, "snapshot", age.toHours() + " hours old; the limit is "
+                    + limits.maxSnapshotAge().toHours());
         } else if (age.compareTo(CLOCKS_DIFFER) < 0) {
-            add(Verdict.WARNING, "snapshot", "made " + header.createdAt() + ", which is yet to come by the clock"
-                    + " here: its age is not known");
+            add(Verdict.WARNING, "snapshot", "made " + header.createdAt() + ", which is in the future, so its age is unknown");
         } else {
-            add(Verdict.OK, "snapshot", "made " + header.createdAt() + " (only its header was read: kvctl"
-                    + " snapshot verify)");
+            add(Verdict.OK, "snapshot", "made " + header.createdAt() + " (only the header was read; run kvctl"
+                    + " snapshot verify for a full check)");
         }
     }
 
@@ -300,7 +296,6 @@ final class Preflight {
         checks.add(new Check(verdict, name, detail));
     }
 
-    /** What of a version counts here. */
     private record Release(int major, int minor) {
         static @Nullable Release parse(String text) {
             Matcher matcher = RELEASE.matcher(text);

@@ -14,16 +14,15 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code kvctl preflight}: whether a rollout may begin (OPERATIONS.md, section 6). */
 @Command(
         name = "preflight",
         description = {
-            "Whether a rollout may begin: a leader is known and no change of members is under way, every member is"
-                    + " there and in service, all voters are current, no alarm, enough replicas for the members,"
-                    + " versions at most one minor apart. A snapshot that is missing, old or of another cluster is a"
-                    + " warning.",
+            "Check that the cluster is ready for a rolling upgrade. It needs a leader, no membership change in"
+                    + " progress and no alarms. All members must be in service, all voters caught up, and every"
+                    + " member must keep its replica. Versions may differ by one minor version. A missing, old or"
+                    + " foreign snapshot causes only a warning.",
             "",
-            "Exit status 0: the rollout may begin. 1: it may not; what FAILED says why. 3: no node could be asked."
+            "Exit status 0: ready. 1: not ready, see the FAILED lines. 3: no node responded."
         })
 final class PreflightCommand implements Callable<Integer> {
     /** Ten years. */
@@ -32,8 +31,8 @@ final class PreflightCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    /** Not the usual mixin: its --version would be this command's. */
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this.")
+    /** Not picocli's standard help mixin, whose --version would clash with this command's option. */
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
 
     @Option(
@@ -47,36 +46,35 @@ final class PreflightCommand implements Callable<Integer> {
             names = "--url-before-tls",
             paramLabel = "URL",
             defaultValue = "${env:KVCTL_URL_BEFORE_TLS:-}",
-            description = "Asked in place of --url while the file of --ca does not exist: the rollout turns on TLS."
-                    + " Default: KVCTL_URL_BEFORE_TLS, or none.")
+            description = "URL to use while the --ca file does not exist, for the rollout that enables TLS. Default:"
+                    + " KVCTL_URL_BEFORE_TLS, or none.")
     private URI urlBeforeTls = URI.create("");
 
-    @Option(names = "--replicas", required = true, paramLabel = "N", description = "How many nodes there are to be"
-            + " afterwards.")
+    @Option(names = "--replicas", required = true, paramLabel = "N", description = "Number of nodes after the rollout.")
     private int replicas;
 
-    @Option(names = "--pods", paramLabel = "NAME", defaultValue = "", description = "Of a Kubernetes StatefulSet, its name:"
-            + " no member may be a pod beyond NAME-0 to NAME-(N-1), for those are deleted.")
+    @Option(names = "--pods", paramLabel = "NAME", defaultValue = "", description = "Name of the Kubernetes"
+            + " StatefulSet. Fails if a member's pod is outside NAME-0 to NAME-(N-1) and would be deleted.")
     private String pods = "";
 
-    @Option(names = "--version", required = true, paramLabel = "X.Y.Z", description = "The version to be rolled out.")
+    @Option(names = "--version", required = true, paramLabel = "X.Y.Z", description = "The version to roll out.")
     private String version = "";
 
     @Option(
             names = "--max-lag",
             paramLabel = "ENTRIES",
             defaultValue = "1000",
-            description = "A voter that is further behind is not current. Default: ${DEFAULT-VALUE}.")
+            description = "Maximum number of entries a voter may be behind. Default: ${DEFAULT-VALUE}.")
     private long maxLag;
 
-    @Option(names = "--snapshot", paramLabel = "FILE", description = "The latest snapshot, to see how old it is.")
+    @Option(names = "--snapshot", paramLabel = "FILE", description = "The latest snapshot file, to check its age.")
     private @Nullable Path snapshot;
 
     @Option(
             names = "--max-snapshot-age",
             paramLabel = "HOURS",
             defaultValue = "24",
-            description = "An older snapshot is a warning. Default: ${DEFAULT-VALUE}.")
+            description = "Warn if the snapshot is older than this. Default: ${DEFAULT-VALUE}.")
     private long maxSnapshotAgeHours;
 
     @Mixin
@@ -88,8 +86,8 @@ final class PreflightCommand implements Callable<Integer> {
         URI node = beforeTls ? urlBeforeTls : url;
         NodeUrls.require(node);
         if (replicas < 1 || maxLag < 0 || maxSnapshotAgeHours < 1 || maxSnapshotAgeHours > MAX_SNAPSHOT_AGE_HOURS) {
-            throw new ToolException(ExitStatus.USAGE, "--replicas is above zero, --max-lag not below, and"
-                    + " --max-snapshot-age is 1 to " + MAX_SNAPSHOT_AGE_HOURS + ".");
+            throw new ToolException(ExitStatus.USAGE, "--replicas must be positive, --max-lag must not be negative,"
+                    + " and --max-snapshot-age must be from 1 to " + MAX_SNAPSHOT_AGE_HOURS + ".");
         }
         Preflight.Limits limits = new Preflight.Limits(
                 replicas, pods, version, maxLag, snapshot, Duration.ofHours(maxSnapshotAgeHours));

@@ -20,19 +20,19 @@ import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 
 /**
- * The health check of the image, for bases without a shell and without curl: exit status 0 for an answer of 2xx, 1 for any
- * other and for none. It has a {@code main} of its own and keeps to {@code java.base}, for it runs again and again, and a
- * start of the tools' whole jar takes twelve times as much of a processor.
+ * The image's health check, which needs neither a shell nor curl. Exits with 0 for a 2xx response, otherwise with 1. It
+ * runs often, so it has its own {@code main} and uses only {@code java.base}. Starting kvctl takes twelve times as much
+ * CPU.
  *
- * <p>It follows the node's settings: whether the port speaks HTTP or HTTPS is found out by asking.
+ * <p>It detects whether the port uses HTTP or HTTPS.
  */
 public final class Probe {
     private static final int TIMEOUT_MILLIS = 2000;
     private static final int MOST_SHOWN_BYTES = 1024;
     private static final String PLAIN = "http://";
-    /** Addresses to listen at that are none to connect to. */
+    /** Wildcard addresses, which a client cannot connect to. */
     private static final Set<String> ANY_ADDRESS = Set.of("", "0.0.0.0", "::", "[::]");
-    /** What Tomcat answers to a plain request at a port with TLS. */
+    /** Tomcat's status for a plaintext request to a TLS port. */
     private static final int PLAIN_AT_TLS_PORT = 400;
 
     private static final String ASKS_FOR_CERTIFICATES = "certificate_required";
@@ -40,14 +40,14 @@ public final class Probe {
 
     private Probe() {}
 
-    /** @param args the URL to ask; without one, the readiness of the node in this container */
+    /** @param args the URL to check; defaults to the readiness probe of the node in this container */
     public static void main(String[] args) {
         System.exit(ask(args.length > 0 ? args[0] : ownReadiness(System.getenv())) ? 0 : 1);
     }
 
     /**
-     * @param environment SERVER_ADDRESS and SERVER_PORT, as the node has them; PORTFILE, a file in which the node writes the port that
-     *     it listens on, wherever that is set
+     * @param environment the node's SERVER_ADDRESS, SERVER_PORT and PORTFILE; the node writes its actual port to
+     *     PORTFILE
      */
     static String ownReadiness(Map<String, String> environment) {
         String address = environment.getOrDefault("SERVER_ADDRESS", "");
@@ -56,20 +56,20 @@ public final class Probe {
         try {
             port = Files.readString(Path.of(environment.getOrDefault("PORTFILE", ""))).strip();
         } catch (IOException _) {
-            // None is written before the node serves requests.
+            // The file does not exist until the node serves requests.
         }
         return PLAIN + (host.contains(":") && !host.startsWith("[") ? "[" + host + "]" : host) + ":" + port + "/readyz";
     }
 
-    /** Prints what was answered, for those who look into what the engine noted. */
+    /** Prints the response, which the container engine keeps in its health log. */
     static boolean ask(String url) {
         try {
             return answersWell(url);
         } catch (SSLException e) {
             String reason = String.valueOf(e.getMessage());
             if (reason.contains(ASKS_FOR_CERTIFICATES) || reason.contains(ASKS_FOR_CERTIFICATES_BEFORE_TLS_1_3)) {
-                System.out.println(url + " runs. Whether it is ready is not known: it answers only clients with a certificate, and the"
-                        + " health check has none. server.ssl.client-auth=want lets it ask.");
+                System.out.println(url + " is running, but its readiness is unknown: it requires a client"
+                        + " certificate, and the health check has none. Set server.ssl.client-auth=want to allow the check.");
                 return true;
             }
             return noAnswer(url, e);
@@ -79,7 +79,7 @@ public final class Probe {
     }
 
     private static boolean noAnswer(String url, Exception reason) {
-        System.out.println(url + " gives no answer: " + reason);
+        System.out.println(url + " did not respond: " + reason);
         return false;
     }
 
@@ -103,7 +103,7 @@ public final class Probe {
         return good;
     }
 
-    /** Certificates name a node as others call it, not localhost, and nothing secret is sent. */
+    /** Skips verification, because the certificate does not name localhost and the request contains no secrets. */
     private static void trustThisMachine(HttpsURLConnection connection) throws GeneralSecurityException {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, new TrustManager[] {new AnyCertificate()}, null);

@@ -17,20 +17,16 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code kvctl recover}: one survivor goes on alone (docs/runbooks/lost-majority.md). */
+/** See docs/runbooks/lost-majority.md for the whole procedure. */
 @Command(
         name = "recover",
         mixinStandardHelpOptions = true,
         description = {
-            "Lets ONE surviving node go on alone after a majority of the voters was lost for good. What only the"
-                    + " lost ones had is"
-                    + " lost.",
+            "Turn ONE surviving node into a new cluster after a majority of the voters is permanently lost. Writes"
+                    + " that did not reach this node are lost.",
             "",
-            "Without --i-accept-data-loss it only shows what the node has and what would be done. With several"
-                    + " survivors, run"
-                    + " it so on each, and choose the one whose log ends in the highest epoch, and among those at"
-                    + " the highest"
-                    + " index."
+            "Without --i-accept-data-loss, this is a dry run. If several nodes survive, do a dry run on each. Choose"
+                    + " the node whose log ends in the highest epoch, then at the highest index."
         })
 final class RecoverCommand implements Callable<Integer> {
     @Spec
@@ -40,7 +36,7 @@ final class RecoverCommand implements Callable<Integer> {
             names = "--data-dir",
             required = true,
             paramLabel = "DIR",
-            description = "The surviving node's kv.data-dir. The node must not run.")
+            description = "The surviving node's kv.data-dir. The node must be stopped.")
     private Path dataDir = Path.of("");
 
     @Option(names = "--i-accept-data-loss", description = "Do it.")
@@ -49,7 +45,7 @@ final class RecoverCommand implements Callable<Integer> {
     @Option(
             names = "--bump",
             paramLabel = "N",
-            description = "So much the revision is raised, so that no revision of a lost write is given again. Default:"
+            description = "Amount to add to the revision, so that revisions of lost writes are not reused. Default:"
                     + " ${DEFAULT-VALUE}.")
     private long bump = Revisions.DEFAULT_RAISE;
 
@@ -62,7 +58,7 @@ final class RecoverCommand implements Callable<Integer> {
         warn(out, found);
         if (!accepted) {
             out.println();
-            out.println("Nothing was changed. To do it, run this again with --i-accept-data-loss.");
+            out.println("Nothing was changed. To proceed, run this again with --i-accept-data-loss.");
             return ExitStatus.DONE;
         }
         UUID clusterId = Offline.call(() -> survivor.goOn(bump, Clock.systemUTC()));
@@ -93,27 +89,20 @@ final class RecoverCommand implements Callable<Integer> {
     private void warn(PrintWriter out, SoleSurvivor.Findings found) {
         LogPosition end = found.log().logEnd();
         out.println();
-        out.println("WARNING: this gives up every promise of the old cluster.");
-        out.printf("- Lost: every write after index %d of epoch %d, acknowledged or not. Nothing here says how many"
-                + " there are.%n",
+        out.println("WARNING: recovery voids the old cluster's guarantees.");
+        out.printf("- Lost: every write after index %d of epoch %d, acknowledged or not. Their number is unknown.%n",
                 end.index(), end.epoch());
         if (found.undecidedEntries() > 0) {
-            out.printf("- Made good: entries %d to %d. The node does not know durably which of them were committed;"
-                    + " all will be,"
-                            + " also those that clients were never told of.%n",
+            out.printf("- Committed: entries %d to %d. This may include writes that were never acknowledged to clients.%n",
                     found.state().appliedIndex() + 1, end.index());
         }
         List<Configuration.Member> abandoned = found.abandoned();
         if (!abandoned.isEmpty()) {
-            out.printf("- Abandoned: %s. If they were the majority and still run, they go on as the old cluster:"
-                    + " stop them"
-                    + " first.%n", names(abandoned));
-            out.println("  They keep the old cluster id and are refused by this node, so that two histories never"
-                    + " mix. Wipe their"
-                    + " data directories before they join again.");
+            out.printf("- Abandoned: %s. Stop them first: if a majority is still running, the old cluster keeps working.%n", names(abandoned));
+            out.println("  This node will reject them, because they have the old cluster id. Wipe their data"
+                    + " directories before they join again.");
         }
-        out.printf("- The revision is raised by %d, and history before that counts as compacted: watches begin"
-                + " anew.%n", bump);
+        out.printf("- The revision is raised by %d, and earlier history counts as compacted. Watches must start over.%n", bump);
     }
 
     private static String names(List<Configuration.Member> members) {

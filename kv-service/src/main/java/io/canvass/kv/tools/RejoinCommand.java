@@ -17,51 +17,53 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** {@code kvctl member rejoin --wipe}: makes a removed node's data directory empty, so that it can join anew. */
 @Command(
         name = "rejoin",
-        description = "Makes the data directory of a node that was removed from its cluster empty, so that it joins anew when it is"
-                + " started. Works on the directory; the node must not run.")
+        description = "Wipe the data directory of a removed node, so that it joins again at its next start. The node"
+                + " must be stopped.")
 final class RejoinCommand implements Callable<Integer> {
     private static final String MARKER = "REMOVED";
     private static final String LOG = "raft";
-    /** What else a node makes. The mark goes last: a node never starts on what was only half deleted. */
+    /**
+     * The other files of a node. The removal marker is deleted last, so that a node never starts on a half-deleted
+     * directory.
+     */
     private static final List<String> REST = List.of("state", "snapshots", "JOINING", "MEMBERSHIP", "OUTSIDE", "COPIED", "LEASE-PROMISE", "MESSAGE-LIMIT");
     private static final String LOCK = "LOCK.canvass";
 
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Shows this.")
+    @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
 
     @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's kv.data-dir.")
     private Path directory = Path.of("");
 
-    @Option(names = "--wipe", required = true, description = "Says that all of it is to be deleted: log, votes and state.")
+    @Option(names = "--wipe", required = true, description = "Confirm that the log, votes and state will be deleted.")
     private boolean wipe;
 
     @Override
     public Integer call() throws IOException {
         if (!wipe) {
-            throw new ToolException(ExitStatus.USAGE, "A node cannot rejoin with what it has: --wipe must be said.");
+            throw new ToolException(ExitStatus.USAGE, "A node cannot rejoin with its old data. Pass --wipe to delete it.");
         }
         Path marker = directory.resolve(MARKER);
         if (!Files.isDirectory(directory)) {
             throw new ToolException(ExitStatus.REFUSED, "There is no directory " + directory + ". Nothing was deleted.");
         }
         if (!Files.exists(marker)) {
-            throw new ToolException(ExitStatus.REFUSED, directory + " does not say that its node was removed from its cluster (it"
-                    + " holds no file " + MARKER + "). Nothing was deleted. Remove the node first: kvctl member remove.");
+            throw new ToolException(ExitStatus.REFUSED, directory + " does not belong to a removed node (it has no file "
+                    + MARKER + "). Nothing was deleted. Remove the node first: kvctl member remove.");
         }
         try {
             wipe(marker);
         } catch (IOException e) {
             throw new ToolException(
-                    ExitStatus.REFUSED, "Not all of " + directory + " could be deleted (" + e + "). The node does not start on the"
-                            + " rest. Correct what is wrong and try again.");
+                    ExitStatus.REFUSED, directory + " was only partly deleted (" + e + "), so the node will not"
+                            + " start. Fix the problem and try again.");
         }
-        Kvctl.out(spec).println(directory + " is empty. The node joins its cluster anew when it is started.");
+        Kvctl.out(spec).println(directory + " is empty. The node will join its cluster again at its next start.");
         return ExitStatus.DONE;
     }
 
@@ -80,7 +82,7 @@ final class RejoinCommand implements Callable<Integer> {
         Files.delete(marker);
     }
 
-    /** @throws ToolException if a node runs on the directory */
+    /** @throws ToolException if a running node uses the directory */
     private FileLock locked(FileChannel channel) throws IOException {
         try {
             FileLock lock = channel.tryLock();
@@ -88,9 +90,10 @@ final class RejoinCommand implements Callable<Integer> {
                 return lock;
             }
         } catch (OverlappingFileLockException _) {
-            // In this very process, which is as good a node as another.
+            // A node in this JVM holds the lock.
         }
         throw new ToolException(
-                ExitStatus.REFUSED, "A node runs on " + directory + ". Nothing was deleted. Stop it first, then try again.");
+                ExitStatus.REFUSED, "A running node uses " + directory + ". Nothing was deleted. Stop it first, then"
+                        + " try again.");
     }
 }

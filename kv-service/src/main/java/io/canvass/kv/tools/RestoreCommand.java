@@ -19,29 +19,26 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kvctl restore}: a data directory out of a snapshot (docs/runbooks/backup-and-restore.md). */
+/** See docs/runbooks/backup-and-restore.md for the whole procedure. */
 @Command(
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Makes an empty data directory that of a node of a NEW cluster, which begins with the state of a snapshot.",
+            "Restore a snapshot into an empty data directory, for one node of a NEW cluster.",
             "",
-            "Run it once on each voter of the new cluster, with the same FILE, --voters and --bump; each finds the"
-                    + " same new"
-                    + " cluster id by these. To restore the same file for the same voters a second time, name a"
-                    + " fresh id with"
-                    + " --cluster-id on all of them: a node left over from the first time must not take part in the"
-                    + " second."
+            "Run it on each voter with the same FILE, --voters and --bump, which determine the new cluster id. To"
+                    + " repeat a restore with the same arguments, pass a fresh --cluster-id on all voters. This keeps"
+                    + " out nodes left over from the first restore."
         })
 final class RestoreCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Parameters(paramLabel = "FILE", description = "The snapshot, as GET /v1/snapshot made it.")
+    @Parameters(paramLabel = "FILE", description = "The snapshot file, from 'kvctl snapshot save' or GET /v1/snapshot.")
     private Path file = Path.of("");
 
-    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's kv.data-dir:"
-            + " empty, or absent.")
+    @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's kv.data-dir. It must"
+            + " be empty or absent.")
     private Path dataDir = Path.of("");
 
     @Option(names = "--node-id", required = true, paramLabel = "ID", description = "The node's kv.node.id.")
@@ -51,22 +48,21 @@ final class RestoreCommand implements Callable<Integer> {
             names = "--voters",
             split = ",",
             paramLabel = "ID@HOST:PORT",
-            description = "All voters of the new cluster, as in kv.cluster.voters. Left out: this node alone.")
+            description = "All voters of the new cluster, as in kv.cluster.voters. Default: only this node.")
     private List<String> voters = new ArrayList<>();
 
     @Option(
             names = "--cluster-id",
             paramLabel = "UUID",
-            description = "The new cluster's id, the same on all voters. Left out: found by file, voters and bump;"
-                    + " drawn"
-                    + " for a sole voter.")
+            description = "The new cluster id, the same on all voters. Default: derived from FILE, --voters and"
+                    + " --bump, or random for a single voter.")
     private @Nullable UUID clusterId;
 
     @Option(
             names = "--bump",
             paramLabel = "N",
-            description = "So much the revision is raised, so that no ETag that was ever given is given again. Must be"
-                    + " more than the writes since the snapshot. Default: ${DEFAULT-VALUE}.")
+            description = "Amount to add to the revision, so that no ETag is reused. Must exceed the number of writes"
+                    + " since the snapshot. Default: ${DEFAULT-VALUE}.")
     private long bump = Revisions.DEFAULT_RAISE;
 
     @Override
@@ -85,7 +81,7 @@ final class RestoreCommand implements Callable<Integer> {
                 from.revision(), from.keyCount(), from.index(), from.epoch());
         out.printf("node        %s, directory %s%n", restored.identity().nodeId(), restored.identity().directoryId());
         out.printf("cluster     %s (new)%n", restored.identity().clusterId());
-        out.printf("revision    %d once the new cluster leads; history before it counts as compacted%n",
+        out.printf("revision    %d once the new cluster has a leader; earlier history counts as compacted%n",
                 restored.revision());
         out.println("Restored into " + dataDir + ". Start the node when all voters are restored, without"
                 + " kv.cluster.id or"

@@ -9,10 +9,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kvctl safe-to-stop}. */
 @Command(
         name = "safe-to-stop",
-        description = "Whether the others can go on without a node: exit status 0 for yes, 1 for no, and the reason.")
+        description = "Check whether the cluster stays available without a node, and print the reason. Exit status 0"
+                + " for yes, 1 for no.")
 final class SafeToStopCommand implements Callable<Integer> {
     private static final String NO = "/problems/not-safe-to-stop";
 
@@ -22,7 +22,7 @@ final class SafeToStopCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "ID", description = "The node that is to be stopped.")
+    @Parameters(paramLabel = "ID", description = "The node to stop.")
     private String id = "";
 
     @Override

@@ -21,11 +21,10 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kvctl snapshot}: saves one, checks one. */
 @Command(
         name = "snapshot",
         mixinStandardHelpOptions = true,
-        description = "Saves the state of a cluster in one file, and checks such files.",
+        description = "Save and verify snapshots.",
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {SnapshotCommand.Save.class, SnapshotCommand.Verify.class})
 final class SnapshotCommand {
@@ -34,35 +33,34 @@ final class SnapshotCommand {
     @Command(
             name = "save",
             mixinStandardHelpOptions = true,
-            description = "Saves a snapshot of a running cluster. The file appears only when it is whole and its"
-                    + " digest is right.")
+            description = "Save a snapshot of a running cluster. The file appears only after the download is complete"
+                    + " and its digest matches.")
     static final class Save implements Callable<Integer> {
         @Spec
         private @Nullable CommandSpec spec;
 
-        @Parameters(paramLabel = "FILE", description = "Must not exist yet.")
+        @Parameters(paramLabel = "FILE", description = "The file to create. It must not exist.")
         private Path file = Path.of("");
 
         @Option(
                 names = "--url",
                 paramLabel = "URL",
                 defaultValue = "${env:KVCTL_URL:-http://127.0.0.1:8080}",
-                description = "Any node; the snapshot is of what it has applied. Default: KVCTL_URL, or"
-                        + " ${DEFAULT-VALUE}.")
+                description = "The node whose state to save. Default: KVCTL_URL, or ${DEFAULT-VALUE}.")
         private URI url = URI.create("");
 
         @Option(
                 names = "--consistency",
                 paramLabel = "linearizable|local",
                 defaultValue = "linearizable",
-                description = "local: also without a quorum, perhaps a little old. Default: ${DEFAULT-VALUE}.")
+                description = "Read consistency. 'local' works without a quorum but may be stale. Default: ${DEFAULT-VALUE}.")
         private String consistency = "";
 
         @Option(
                 names = "--timeout",
                 paramLabel = "SECONDS",
                 defaultValue = "3600",
-                description = "Most time that the whole may take. Default: ${DEFAULT-VALUE}.")
+                description = "Time limit for the whole download. Default: ${DEFAULT-VALUE}.")
         private long timeoutSeconds;
 
         @Mixin
@@ -83,20 +81,19 @@ final class SnapshotCommand {
     @Command(
             name = "verify",
             mixinStandardHelpOptions = true,
-            description = "Checks a snapshot's container, every checksum, and that every row of the state in it"
-                    + " decodes.")
+            description = "Verify a snapshot's format and checksums, and decode every row.")
     static final class Verify implements Callable<Integer> {
         @Spec
         private @Nullable CommandSpec spec;
 
-        @Parameters(paramLabel = "FILE", description = "The snapshot.")
+        @Parameters(paramLabel = "FILE", description = "The snapshot file.")
         private Path file = Path.of("");
 
         @Option(
                 names = "--scratch",
                 paramLabel = "DIR",
-                description = "Where as much space as the snapshot takes is free. Default: the system's temporary"
-                        + " directory.")
+                description = "Directory with enough free space for a copy of the snapshot. Default: the system's"
+                        + " temporary directory.")
         private @Nullable Path scratch;
 
         @Override
@@ -104,7 +101,7 @@ final class SnapshotCommand {
             SnapshotCheck.Verified verified = Offline.call(this::verify);
             SnapshotHeader header = verified.header();
             PrintWriter out = Kvctl.out(spec);
-            out.printf("%s is sound%n", file);
+            out.printf("%s is valid%n", file);
             out.printf("made        %s by %s of cluster %s%n", header.createdAt(), header.nodeId(), header.clusterId());
             out.printf("state       revision %d, %d keys, log up to %d@%d%n",
                     header.revision(), header.keyCount(), header.index(), header.epoch());
@@ -121,7 +118,7 @@ final class SnapshotCommand {
                 try {
                     return new SnapshotCheck(parent.resolve("snapshot")).run(in, Long.MAX_VALUE);
                 } catch (SnapshotTooLargeException e) {
-                    throw new AssertionError("No size is too large here", e);
+                    throw new AssertionError("Unreachable: no size limit was set", e);
                 } finally {
                     FileSystemUtils.deleteRecursively(parent);
                 }

@@ -23,7 +23,7 @@ import java.util.Base64;
 import java.util.HexFormat;
 import java.util.Objects;
 
-/** Gets a snapshot from a node into a file, whole or not at all. */
+/** Downloads a snapshot to a file atomically. */
 final class SnapshotDownload {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final String UNFINISHED = ".part";
@@ -35,7 +35,7 @@ final class SnapshotDownload {
     private final Duration timeout;
     private final Access access;
 
-    /** @param timeout of the whole */
+    /** @param timeout the limit for the whole download */
     SnapshotDownload(URI url, String consistency, Duration timeout, Access access) {
         this.access = access;
         this.url = url;
@@ -43,20 +43,13 @@ final class SnapshotDownload {
         this.timeout = timeout;
     }
 
-    /**
-     * What was saved.
-     *
-     * @param sha256 in hexadecimal, as {@code sha256sum} prints it
-     */
+    /** @param sha256 in hexadecimal, as {@code sha256sum} prints it */
     record Saved(String revision, long bytes, String sha256, String node) {}
 
-    /**
-     * @throws ToolException if the node does not answer, refuses, or what came is not what it announced; no file is
-     * left then
-     */
+    /** @throws ToolException if the download fails or its digest does not match; no file is left behind */
     Saved to(Path file) throws IOException, InterruptedException {
         if (Files.exists(file)) {
-            throw Offline.refused("The file " + file + " exists already. Nothing was saved. Name another one.");
+            throw Offline.refused("The file " + file + " already exists. Nothing was saved. Choose another name.");
         }
         Path part = file.resolveSibling(file.getFileName() + UNFINISHED);
         boolean done = false;
@@ -68,19 +61,17 @@ final class SnapshotDownload {
                 }
                 Saved saved = receive(response, body, part);
                 Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-                sync(Objects.requireNonNull(file.toAbsolutePath().getParent(), "a file is in a directory"));
+                sync(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
                 done = true;
                 return saved;
             }
         } catch (FileAlreadyExistsException e) {
             done = true;
-            throw Offline.refused("The file " + part + " exists: another save is under way, or was broken off."
-                    + " Nothing was saved."
-                    + " If none runs, remove it.");
+            throw Offline.refused("The file " + part + " exists: another save is in progress or was interrupted."
+                    + " Nothing was saved. If no save is running, delete the file.");
         } catch (IOException e) {
-            throw new ToolException(ExitStatus.UNAVAILABLE, "No snapshot came from " + url + " (" + e + "). No file"
-                    + " was left. Ask"
-                    + " another node, or later.");
+            throw new ToolException(ExitStatus.UNAVAILABLE, "Cannot download a snapshot from " + url + " (" + e
+                    + "). No file was left. Try another node, or try again later.");
         } finally {
             if (!done) {
                 Files.deleteIfExists(part);
@@ -117,8 +108,8 @@ final class SnapshotDownload {
         byte[] found = digest.digest();
         String announced = header(response, "Repr-Digest");
         if (!announced.equals("sha-256=:" + Base64.getEncoder().encodeToString(found) + ":")) {
-            throw Offline.refused("What came has the SHA-256 " + hex(found) + ", which is not what the node announced ("
-                    + announced + "). No file was left. Try again.");
+            throw Offline.refused("The download has the SHA-256 " + hex(found) + ", but the node announced "
+                    + announced + ". No file was left. Try again.");
         }
         return new Saved(header(response, "Kv-Revision"), bytes, hex(found), header(response, "Kv-Served-By"));
     }

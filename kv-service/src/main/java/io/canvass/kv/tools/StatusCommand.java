@@ -10,10 +10,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
-/** {@code kvctl status}. */
 @Command(
         name = "status",
-        description = "Shows who leads, the members, and how many may fail. Exit status 3 if no leader is known.")
+        description = "Show the leader, the members, and how many failures the cluster tolerates. Exit status 3 if no"
+                + " leader is known.")
 final class StatusCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
@@ -38,7 +38,7 @@ final class StatusCommand implements Callable<Integer> {
 
     private static void print(PrintWriter out, JsonNode json) {
         JsonNode quorum = json.path("quorum");
-        String leader = json.path("leader").isNull() ? "nobody that is known" : MemberTable.text(json.path("leader"), "id");
+        String leader = json.path("leader").isNull() ? "none known" : MemberTable.text(json.path("leader"), "id");
         Table table = new Table("CLUSTER", "LEADER", "EPOCH", "COMMIT", "VOTERS", "NEEDED", "REACHABLE", "OBSERVERS", "MAY FAIL");
         table.row(
                 MemberTable.text(json, "clusterId"),
@@ -54,12 +54,12 @@ final class StatusCommand implements Callable<Integer> {
         out.println();
         MemberTable.print(out, json.path("members"));
         if (!json.path("configuration").path("committed").asBoolean(true)) {
-            out.println("A change of the members is under way: the configuration at index "
+            out.println("A membership change is in progress: the configuration at index "
                     + MemberTable.text(json.path("configuration"), "index") + " is not committed yet.");
         }
         if (!json.path("source").path("leads").asBoolean(false)) {
-            out.println("This is what " + MemberTable.text(json.path("source"), "id")
-                    + " sees, which does not lead: how far the others are is not known.");
+            out.println("This is the view of " + MemberTable.text(json.path("source"), "id") + ", which is not the"
+                    + " leader and does not know the other members' progress.");
         }
     }
 }

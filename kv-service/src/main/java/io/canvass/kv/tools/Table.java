@@ -4,7 +4,7 @@ import java.io.PrintWriter;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Rows of text in columns as wide as their widest cell. */
+/** Prints text in aligned columns. */
 final class Table {
     private final List<String[]> rows = new ArrayList<>();
 
@@ -12,7 +12,7 @@ final class Table {
         rows.add(head);
     }
 
-    /** As many cells as the head has. */
+    /** Takes one cell per column. */
     Table row(String... cells) {
         rows.add(cells);
         return this;

@@ -6,7 +6,7 @@ import org.springframework.boot.convert.DurationStyle;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.TypeConversionException;
 
-/** Reads times such as {@code 500ms}, {@code 30s} or {@code 12h}. */
+/** Parses durations such as {@code 500ms}, {@code 30s} or {@code 12h}. */
 final class TimeSpan implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {

@@ -1,6 +1,6 @@
 package io.canvass.kv.tools;
 
-/** Why a tool could not do what it was asked for. The message is for the operator, and is all that is printed. */
+/** An expected failure of a command. Only the message is printed. */
 final class ToolException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

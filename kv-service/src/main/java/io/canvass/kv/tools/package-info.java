@@ -1,6 +1,6 @@
 /**
- * {@code kvctl}: what an operator does from a shell, as subcommands of the service's jar (OPERATIONS.md). Those for a running
- * cluster speak HTTP to any of its nodes; those for a data directory need no node. Spring is not started for either.
+ * {@code kvctl}, the command-line tool in the service's jar. Cluster commands use the HTTP API of any node. Offline
+ * commands work directly on a data directory. Neither kind starts Spring.
  */
 @NullMarked
 package io.canvass.kv.tools;

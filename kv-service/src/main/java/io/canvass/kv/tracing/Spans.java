@@ -9,12 +9,11 @@ import io.micrometer.tracing.Tracer;
 import io.micrometer.tracing.propagation.Propagator;
 import org.jspecify.annotations.Nullable;
 
-/** Begins spans; none, at no cost, where tracing is switched off. Thread-safe. */
+/** Starts tracing spans. Does nothing if tracing is disabled. Thread-safe. */
 public final class Spans {
-    /** Begins none. */
     public static final Spans OFF = new Spans(false, Tracer.NOOP, Propagator.NOOP);
 
-    /** Of W3C's Trace Context, in which one node tells another of a span. */
+    /** The W3C Trace Context header that carries a span between nodes. */
     private static final String TRACEPARENT = "traceparent";
 
     private final boolean on;
@@ -31,36 +30,34 @@ public final class Spans {
         this.propagator = propagator;
     }
 
-    /** Whether there may be any. */
     public boolean areOn() {
         return on;
     }
 
-    /** The span that this thread works in, as it is told to others; empty if there is none. */
+    /** The current span as a traceparent value, or empty if there is none. */
     public String current() {
         Span span = areOn() ? tracer.currentSpan() : null;
         return span == null ? "" : told(span);
     }
 
     /**
-     * What another process asked of this one.
+     * Starts a server span for an incoming request.
      *
-     * @param header the value of a header that came with it, null where there is none
+     * @param header looks up a request header; returns null if it is absent
      */
     public Work serve(String name, Function<String, @Nullable String> header) {
         return areOn() ? begin(name, Span.Kind.SERVER, header) : Work.NONE;
     }
 
     /**
-     * As the other.
-     *
-     * @param parent as {@link #current} told it; {@link Work#NONE} is answered if it is empty: whoever asked traces nothing
+     * Starts a server span under {@code parent}, a value from {@link #current}. Returns {@link Work#NONE} if it is
+     * empty.
      */
     public Work serve(String name, String parent) {
         return parent.isEmpty() || !areOn() ? Work.NONE : begin(name, Span.Kind.SERVER, ofParent(parent));
     }
 
-    /** What this process asks of another one, for the span that {@code parent} tells of; {@link Work#NONE} if that is empty. */
+    /** Starts a client span under {@code parent}. Returns {@link Work#NONE} if {@code parent} is empty. */
     public Work ask(String name, String parent) {
         return parent.isEmpty() || !areOn() ? Work.NONE : begin(name, Span.Kind.CLIENT, ofParent(parent));
     }
@@ -80,9 +77,9 @@ public final class Spans {
         return carrier.getOrDefault(TRACEPARENT, "");
     }
 
-    /** One span. Ended once, on any thread. */
+    /** One span. End it once, on any thread. */
     public static final class Work {
-        /** Of no effect. */
+        /** A span that records nothing. */
         public static final Work NONE = new Work(Tracer.NOOP, Span.NOOP, "");
 
         private final Tracer tracer;
@@ -95,12 +92,12 @@ public final class Spans {
             this.told = told;
         }
 
-        /** As the one who is asked gets to know it; empty if it is none. */
+        /** The traceparent value to send with the request; empty for {@link #NONE}. */
         public String told() {
             return told;
         }
 
-        /** Until it is closed, on this thread, the span is {@link #current}. */
+        /** Makes this span {@link #current} on this thread until the scope is closed. */
         public Tracer.SpanInScope enter() {
             return tracer.withSpan(span);
         }
@@ -110,7 +107,6 @@ public final class Spans {
             return this;
         }
 
-        /** @param why nothing was achieved */
         public void fail(String why) {
             span.tag("error", why);
         }

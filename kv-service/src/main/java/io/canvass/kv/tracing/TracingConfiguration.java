@@ -6,7 +6,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Hands the node's parts what Boot has made, if it was asked to. */
+/** Provides {@link Spans}, backed by Spring Boot's tracer if tracing is enabled. */
 @Configuration(proxyBeanMethods = false)
 class TracingConfiguration {
     @Bean

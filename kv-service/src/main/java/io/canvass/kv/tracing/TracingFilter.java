@@ -10,8 +10,8 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.env.StandardEnvironment;
 
 /**
- * Leaves out all of Boot's tracing unless {@code management.tracing.export.enabled} is true. Boot itself would make spans for each
- * request and drop them at the end.
+ * Excludes Spring Boot's tracing unless {@code management.tracing.export.enabled} is true. Otherwise Spring Boot would
+ * create spans for every request and then discard them.
  */
 public final class TracingFilter implements AutoConfigurationImportFilter, EnvironmentAware {
     private static final List<String> PACKAGES = List.of(

@@ -1,4 +1,4 @@
-/** Spans of requests and of what they ask of other nodes; none unless tracing is switched on. */
+/** Optional tracing of requests, including their calls to other nodes. */
 @NullMarked
 package io.canvass.kv.tracing;
 

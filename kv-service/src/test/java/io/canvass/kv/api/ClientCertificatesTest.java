@@ -83,7 +83,7 @@ class ClientCertificatesTest {
 
         // By its subject as well; and taken away, at once.
         assertThat(silent(wanting).delete("/v1/auth/certificates/web", Rights.ADMIN).status()).isEqualTo(200);
-        assertNobody(web.get("/v1/kv/app/color"), "names no principal of this cluster");
+        assertNobody(web.get("/v1/kv/app/color"), "matches no principal of this cluster");
         register(silent(wanting), "node", "subject:CN=node");
         assertThat(web.get("/v1/auth/whoami").json().path("principal").asString()).isEqualTo("certificate:node");
     }
@@ -92,7 +92,7 @@ class ClientCertificatesTest {
     void whoShowsNoneOrOneThatNobodyRegisteredIsNobody() {
         register(silent(wanting), "web", "dns:web.example.net");
         assertNobody(showing(wanting, AUTHORITY.issue("api.example.net")).get("/v1/kv/app/color"),
-                "names no principal of this cluster");
+                "matches no principal of this cluster");
         assertThat(silent(wanting).get("/v1/kv/app/color").status()).isEqualTo(401);
         assertThat(silent(wanting).get("/livez").status()).isEqualTo(200);
     }
@@ -127,7 +127,7 @@ class ClientCertificatesTest {
     void aCertificateThatIsThatOfTwoPrincipalsIsNobodys() {
         register(silent(wanting), "web", "dns:web.example.net");
         register(silent(wanting), "node", "subject:CN=node");
-        assertNobody(showing(wanting, WEB).get("/v1/kv/app/color"), "is that of several principals: node, web");
+        assertNobody(showing(wanting, WEB).get("/v1/kv/app/color"), "matches several principals: node, web");
         silent(wanting).delete("/v1/auth/certificates/node", Rights.ADMIN);
         assertThat(showing(wanting, WEB).get("/v1/kv/app/color").status()).isEqualTo(404);
     }
@@ -138,6 +138,6 @@ class ClientCertificatesTest {
         register(showing(needing, AUTHORITY.issue("admin.example.net")), "web", "dns:web.example.net");
         assertThat(showing(needing, WEB).put("/v1/kv/app/color", "green").status()).isEqualTo(201);
         assertNobody(showing(needing, AUTHORITY.issue("api.example.net")).get("/v1/kv/app/color"),
-                "names no principal of this cluster");
+                "matches no principal of this cluster");
     }
 }

@@ -30,8 +30,8 @@ import static org.awaitility.Awaitility.await;
 class HttpCertificateRenewalTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    private static final String NOT_TAKEN = "The bundle http was changed, and ";
-    private static final String GOES_ON = "This node goes on with what it was before";
+    private static final String NOT_TAKEN = "The bundle http was changed, but ";
+    private static final String GOES_ON = "The previous certificate stays in use";
 
     private final TestAuthority authority = new TestAuthority("ours");
     private final Issued first = authority.issue("localhost");
@@ -91,7 +91,7 @@ class HttpCertificateRenewalTest {
 
             files.write(second);
             await().atMost(PATIENCE).until(() -> shown().equals(second.certificate()));
-            await().atMost(PATIENCE).until(() -> output.getAll().contains("are shown the certificate that the bundle http has now"));
+            await().atMost(PATIENCE).until(() -> output.getAll().contains("use the reloaded certificate of bundle http"));
 
             ask(kept, "/livez");
             assertThat(Wire.Reply.read(answers, "GET").status()).isEqualTo(200);
@@ -116,7 +116,7 @@ class HttpCertificateRenewalTest {
     @Test
     void aCertificateThatIsOverDoesNotReplaceAValidOne(CapturedOutput output) throws Exception {
         files.write(authority.issue(Duration.ofHours(-1), "localhost"));
-        await().atMost(PATIENCE).until(() -> output.getAll().contains(NOT_TAKEN + "its certificate (CN=node) ended "));
+        await().atMost(PATIENCE).until(() -> output.getAll().contains(NOT_TAKEN + "its certificate (CN=node) expired at "));
         assertThat(output).contains("; the one in use is valid until ").contains(GOES_ON);
         assertThat(shown()).isEqualTo(first.certificate());
 
@@ -128,7 +128,7 @@ class HttpCertificateRenewalTest {
     @Test
     void aCertificateOfAnotherAuthorityDoesNotReplaceAGoodOne(CapturedOutput output) throws Exception {
         files.write(new TestAuthority("foreign").issue("localhost"));
-        await().atMost(PATIENCE).until(() -> output.getAll().contains("issued by CN=foreign) is of no CA in its own trust store"));
+        await().atMost(PATIENCE).until(() -> output.getAll().contains("issued by CN=foreign) is not signed by a CA in its trust store"));
         assertThat(shown()).isEqualTo(first.certificate());
     }
 
@@ -136,7 +136,7 @@ class HttpCertificateRenewalTest {
     void aKeyOfAnotherCertificateIsNotTakenAndIsLogged(CapturedOutput output) throws Exception {
         files.writeKey(second);
         await().atMost(PATIENCE).until(() -> output.getAll().contains(NOT_TAKEN));
-        assertThat(output).contains("its private key is not the one of its certificate").contains(GOES_ON);
+        assertThat(output).contains("its private key does not match its certificate").contains(GOES_ON);
         assertThat(shown()).isEqualTo(first.certificate());
 
         files.write(second);

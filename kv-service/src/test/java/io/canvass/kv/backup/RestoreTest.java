@@ -152,7 +152,7 @@ class RestoreTest {
 
     @Test
     void aNodeThatIsNotOnTheListIsRefused() {
-        assertThatThrownBy(() -> restore("n9", VOTERS, RAISE)).hasMessageContaining("n9 is not on it");
+        assertThatThrownBy(() -> restore("n9", VOTERS, RAISE)).hasMessageContaining("n9 is not in the list");
         assertThat(dataDir("n9")).doesNotExist();
     }
 }

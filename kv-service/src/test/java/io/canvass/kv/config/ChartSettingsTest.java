@@ -28,10 +28,10 @@ import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the Helm chart tells a node, as the chart's tests have it rendered, is understood by the service. */
+/** The service accepts the settings in the Helm chart's golden files. */
 class ChartSettingsTest {
     private static final Path RENDERED = Path.of("..", "chart-tests", "src", "test", "resources", "golden");
-    /** Names of the tools, and one of the JVM. */
+    /** Variables for kvctl and the JVM. */
     private static final Set<String> NO_SETTINGS = Set.of("KVCTL_URL", "KVCTL_CA", "KVCTL_TOKEN_FILE", "JAVA_TOOL_OPTIONS");
 
     @ParameterizedTest
@@ -93,7 +93,7 @@ class ChartSettingsTest {
         return plan.getFirst();
     }
 
-    /** As the operating system would have it: letters, digits and underscores. */
+    /** Converts a setting's name to an environment variable. */
     private static String variable(String setting) {
         return setting.replace("-", "").replace('.', '_').toUpperCase(Locale.ROOT);
     }
@@ -125,7 +125,7 @@ class ChartSettingsTest {
         return names;
     }
 
-    /** @param data what the config map holds */
+    /** @param data the content of the ConfigMap */
     private record Rendered(Map<String, Object> file, Map<String, Object> data, List<Map<String, Object>> variables) {
         static Rendered of(String name) throws IOException {
             Map<String, Map<String, Object>> manifests = new TreeMap<>();
@@ -155,7 +155,7 @@ class ChartSettingsTest {
             return (Map<String, Object>) yaml;
         }
 
-        /** References to earlier ones are replaced, as a kubelet does it. */
+        /** Expands references to earlier variables, as the kubelet does. */
         Map<String, String> environment(String pod) {
             Map<String, String> environment = new LinkedHashMap<>();
             for (Map<String, Object> variable : variables) {

@@ -15,12 +15,12 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class ClusterPlanTest {
-    /** As the service's application.yaml has it. */
+    /** The default from application.yaml. */
     private static final String LOOPBACK = "server.address=127.0.0.1";
     private static final String THREE = "kv.cluster.voters=kv-0@10.0.0.1:9080,kv-1@10.0.0.2:9081=http://localhost:8082/,kv-2@[::1]:9080";
 
     @Test
-    void withoutAnySettingANodeIsASoleVoterThatIsReachableFromThisMachineOnly() {
+    void theDefaultIsASoleVoterOnLoopback() {
         ClusterPlan plan = plan();
         assertThat(plan.nodeId()).isEqualTo("kv-1");
         assertThat(plan.bootstrap().voters()).containsExactly(new Member(ReplicaKey.ofNode("kv-1"), "127.0.0.1:9080"));
@@ -30,7 +30,7 @@ class ClusterPlanTest {
         assertThat(plan.clusterIdIsExplicit()).isFalse();
     }
 
-    /** As containers have them, and IPv6. */
+    /** Container names can have these forms. Also covers IPv6. */
     @Test
     void hostsMayHaveUnderscoresAndADotAtTheEnd() {
         ClusterPlan plan = plan("kv.cluster.voters=kv-1@kv_1:9080,kv-2@x_kv_2.net_a:9080=http://x_kv_2.net_a:8082/,kv-3@kv-3.example.:9080,"
@@ -75,28 +75,28 @@ class ClusterPlanTest {
     }
 
     @Test
-    void whereToListenCanBeSaid() {
+    void theListenAddressIsConfigurable() {
         ClusterPlan plan = plan(THREE, "kv.peer.host=10.1.1.1", "kv.peer.port=19080");
         assertThat(plan.bindHost()).isEqualTo("10.1.1.1");
         assertThat(plan.bindPort()).isEqualTo(19080);
     }
 
     @Test
-    void theSameVotersGiveTheSameClusterIdInWhateverOrderAndWithWhateverUrls() {
+    void theDerivedClusterIdIgnoresVoterOrderAndUrls() {
         UUID id = plan(THREE).clusterId();
         assertThat(plan("kv.cluster.voters=kv-2@[::1]:9080,kv-1@10.0.0.2:9081,kv-0@10.0.0.1:9080").clusterId()).isEqualTo(id);
         assertThat(plan("kv.cluster.voters=kv-2@[::1]:9080,kv-1@10.0.0.2:9081,kv-0@10.0.0.1:9082").clusterId()).isNotEqualTo(id);
     }
 
     @Test
-    void anIdThatAnOperatorWroteIsExplicit() {
+    void aConfiguredClusterIdIsExplicit() {
         ClusterPlan plan = plan(THREE, "kv.cluster.id=0c2f7a52-6f0e-4d3e-9a55-2f1d8f0f6a01");
         assertThat(plan.clusterId()).hasToString("0c2f7a52-6f0e-4d3e-9a55-2f1d8f0f6a01");
         assertThat(plan.clusterIdIsExplicit()).isTrue();
     }
 
     @Test
-    void aNodeThatIsNotOnTheListJoinsThoseWhoAre() {
+    void anUnlistedNodeJoinsTheListedNodes() {
         ClusterPlan plan = plan(THREE, "kv.node.id=kv-9", "kv.peer.advertise=kv-9.example.net:9085");
         assertThat(plan.isListed()).isFalse();
         assertThat(plan.others()).extracting(member -> member.key().nodeId()).containsExactly("kv-0", "kv-1", "kv-2");
@@ -108,7 +108,7 @@ class ClusterPlanTest {
     }
 
     @Test
-    void whereItIsReachedFollowsFromWhereItListensOrWhereTheOthersAre() {
+    void theAdvertisedAddressIsDerivedFromTheListenAddressOrTheVoters() {
         assertThat(plan(THREE, "kv.node.id=kv-9", "kv.peer.host=10.0.0.9", "kv.peer.port=9099").address()).isEqualTo("10.0.0.9:9099");
         assertThat(plan(THREE, "kv.node.id=kv-9", "kv.peer.host=fd00::9").address()).isEqualTo("[fd00::9]:9080");
         ClusterPlan local = plan("kv.node.id=kv-9", "kv.cluster.voters=kv-1@127.0.0.1:9081,kv-2@localhost:9082", "kv.peer.port=9089");
@@ -117,14 +117,14 @@ class ClusterPlanTest {
     }
 
     @Test
-    void theUrlOfItsApiCanBeSaid() {
+    void theApiUrlIsConfigurable() {
         assertThat(plan(THREE, "kv.node.url=https://kv.example.net/one/").url()).isEqualTo("https://kv.example.net/one");
         assertThat(plan("kv.node.url=http://localhost:8081").url()).isEqualTo("http://localhost:8081");
         assertThat(plan(THREE).url()).isEqualTo("http://localhost:8082");
     }
 
     @Test
-    void aSoleVoterThatOthersAreToJoinSaysWhereItIs() {
+    void aSoleVoterCanAdvertiseAnAddress() {
         ClusterPlan plan = plan("kv.peer.advertise=10.0.0.7:9087");
         assertThat(plan.bootstrap().voters()).containsExactly(new Member(ReplicaKey.ofNode("kv-1"), "10.0.0.7:9087"));
         assertThat(plan.bindHost()).isEqualTo("0.0.0.0");
@@ -135,7 +135,7 @@ class ClusterPlanTest {
     }
 
     @Test
-    void theDefaultsAreTheBoundsOfAProductionReplica() {
+    void theDefaultsMatchTheProductionRaftLimits() {
         AtomicReference<KvProperties> properties = new AtomicReference<>();
         new ApplicationContextRunner()
                 .withPropertyValues(LOOPBACK)
@@ -151,7 +151,7 @@ class ClusterPlanTest {
     }
 
     @Test
-    void settingsCanComeFromTheEnvironmentWhereForeignNamesAreNoMistakes() {
+    void settingsComeFromTheEnvironmentAndUnrelatedVariablesAreIgnored() {
         Map<String, Object> variables = Map.of(
                 "KV_NODE_ID", "kv-0",
                 "KV_DATA_DIR", "/var/lib/canvass",

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A node as a process of its own, whose main class is in a jar, started elsewhere. Each has a wrong setting, which ends it at once. */
+/** Starts a node from a jar outside its working directory. An invalid setting makes each process exit immediately. */
 class ConfigurationFilesTest {
     private static final String MAIN = CanvassApplication.class.getName().replace('.', '/') + ".class";
     private static final long LIMIT_SECONDS = 120;
@@ -32,7 +32,7 @@ class ConfigurationFilesTest {
 
     @BeforeEach
     void prepare() throws IOException {
-        // Characters that Spring Boot separates locations by.
+        // The name contains Spring Boot's location separators.
         jar = Files.createDirectory(folder.resolve("opt, canvass; 2")).resolve("canvass.jar");
         workingDirectory = Files.createDirectory(folder.resolve("work"));
         try (InputStream main = CanvassApplication.class.getResourceAsStream("/" + MAIN);
@@ -76,12 +76,12 @@ class ConfigurationFilesTest {
     }
 
     @Test
-    void thatNoneWasReadIsLogged() throws Exception {
+    void theAbsenceOfConfigurationFilesIsLogged() throws Exception {
         assertThat(start("--kv.node.id=?")).contains("No configuration file was read").contains("kv.node.id is \"?\"");
     }
 
     @Test
-    void aLocationThatReplacesTheDefaultsIsWarnedOf() throws Exception {
+    void aLocationThatReplacesTheDefaultsLogsAWarning() throws Exception {
         Path file = Files.writeString(folder.resolve("mine.yaml"), "kv.node.id: '?'\n");
         assertThat(start("--spring.config.location=file:" + file))
                 .contains("Use spring.config.additional-location instead");

@@ -34,7 +34,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ConfigurationReferenceTest {
     private static final Pattern NAMED = Pattern.compile("`(kv\\.[a-z0-9.-]+)`");
 
-    /** One setting as it is described. */
     private record Setting(String name, String type, String meaning, String fallback, String range) {
         String group() {
             return name.substring(0, name.lastIndexOf('.'));
@@ -46,12 +45,12 @@ class ConfigurationReferenceTest {
     }
 
     @Test
-    void theReferenceIsThatOfTheSettings() throws IOException {
+    void theReferencePageIsCurrent() throws IOException {
         ReferencePage.check("configuration.md", page(settings()));
     }
 
     @Test
-    void everySettingSaysWhatItMeans() {
+    void everySettingHasADescription() {
         assertThat(settings()).hasSizeGreaterThan(60).allSatisfy(setting -> {
             assertThat(setting.meaning()).as(setting.name()).hasSizeGreaterThan(10);
             assertThat(setting.type()).as(setting.name()).isNotBlank();
@@ -140,7 +139,7 @@ class ConfigurationReferenceTest {
         return text.isEmpty() ? "" : "`" + text + "`";
     }
 
-    // ---- bounds, as the annotations of a record's components say them
+    // ---- ranges, from the validation annotations
 
     private static String range(String source, String name) {
         try {

@@ -19,24 +19,24 @@ class ExposureTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "0.0.0.0", "::", "192.0.2.1", "no-such-host.invalid"})
-    void withoutAuthenticationNobodyElseMayReachTheNode(String address) {
+    void withoutAuthenticationOnlyLoopbackIsAllowed(String address) {
         assertThatExceptionOfType(InvalidSettingException.class)
                 .isThrownBy(() -> Exposure.of(settings(false, false), at(address)))
-                .withMessageStartingWith("server.address is \"" + address + "\", but others than this machine could reach")
+                .withMessageStartingWith("server.address is \"" + address + "\", but other machines would have full access")
                 .withMessageContaining("kv.security.insecure=true")
-                .withMessageContaining("Nothing was started");
+                .withMessageContaining("The node was not started");
         assertThat(Exposure.of(settings(false, true), at(address)).isOpenToStrangers()).isTrue();
         assertThat(Exposure.of(settings(true, false), at(address)).isOpenToStrangers()).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "127.0.0.2", "::1", "localhost"})
-    void onLoopbackEverybodyOfTheMachineMay(String address) {
+    void loopbackNeedsNoAuthentication(String address) {
         assertThat(Exposure.of(settings(false, false), at(address)).isOpenToStrangers()).isFalse();
     }
 
     @Test
-    void aPortOfTheActuatorsOwnCountsToo() {
+    void aSeparateActuatorPortIsCheckedToo() {
         MockEnvironment apart = at("127.0.0.1").withProperty("management.server.port", "9090");
         assertThatExceptionOfType(InvalidSettingException.class)
                 .isThrownBy(() -> Exposure.of(settings(false, false), apart))

@@ -33,7 +33,7 @@ class MemoryPlanTest {
 
     @ParameterizedTest
     @CsvSource({"100%, 1024, 410", "90%, 1024, 410", "73%, 1337, 411", "12GB, 1, 4000"})
-    void allOfItTogetherStaysBelowTheTotal(String total, long seen, long heap) {
+    void theSumOfAllPartsStaysBelowTheTotal(String total, long seen, long heap) {
         MemoryPlan plan = MemoryPlan.of(total, seen * MIB, heap * MIB);
         long bound = total.equals("12GB") ? 12L << 30 : seen * MIB * Integer.parseInt(total.replace("%", "")) / 100;
         assertThat(plan.cacheBytes() + 2 * plan.writeBufferBytes() + heap * MIB + MemoryPlan.RESERVED_BYTES)
@@ -41,7 +41,7 @@ class MemoryPlanTest {
     }
 
     @Test
-    void tooLittleStopsTheStart() {
+    void aTotalThatIsTooSmallIsRefused() {
         assertThatThrownBy(() -> MemoryPlan.of("90%", 512 * MIB, 205 * MIB))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessage("kv.memory.total is \"90%\", but of these 460 MiB the heap may take 205 and the JVM and the log 384,"
@@ -51,7 +51,7 @@ class MemoryPlanTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0%", "101%", "1.5%", "half", "-5%", "100 %", "%"})
-    void whatIsNeitherASizeNorAPercentageStopsTheStart(String total) {
+    void aMalformedTotalIsRefused(String total) {
         assertThatThrownBy(() -> MemoryPlan.of(total, 1 << 30, MIB))
                 .isInstanceOf(InvalidSettingException.class)
                 .hasMessage("kv.memory.total is \"" + total + "\", but that is neither a size nor a percentage:"

@@ -13,7 +13,7 @@ import org.yaml.snakeyaml.Yaml;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Memory holds tokens and values: nothing that ships writes it to a file, or hands it out. */
+/** The heap contains tokens and values, so no shipped configuration may dump or expose it. */
 class NoHeapDumpsTest {
     private static final List<String> SHIPPED = List.of("bin", "docker", "helm", "Dockerfile", "docker-compose.yml");
     private static final List<String> ENDPOINTS_THAT_TELL = List.of("heapdump", "env", "configprops", "threaddump", "*");
@@ -35,9 +35,9 @@ class NoHeapDumpsTest {
     }
 
     @Test
-    void noFlagThatIsShippedHasTheMemoryWrittenToAFile() throws IOException {
+    void noShippedFlagEnablesMemoryDumps() throws IOException {
         List<Path> files = files();
-        // That it looks at what it should.
+        // Make sure that the search covers the relevant files.
         assertThat(files).anyMatch(file -> file.endsWith("docker/jvm.options"))
                 .anyMatch(file -> file.endsWith("bin/cluster"));
         for (Path file : files) {
@@ -48,7 +48,7 @@ class NoHeapDumpsTest {
     }
 
     @Test
-    void noEndpointThatTellsOfTheMemoryIsExposed() throws IOException {
+    void noMemoryDumpEndpointIsExposed() throws IOException {
         try (var yaml = NoHeapDumpsTest.class.getResourceAsStream("/application.yaml")) {
             String all = new Yaml().load(yaml).toString();
             assertThat(all).contains("exposure={include=health,info,prometheus,raft}");

@@ -83,19 +83,19 @@ class SettingsCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"KV_NODE_ID", "kv-node-id", "kv_node.id", "kv.nodeid.x", "kv.node-id"})
-    void aNameThatIsNotReadFromThereIsRefusedThough(String name) {
+    void aNameInTheWrongFormForItsSourceIsRefused(String name) {
         runner.withPropertyValues(name + "=kv-2")
                 .run(context -> assertRefused(context).hasMessageContaining("The nearest is kv.node.id:"));
     }
 
-    /** The value of a stranger's variable can be a secret. */
+    /** The value could be a secret. */
     @Test
     void theValueOfAnUnknownVariableIsNotShown() {
         withVariables("KV_REST_API_TOKEN=s3cret").run(context -> assertRefused(context).message().doesNotContain("s3cret"));
     }
 
     @Test
-    void allUnknownNamesAreToldAtOnce() {
+    void allUnknownNamesAreReportedTogether() {
         withVariables("KV_NODE_IDD=a", "KV_CLUSTER_VOTER=b")
                 .run(context -> assertRefused(context).message().hasLineCount(2));
     }
@@ -107,9 +107,12 @@ class SettingsCheckTest {
         withVariables("KV_DATADIR=/a", "KV_DATA_DIR=/a").run(context -> assertThat(context).hasNotFailed());
     }
 
-    /** As the kubelet writes them for Services named kv, kv-peer and kv-1, and Docker for {@code --link kv-1}. */
+    /**
+     * The variables that the kubelet sets for Services named kv, kv-peer and kv-1, and that Docker sets for
+     * {@code --link kv-1}.
+     */
     @Test
-    void variablesOfServicesDoNotCount() {
+    void serviceLinkVariablesAreIgnored() {
         withVariables(
                         "KV_SERVICE_HOST=10.0.0.7", "KV_SERVICE_PORT=8080", "KV_SERVICE_PORT_HTTP=8080",
                         "KV_PORT=tcp://10.0.0.7:8080", "KV_PORT_8080_TCP=tcp://10.0.0.7:8080", "KV_PORT_8080_TCP_PROTO=tcp",
@@ -127,10 +130,10 @@ class SettingsCheckTest {
         return new SettingNames().all().stream();
     }
 
-    /** What the check lets pass is what Spring Boot reads, so that nothing that passes is ignored. */
+    /** Otherwise a setting could pass the check and then be ignored. */
     @ParameterizedTest
     @MethodSource("everySetting")
-    void eachNameThatPassesIsRead(String property) {
+    void springBootReadsEveryAcceptedName(String property) {
         String documented = SettingNames.variable(property);
         String underscores = property.replace('.', '_').replace('-', '_').toUpperCase(Locale.ROOT);
         for (String variable : new String[] {documented, underscores, documented.toLowerCase(Locale.ROOT), property}) {
@@ -163,16 +166,16 @@ class SettingsCheckTest {
     void aDurationWithoutAUnitIsRefused(String property, String value) {
         String number = value.replaceAll("[^0-9]", "");
         String sentence = property + " is \"" + number + "\", but a duration must be a whole number with its unit: ms, s, m, h or d,"
-                + " such as 500ms or 30s: add the unit. A number without one meant milliseconds, so that " + number
-                + "ms is the same as before.";
+                + " such as 500ms or 30s: add the unit, for example " + number
+                + "ms. Earlier releases read a bare number as milliseconds.";
         runner.withPropertyValues(property + "=" + value).run(context -> assertRefused(context).hasMessage(sentence));
         withVariables(SettingNames.variable(property) + "=" + value)
                 .run(context -> assertRefused(context).hasMessage(sentence));
     }
 
-    /** YAML hands a number on as one. */
+    /** YAML passes the value as a number, not as a string. */
     @Test
-    void aNumberOfYamlIsRefusedToo() {
+    void aYamlNumberIsRefusedAsADuration() {
         runner.withInitializer(context -> context.getEnvironment().getPropertySources()
                         .addFirst(new MapPropertySource("yaml", Map.of("kv.request.timeout", 10))))
                 .run(context -> assertRefused(context).hasMessageStartingWith("kv.request.timeout is \"10\", but a duration"));
@@ -180,7 +183,7 @@ class SettingsCheckTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"0", "0s", "2s", "PT2S"})
-    void aDurationWithAUnitOrZeroIsTaken(String value) {
+    void aDurationWithAUnitOrZeroIsAccepted(String value) {
         runner.withPropertyValues("kv.cluster.form-delay=" + value).run(context -> assertThat(context).hasNotFailed());
     }
 

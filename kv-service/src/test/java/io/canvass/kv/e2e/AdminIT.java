@@ -18,20 +18,20 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** KV-API.md, section 7, on real nodes: an operator with curl, and a load that must not notice. */
+/** Uses the admin API on real nodes, under a load that must be unaffected. */
 @Timeout(900)
 @Tag("long")
 class AdminIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
-    /** The service's own limit for a request, and some more. */
+    /** The service's request timeout plus a margin. */
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(15);
-    /** So that only what an operator asks for happens. */
+    /** Disables automatic membership changes. */
     private static final String BY_HAND = "--kv.cluster.auto-join=false";
-    /** Busy cores keep it, so that who leads changes when it is asked for and not between two lines of a test. */
+    /** A long timeout prevents unplanned elections on a busy machine. */
     private static final String PATIENT = "--kv.raft.election-timeout=4s";
     private static final Set<String> LATER = Set.of(
             "change-pending", "leader-not-ready", "member-behind", "no-quorum", "outcome-unknown", "would-lose-quorum");
-    /** What a request is told that was done before, by a try whose answer was lost. */
+    /** Problems that a retry gets if the first attempt succeeded but its response was lost. */
     private static final Set<String> DONE_BEFORE = Set.of("already-a-member", "nothing-to-do", "member-not-found");
 
     @RegisterExtension
@@ -40,7 +40,7 @@ class AdminIT {
     private final Http http = new Http(ANSWER_LIMIT);
 
     @Test
-    void aClusterGrowsFromOneToFiveAndShrinksToThreeUnderLoadByHttpAlone() {
+    void theAdminApiGrowsAndShrinksAClusterUnderLoad() {
         LocalNode first = cluster.node("kv-1");
         try (Workload load = Workload.on(List.of(first.url()))) {
             grow("kv-2", "manual");
@@ -48,7 +48,7 @@ class AdminIT {
             assertThat(voters(first)).containsExactlyInAnyOrder("kv-1", "kv-2", "kv-3");
             load.awaitProgress();
 
-            // From a node that does not lead: each answers for all.
+            // Use a follower, because any node must accept admin requests.
             LocalNode third = cluster.node("kv-3");
             changed("POST", third, "/v1/cluster/leader", "{\"to\":\"kv-3\"}");
             assertThat(cluster.awaitLeader()).isEqualTo(third);
@@ -70,7 +70,7 @@ class AdminIT {
                     .filter(node -> node != next && node != first)
                     .findFirst()
                     .orElseThrow();
-            // Asked of the very node that is to go.
+            // Send the request to the node that is being removed.
             remove(follower, next);
             List<LocalNode> rest = cluster.others(leader).filter(node -> node != follower).toList();
             assertThat(voters(next)).containsExactlyInAnyOrderElementsOf(rest.stream().map(LocalNode::id).toList());
@@ -81,7 +81,7 @@ class AdminIT {
     }
 
     @Test
-    void whatMustNotBeIsRefusedAndChangesNothing() {
+    void invalidChangesAreRefusedAndHaveNoEffect() {
         grow("kv-2", "manual");
         grow("kv-3", "manual");
         LocalNode leader = cluster.awaitLeader();
@@ -114,14 +114,14 @@ class AdminIT {
         assertThat(voters(other)).containsExactlyInAnyOrder(leader.id(), other.id());
 
         leader.kill();
-        JsonNode seen = await("a node that knows that nobody leads").atMost(LIMIT).until(
+        JsonNode seen = await("a node without a leader").atMost(LIMIT).until(
                 () -> ask("GET", other, "/v1/cluster", "").json(), json -> json.path("leader").isNull());
         assertThat(seen.path("source").path("leads").asBoolean(true)).isFalse();
         assertThat(seen.path("members").toString()).doesNotContain("\"lag\"");
         assertRefused(ask("DELETE", other, "/v1/cluster/members/" + leader.id(), ""), 503, "no-quorum");
     }
 
-    /** Starts a node more, adds it as an operator does, and makes a voter of it or waits until its leader does. */
+    /** Starts and adds a node, then promotes it or waits for its automatic promotion. */
     private void grow(String id, String promote) {
         LocalNode asked = cluster.node("kv-1");
         LocalNode node = cluster.add(id, BY_HAND, PATIENT);
@@ -146,12 +146,12 @@ class AdminIT {
     private void remove(LocalNode node, LocalNode asked) {
         changed("DELETE", asked, "/v1/cluster/members/" + node.id(), "");
         assertThat(voters(asked)).doesNotContain(node.id());
-        await("the news at " + node.id()).atMost(LIMIT).until(() -> node.health().role().equals("REMOVED"));
+        await("the change on " + node.id()).atMost(LIMIT).until(() -> node.health().role().equals("REMOVED"));
         assertThat(node.isReady()).isFalse();
         assertThat(node.isLive()).isTrue();
     }
 
-    /** Asks until it is done; what may come true by waiting is waited for, and what is not known is asked for again. */
+    /** Retries after temporary errors and unknown outcomes until the change is made. */
     private void changed(String method, LocalNode node, String path, String body) {
         AtomicBoolean unknown = new AtomicBoolean();
         Http.Reply done = await(method + " " + path).atMost(LIMIT).until(() -> ask(method, node, path, body), reply -> {
@@ -194,7 +194,7 @@ class AdminIT {
                 .collect(Collectors.toSet());
     }
 
-    /** Who is what; not where, which a leader may write down at any time. */
+    /** The members and their roles. Omits addresses, which the leader may update at any time. */
     private String members(LocalNode node) {
         return StreamSupport.stream(ask("GET", node, "/v1/cluster/members", "").json().path("members").spliterator(), false)
                 .map(member -> member.path("id").asString() + " " + member.path("voter") + " " + member.path("promote"))

@@ -22,23 +22,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * {@code kill -9} aimed at the moments when files change hands: a snapshot on its way, one that takes the place of the
- * state, a log that begins later, a change of members. The logs keep so little that these go on all the time.
+ * Sends SIGKILL during snapshot transfer, snapshot installation, log compaction and membership changes. Low log limits
+ * make snapshots and compactions frequent.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 @Tag("long")
 class AimedKillLoopIT {
-    /** {@code -Dcanvass.aimed.rounds} and {@code -Dcanvass.aimed.nodes} give others (docs/testing.md). */
+    /** Override with {@code -Dcanvass.aimed.rounds} and {@code -Dcanvass.aimed.nodes} (docs/testing.md). */
     private static final int ROUNDS = Integer.getInteger("canvass.aimed.rounds", 6);
 
     private static final int NODES = Integer.getInteger("canvass.aimed.nodes", 3);
 
     private static final int COMPACT = 200;
     private static final int KEEP = 300;
-    /** More than is written while a snapshot is sent: else who takes one would never catch up. */
+    /** Must exceed the writes during one snapshot transfer, or the receiver would never catch up. */
     private static final int HOLD = 30_000;
 
-    /** While somebody takes a snapshot; then what came before the log was cut. */
+    /** The entries held during a snapshot transfer, plus those written before the next compaction. */
     private static final long MOST_ENTRIES = HOLD + 2 * COMPACT;
 
     private static final Duration LIMIT = Duration.ofMinutes(10);
@@ -59,16 +59,16 @@ class AimedKillLoopIT {
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(
             NODES,
-            // Files are what this is about: on few cores that are busy, as many elections as kills are enough.
+            // A long timeout prevents extra elections on a busy machine.
             "--kv.raft.election-timeout=3s",
             "--kv.raft.log.compact-entries=" + COMPACT,
             "--kv.raft.log.keep-entries=" + KEEP,
             "--kv.raft.log.hold-entries=" + HOLD,
-            // Slow enough that there is a middle of a snapshot.
+            // Slow enough to kill a node during a transfer.
             "--kv.raft.snapshot.bytes-per-second=1000000");
 
     @Test
-    void nothingAcknowledgedIsLostWhenNodesAreKilledWhileFilesChangeHands() {
+    void killsDuringSnapshotsAndCompactionLoseNoAcknowledgedWrite() {
         long seed = Long.getLong("canvass.seed", System.nanoTime());
         random.setSeed(seed);
         System.out.println("Aimed kill loop of " + NODES + " nodes with -Dcanvass.seed=" + seed);
@@ -99,7 +99,7 @@ class AimedKillLoopIT {
         List<Aim> aims = new ArrayList<>(Arrays.asList(Aim.values()));
         LocalNode any = cluster.nodes().getFirst();
         if (any.http().get(any.url() + "/v1/cluster/members").status() == 404) {
-            System.out.println("This build has no members to change by HTTP");
+            System.out.println("This build has no membership API");
             aims.remove(Aim.MEMBERS);
         }
         return aims;
@@ -136,7 +136,7 @@ class AimedKillLoopIT {
         };
     }
 
-    /** At a random moment from now on. */
+    /** Kills the node after a random delay. */
     private List<LocalNode> killed(LocalNode victim, int withinMillis) {
         LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(random.nextInt(withinMillis)));
         victim.kill();
@@ -151,18 +151,18 @@ class AimedKillLoopIT {
         return cluster.nodes().stream().filter(LocalNode::isRunning).toList();
     }
 
-    /** One that is gone, and of which the others' logs no longer hold what it lacks. */
+    /** Returns a stopped node whose missing entries the others have compacted. */
     private LocalNode late() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode late = cluster.others(leader).toList().get(random.nextInt(NODES - 1));
         long last = log(late, "lastIndex");
         late.kill();
-        await("logs that begin behind " + last).atMost(LIMIT).pollInterval(POLL).until(
+        await("logs compacted past " + last).atMost(LIMIT).pollInterval(POLL).until(
                 () -> running().stream().allMatch(node -> log(node, "snapshotIndex") > last));
         return late;
     }
 
-    /** The node whose log says it once more, after this was done. */
+    /** Runs {@code first}, then returns the next node that logs the text. */
     private static LocalNode awaitLine(List<LocalNode> nodes, String text, Runnable first) {
         List<Long> before = nodes.stream().map(node -> lines(node, text)).toList();
         first.run();
@@ -181,12 +181,12 @@ class AimedKillLoopIT {
     private LocalNode awaitCompaction() {
         LocalNode node = any();
         long before = log(node, "snapshotIndex");
-        await("a log that begins later").atMost(LIMIT).pollInterval(POLL).until(
+        await("a log compaction").atMost(LIMIT).pollInterval(POLL).until(
                 () -> log(node, "snapshotIndex") > before);
         return node;
     }
 
-    /** Whom a round demoted is made a voter again: the next kills one, and the others are to be a majority. */
+    /** Promotes demoted nodes again, so that a majority survives the next kill. */
     private void awaitVoters() {
         await("voters all").atMost(LIMIT).until(() -> {
             LocalNode leader = cluster.awaitLeader();
@@ -204,7 +204,7 @@ class AimedKillLoopIT {
                 .findFirst();
     }
 
-    /** What becomes of the request is not waited for: the leader may be killed in the middle of it. */
+    /** Does not wait for the response, because the leader may be killed first. */
     private static void changeMember(LocalNode leader, LocalNode member, String how) {
         Thread.ofPlatform().start(() -> leader.http().post(change(leader, member, how)));
     }
@@ -218,7 +218,7 @@ class AimedKillLoopIT {
     }
 
     private static void awaitShortLog(LocalNode node) {
-        await("the log of " + node + " is cut").atMost(LIMIT).until(() -> entries(node) <= KEEP + 2 * COMPACT);
+        await("the log of " + node + " is compacted").atMost(LIMIT).until(() -> entries(node) <= KEEP + 2 * COMPACT);
     }
 
     private static long entries(LocalNode node) {

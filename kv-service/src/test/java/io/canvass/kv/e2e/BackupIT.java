@@ -34,18 +34,18 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Snapshots, restores and recoveries of real nodes, with the tools of the jar. */
+/** Snapshot, restore and recovery on real nodes, using kvctl. */
 @Timeout(300)
 @Tag("long")
 class BackupIT {
-    /** Slow enough to be met while it runs: the state below takes seconds. */
+    /** Makes a snapshot take seconds, so that the test can interrupt it. */
     private static final int BYTES_PER_SECOND = 200_000;
 
     private static final long RAISE = 1_000_000_000L;
-    /** Writes that the survivor of a lost majority has. */
+    /** The number of writes on the surviving node. */
     private static final int SURVIVED = 50;
     private static final Duration PATIENCE = Duration.ofMinutes(1);
-    /** All keys that the load writes and this test does. */
+    /** Covers the keys of both the workload and this test. */
     private static final List<String> WRITERS =
             List.of("fixed", "create-1", "create-2", "create-3", "plain-1", "plain-2");
 
@@ -56,7 +56,7 @@ class BackupIT {
     private Path folder;
 
     @Test
-    void aSnapshotTakenFromAFollowerUnderLoadIsAClusterAgainWithHigherRevisions() {
+    void aFollowersSnapshotUnderLoadRestoresToAClusterWithHigherRevisions() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode follower = cluster.others(leader).findFirst().orElseThrow();
         for (int i = 0; i < 100; i++) {
@@ -73,7 +73,7 @@ class BackupIT {
         assertThat(exported(follower)).isEmptyDirectory();
         JsonNode verified = verify(leader, file);
         long revision = verified.path("revision").asLong();
-        assertThat(Kvctl.run(folder, "snapshot", "verify", file)).contains("is sound", "revision " + revision);
+        assertThat(Kvctl.run(folder, "snapshot", "verify", file)).contains("is valid", "revision " + revision);
 
         List<LocalNode> restored = restore(file);
         try {
@@ -91,7 +91,9 @@ class BackupIT {
         }
     }
 
-    /** What nobody wrote since the snapshot is as it was, ETag and all; the rest is a version that was there once. */
+    /**
+     * Keys unchanged since the snapshot must be identical, including the ETag. Other keys must have an earlier version.
+     */
     private static void compare(Map<String, JsonNode> original, Map<String, JsonNode> restored, long revision) {
         assertThat(original.keySet()).containsAll(restored.keySet());
         original.forEach((key, then) -> {
@@ -133,7 +135,7 @@ class BackupIT {
     }
 
     @Test
-    void oneNodeOfThreeGoesOnAloneAfterTheOthersWereDestroyed() throws Exception {
+    void oneSurvivorOfThreeCanBeRecovered() throws Exception {
         LocalNode survivor = survivor();
         cluster.others(survivor).forEach(LocalNode::kill);
         for (LocalNode lost : cluster.others(survivor).toList()) {
@@ -157,7 +159,7 @@ class BackupIT {
 
     @Test
     @Timeout(600)
-    void twoJoinTheSurvivorAndVoteAndAnOldNodeThatComesBackDisturbsNobody() throws Exception {
+    void aRecoveredClusterAcceptsNewVotersAndRejectsOldNodes() throws Exception {
         LocalNode survivor = survivor();
         cluster.nodes().forEach(LocalNode::kill);
         recover(survivor);
@@ -195,7 +197,7 @@ class BackupIT {
         }
     }
 
-    /** A follower that has all that was written. */
+    /** Returns a follower that has every write. */
     private LocalNode survivor() {
         LocalNode leader = cluster.awaitLeader();
         for (int i = 0; i < SURVIVED; i++) {
@@ -226,7 +228,7 @@ class BackupIT {
     }
 
     @Test
-    void aNodeThatIsKilledWhileItMakesASnapshotOrWhoseClientGoesAwayLeavesNothing() throws Exception {
+    void anInterruptedSnapshotLeavesNoFiles() throws Exception {
         LocalNode leader = cluster.awaitLeader();
         Random random = new Random(1);
         for (int i = 0; i < 40; i++) {
@@ -315,7 +317,7 @@ class BackupIT {
         return Objects.requireNonNull(items.get(key), key);
     }
 
-    /** Keys of the writers that overwrite what they wrote. */
+    /** Counts the keys that writers overwrite. */
     private static int counters(LocalNode node) {
         int count = 0;
         for (String prefix : List.of("counter", "register")) {

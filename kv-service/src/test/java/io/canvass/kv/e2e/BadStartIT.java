@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-/** What stops a start is said in a sentence; nothing is changed, and no stack trace buries it. */
+/** A failed start prints one sentence without a stack trace, and changes no data. */
 @Timeout(180)
 class BadStartIT {
     private static final Pattern STACK_FRAME = Pattern.compile("^\\s+at [\\w.$/]+\\(", Pattern.MULTILINE);
@@ -45,7 +45,7 @@ class BadStartIT {
     }
 
     @Test
-    void aNodeThatJoinsAndCannotBeReachedIsRefused() {
+    void aJoiningNodeWithoutAnAddressIsRefused() {
         refused(settings.withId("kv-9").with(List.of("--kv.peer.port=0")), "kv.peer.port", "joins a cluster");
         assertThat(settings.dataDir()).doesNotExist();
     }
@@ -83,7 +83,7 @@ class BadStartIT {
     }
 
     @Test
-    void theDataOfANodeThatRunsIsRefusedAndTheNodeIsUnharmed() {
+    void aDataDirectoryInUseIsRefusedAndItsNodeIsUnaffected() {
         try (LocalNode running = node(settings)) {
             running.start();
             running.awaitReady();
@@ -117,7 +117,7 @@ class BadStartIT {
         }
     }
 
-    /** Starts a node that must end by itself, with one line that holds all of these words. */
+    /** Starts a node and expects it to exit, with one log line that contains all the words. */
     private void refused(NodeSettings wrong, String... words) {
         try (LocalNode node = new LocalNode(wrong, folder.resolve("refused"))) {
             node.start();
@@ -131,7 +131,7 @@ class BadStartIT {
         }
     }
 
-    /** A whole life of a node: it starts, takes a write, and stops. */
+    /** Starts a node, writes a key and stops the node. */
     private void liveOnce(NodeSettings right) {
         try (LocalNode node = node(right)) {
             node.start();

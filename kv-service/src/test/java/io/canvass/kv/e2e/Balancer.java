@@ -9,9 +9,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * All nodes in turn, as a load balancer does it: a node whose answer ends its connection, or that refuses one, gets nothing more until
- * its readiness probe succeeds. What was asked of a node that refused the connection is asked of another; every other failure is
- * one, and is kept. Shared by all clients.
+ * A round-robin load balancer, shared by all clients. A node that closes or refuses a connection gets no requests until
+ * it is ready again. A refused connection is retried on another node. All other failures are recorded.
  */
 final class Balancer implements Route, AutoCloseable {
     private static final Duration PROBE_INTERVAL = Duration.ofMillis(200);
@@ -63,7 +62,7 @@ final class Balancer implements Route, AutoCloseable {
         return List.copyOf(failures);
     }
 
-    /** Requests that reached a node. */
+    /** The number of requests that reached a node. */
     long requests() {
         return requests.get();
     }

@@ -13,7 +13,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** OPERATIONS.md, section 3, on real processes: what a node answers that is behind, as a voter after its start and as an observer. */
+/** The probes of a real node that is catching up, as a restarted voter and as an observer. */
 @Timeout(400)
 @Tag("long")
 class CatchingUpProbesIT {
@@ -21,12 +21,12 @@ class CatchingUpProbesIT {
     private static final int BATCHES = 60;
     private static final int BATCH = 1000;
 
-    /** With this lag nobody is promoted while there are writes without a break. */
+    /** With zero allowed lag, no observer is promoted under continuous writes. */
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.promotion.max-lag=0");
 
     @Test
-    void whoStartsIsAliveAtItsFirstAnswerAndNotReadyBeforeItHasAppliedWhatWasCommittedBefore() {
+    void aRestartedNodeIsLiveAtOnceAndReadyOnlyAfterCatchingUp() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode behind = cluster.others(leader).findFirst().orElseThrow();
         behind.kill();
@@ -56,7 +56,7 @@ class CatchingUpProbesIT {
     }
 
     @Test
-    void anObserverThatIsToVoteIsOutOfServiceUntilItDoes() {
+    void anObserverAwaitingPromotionIsOutOfService() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode fourth = cluster.add("kv-4", "--kv.cluster.auto-join=false");
         fourth.start();

@@ -5,7 +5,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 
-/** A client that knows all nodes; its route says which is next. One thread. */
+/** A client whose {@link Route} picks the node for each request. Not thread-safe. */
 final class Client implements AutoCloseable {
     private static final Duration SHORTEST_PAUSE = Duration.ofMillis(10);
     private static final Duration LONGEST_PAUSE = Duration.ofMillis(150);
@@ -14,14 +14,13 @@ final class Client implements AutoCloseable {
     private final Route route;
     private final BooleanSupplier goesOn;
 
-    /** @param patience for one request */
+    /** @param patience the timeout of one request */
     Client(Route route, Duration patience, BooleanSupplier goesOn) {
         this.http = new Http(patience);
         this.route = route;
         this.goesOn = goesOn;
     }
 
-    /** Whether the test still wants load. */
     boolean goesOn() {
         return goesOn.getAsBoolean();
     }
@@ -46,7 +45,7 @@ final class Client implements AutoCloseable {
         Http.Reply reply = request.apply(url);
         long tookNanos = System.nanoTime() - begun;
         route.settled(url, reply, tookNanos);
-        // With seven clients a request is in flight most of the time, and a busy machine keeps processor time for nodes that start.
+        // Leave CPU time for starting nodes. With seven clients, a request is still in flight most of the time.
         LockSupport.parkNanos(reply.reach() == Http.Reach.ANSWERED
                 ? Math.clamp(4 * tookNanos, SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos())
                 : LONGEST_PAUSE.toNanos());

@@ -16,11 +16,12 @@ import io.canvass.raft.simulation.Operation;
 import tools.jackson.databind.JsonNode;
 
 /**
- * The requests of concurrent clients and their responses, for the linearizability checker of the simulator. The checker requires that
- * no value of a key comes back. So clients write unique values, create a key before they share it, and delete it at most once.
+ * Records concurrent requests and responses for the simulator's linearizability checker. The checker requires that a
+ * key never has the same value twice. So clients write unique values, create a key before they share it, and delete it
+ * at most once.
  */
 final class ClientHistory {
-    /** The value of a key that was created and does not exist. */
+    /** The value that represents a deleted key. */
     static final Optional<String> DELETED = Optional.of("(deleted)");
 
     /** An operation, the node that was asked, and what the client learned of the outcome. */
@@ -29,7 +30,7 @@ final class ClientHistory {
     private final AtomicLong lastNanos = new AtomicLong(System.nanoTime());
     private final Collection<Asked> all = new ConcurrentLinkedQueue<>();
 
-    /** The time in nanoseconds. No two calls return the same, so that all requests and responses have one order. */
+    /** A strictly increasing time in nanoseconds, which puts all requests and responses in one order. */
     long now() {
         return lastNanos.updateAndGet(last -> Math.max(last + 1, System.nanoTime()));
     }
@@ -50,8 +51,8 @@ final class ClientHistory {
     /**
      * Records a write.
      *
-     * @param sent the operation, as one that never returned
-     * @param reply to a request with {@code prev=true}, so that it has the value before the write
+     * @param sent the operation, without a result
+     * @param reply the response to a request with {@code prev=true}, which includes the previous value
      */
     Http.Outcome write(String node, Operation sent, Http.Reply reply) {
         Operation operation = switch (reply.outcome()) {
@@ -72,7 +73,7 @@ final class ClientHistory {
 
     /** The history of the first key that is not linearizable, one operation a line. */
     Optional<String> violation() {
-        // A write that was refused is left out. If it was applied all the same, its value is one that nobody wrote.
+        // Omit rejected writes. If one was applied anyway, the checker sees a value that no operation wrote.
         List<Operation> judged = Linearizability.withoutUnseen(all.stream()
                 .filter(asked -> asked.outcome() != Http.Outcome.NOT_APPLIED)
                 .map(Asked::operation)
@@ -98,7 +99,7 @@ final class ClientHistory {
         return all.stream().filter(ClientHistory::isAcknowledgedWrite).count();
     }
 
-    /** Numbers of operations, for the output of the test. */
+    /** Operation counts for the test's output. */
     String summary() {
         Map<Http.Outcome, Long> byOutcome = all.stream()
                 .collect(Collectors.groupingBy(Asked::outcome, () -> new EnumMap<>(Http.Outcome.class), Collectors.counting()));
@@ -115,7 +116,7 @@ final class ClientHistory {
         return new Operation(key, Operation.Kind.READ, invoked, now(), value, Optional.empty(), true);
     }
 
-    /** A key has no value before the write that creates it, which expects that. */
+    /** The write that creates a key expects no previous value. */
     private static Optional<String> before(Operation sent, JsonNode previous) {
         boolean creates = sent.kind() == Operation.Kind.COMPARE_AND_SET && sent.expected().isEmpty();
         return creates && !previous.isObject() ? Optional.empty() : value(previous);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** That the check of {@link LinearizableUnderFaultsIT} can fail, on the responses that a faulty cluster would send. */
+/** Verifies that the checker of {@link LinearizableUnderFaultsIT} rejects the responses of a faulty cluster. */
 class ClientHistoryTest {
     private static final String KEY = "k";
     private static final Http.Reply NO_ANSWER = new Http.Reply(Http.Reach.LOST, 0, "", 0, "timed out", true);
@@ -68,7 +68,7 @@ class ClientHistoryTest {
     }
 
     @Test
-    void aLostWriteIsAViolationIfTheNextWriteReplacesTheValueBeforeIt() {
+    void aLostWriteIsDetectedByTheNextWritesPreviousValue() {
         write("b", writtenOver("a"));
         write("c", writtenOver("a"));
         assertThat(history.violation()).isPresent();

@@ -18,7 +18,7 @@ import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code bin/cluster} as a person uses it. */
+/** Runs {@code bin/cluster} as a user would. */
 @Timeout(300)
 class ClusterScriptIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -27,7 +27,7 @@ class ClusterScriptIT {
     @TempDir
     private Path folder;
 
-    /** In the environment of the script. */
+    /** Environment variables for the script. */
     private final List<String> settings = new ArrayList<>();
 
     @AfterEach
@@ -36,9 +36,9 @@ class ClusterScriptIT {
     }
 
     @Test
-    void aClusterComesUpPrintsLinesThatWorkAndGoesThroughKillsAndPauses() {
+    void aClusterStartsPrintsWorkingExamplesAndSurvivesKillsAndPauses() {
         int http = Ports.next();
-        // Ports in a row; the far ends of the range that tests take theirs from do not meet.
+        // The script uses consecutive ports, so the HTTP and peer ranges must not overlap.
         String[] ports = {"--http-port", Integer.toString(http), "--peer-port", Integer.toString(http + 10)};
         Shell.Result up = cluster(concat("up", ports));
         assertThat(up.exitValue()).as("%s", up).isZero();
@@ -69,7 +69,7 @@ class ClusterScriptIT {
     }
 
     @Test
-    void aNodeStartsAgainFromTheJarThatItRanWithoutABuild() throws IOException {
+    void aNodeRestartsFromItsJarWithoutABuild() throws IOException {
         Path checkout = checkoutWithoutAJar();
         String http = Integer.toString(Ports.next());
         Shell.Result up = cluster("up", "--nodes", "1", "--http-port", http, "--peer-port", Integer.toString(Ports.next()));
@@ -79,14 +79,14 @@ class ClusterScriptIT {
         Shell.Result started = run(checkout, "bin/cluster", "start", "1", "--dir=" + folder.resolve("cluster"));
         assertThat(started.exitValue()).as("%s", started).isZero();
         assertThat(started.out()).contains("kv-1 is ready.").doesNotContain("Building");
-        // The tool asks a node of the checkout's cluster, which is not at its default port.
+        // kvctl must find the checkout's cluster, which is not on the default port.
         Files.createSymbolicLink(checkout.resolve(".cluster"), folder.resolve("cluster"));
         Shell.Result status = run(checkout, "env", "CANVASS_JAR=" + Repository.jar(), "bin/kvctl", "status");
         assertThat(status.exitValue()).as("%s", status).isZero();
         assertThat(status.out()).contains("http://127.0.0.1:" + http);
     }
 
-    /** The scripts alone, where Maven fails. */
+    /** A checkout with only the scripts, in which a Maven build would fail. */
     private Path checkoutWithoutAJar() throws IOException {
         Path checkout = folder.resolve("checkout");
         FileSystemUtils.copyRecursively(Repository.root().resolve("bin"), checkout.resolve("bin"));
@@ -106,7 +106,7 @@ class ClusterScriptIT {
     }
 
     @Test
-    void theStatusNeedsATokenWhereTheNodesDo() throws IOException {
+    void statusNeedsATokenIfAuthenticationIsOn() throws IOException {
         Path token = Files.writeString(folder.resolve("admin-token"), "the-first-admin-of-this-cluster-0123456789\n");
         settings.add("KV_SECURITY_AUTHENTICATION=true");
         settings.add("KV_SECURITY_ADMIN_TOKEN_FILE=" + token);
@@ -138,7 +138,7 @@ class ClusterScriptIT {
         assertThat(column("MEMBER")).containsExactly("voter", "voter");
 
         if (column("ROLE").getLast().equals("LEADER")) {
-            // Elected in the meantime, where the first of two JVMs had to wait for a processor.
+            // On a busy machine, the second node may have been elected in the meantime.
             assertThat(cluster("transfer", "1").exitValue()).isZero();
         }
         Shell.Result transferred = cluster("transfer", "2");
@@ -164,11 +164,11 @@ class ClusterScriptIT {
         assertThat(last.exitValue()).as("the last voter stays: %s", last).isEqualTo(1);
         assertThat(column("STATE")).containsExactly("up");
         assertThat(cluster("wipe").exitValue()).isZero();
-        assertThat(folder.resolve("cluster/kv-1")).as("the data of who was removed").doesNotExist();
+        assertThat(folder.resolve("cluster/kv-1")).as("the removed node's data").doesNotExist();
     }
 
     @Test
-    void aWrongCommandLineIsAnsweredWithASentenceAndTwo() {
+    void invalidUsagePrintsAMessageAndExitsWithTwo() {
         for (String[] wrong : new String[][] {{}, {"explode"}, {"up", "--nodes", "0"}, {"kill"}, {"kill", "x"},
             {"status", "--color"}, {"up", "--http-port"}, {"up", "now"}, {"add", "4"}, {"remove"}, {"transfer", "1", "2"}}) {
             Shell.Result result = cluster(wrong);
@@ -199,7 +199,7 @@ class ClusterScriptIT {
 
     private Shell.Result cluster(String... words) {
         List<String> command = new ArrayList<>();
-        // The jar that is tested, said: else the script would build when a source is newer.
+        // Name the jar explicitly, or the script would rebuild it when a source file is newer.
         command.add("env");
         command.addAll(settings);
         command.add("CANVASS_JAR=" + Repository.jar());

@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A console session as documents show it, and the comparison of what it shows with what really came out.
+ * Runs a console session from a document and compares the output with the documented one.
  *
- * <p>It stands in fenced blocks ({@code ```console}) between the lines {@code <!-- session -->} and
- * {@code <!-- /session -->}. A line that begins with {@code "$ "} is a command; it goes on in the next line where it ends
- * with a backslash, and in those right below that begin with {@code "> "}. The lines below it are its output. In these,
- * {@code …} stands for any characters within a line, and a line that is only {@code …} for any number of lines.
+ * <p>A session consists of {@code ```console} blocks between {@code <!-- session -->} and {@code <!-- /session -->}. A
+ * command starts with {@code "$ "}. It continues after a trailing backslash, and on lines that start with {@code "> "}.
+ * The following lines are its output. There, {@code …} matches any characters within a line, and a line with only
+ * {@code …} matches any number of lines.
  *
- * <p>A command that begins with {@code "curl -N "} is a stream: it is ended after as many lines as are shown.
+ * <p>A command that starts with {@code "curl -N "} is a stream. It is stopped after the documented number of lines.
  */
 record ConsoleSession(List<Step> steps) {
     private static final String BEGIN = "<!-- session -->";
@@ -29,7 +29,7 @@ record ConsoleSession(List<Step> steps) {
     private static final String MASK = "…";
     private static final String END_OF_STEP = "---- end of step ----";
     private static final String STREAM = "curl -N ";
-    /** A curl that hangs ends with an error, long before the test is given up. */
+    /** Gives curl a timeout well below the test's own. */
     private static final String FUNCTIONS = """
             curl() { command curl --max-time 60 "$@"; }
             stream() {
@@ -66,29 +66,28 @@ record ConsoleSession(List<Step> steps) {
         return new ConsoleSession(steps);
     }
 
-    /** One shell for the whole session, so that what a command sets is there for the next. */
+    /** Uses one shell for the whole session, so that variables carry over between commands. */
     String script(String endOfStep) {
         return steps.stream()
                 .map(step -> step.typed() + "\nprintf '\\n%s\\n' '" + endOfStep + "'\n")
                 .collect(Collectors.joining("", FUNCTIONS, ""));
     }
 
-    /** Types all commands into one shell, and compares what they print, both as {@code masked} leaves it. */
+    /** Runs all commands, and compares actual and documented output after applying {@code masked} to both. */
     void check(Path folder, Duration limit, UnaryOperator<String> masked) {
         Shell.Result result = Shell.run(folder, limit, List.of("bash", "-c", script(END_OF_STEP)));
         List<String> outputs = List.of(result.out().split("\n" + END_OF_STEP + "\n", -1));
-        assertThat(outputs).as("outputs, and nothing behind the last; %s", result).hasSize(steps.size() + 1);
+        assertThat(outputs).as("one output per command; %s", result).hasSize(steps.size() + 1);
         for (int i = 0; i < steps.size(); i++) {
             Step step = steps.get(i);
             String output = outputs.get(i);
             assertThat(matches(step.shown().stream().map(masked).toList(), masked.apply(output)))
-                    .as("It is shown for%n%n  %s%n%n%s%n%nbut it printed%n%n%s%n%nAll errors: %s",
+                    .as("The command%n%n  %s%n%nshould print%n%n%s%n%nbut it printed%n%n%s%n%nAll errors: %s",
                             step.command(), String.join("\n", step.shown()), output, result.err())
                     .isTrue();
         }
     }
 
-    /** Whether the output of a step is as it is shown. */
     static boolean matches(List<String> shown, String output) {
         StringBuilder pattern = new StringBuilder();
         for (String line : shown) {
@@ -137,7 +136,7 @@ record ConsoleSession(List<Step> steps) {
             shown = List.copyOf(shown);
         }
 
-        /** What the shell is given for it. */
+        /** The command as passed to the shell. */
         private String typed() {
             return command.startsWith(STREAM)
                     ? "stream " + shown.size() + " " + command.substring(STREAM.length())

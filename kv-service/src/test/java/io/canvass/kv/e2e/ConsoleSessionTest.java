@@ -64,13 +64,13 @@ class ConsoleSessionTest {
             one~two             | one                 | false
             one                 | one~two             | false
             """)
-    void masksStandForAnythingAndAllElseForItself(String shown, String output, boolean matches) {
+    void anEllipsisMatchesAnythingAndOtherTextIsLiteral(String shown, String output, boolean matches) {
         assertThat(ConsoleSession.matches(List.of(shown.split("~", -1)), output.replace('~', '\n')))
                 .isEqualTo(matches);
     }
 
     @Test
-    void aCommandGoesOnWhereTheShellWouldPromptForMore() {
+    void aCommandCanSpanSeveralLines() {
         ConsoleSession session = ConsoleSession.parse("""
                 <!-- session -->
                 ```console
@@ -97,7 +97,7 @@ class ConsoleSessionTest {
     }
 
     @Test
-    void aCommandThatShowsNothingPrintsNothing() {
+    void aCommandWithoutDocumentedOutputMustPrintNothing() {
         assertThat(ConsoleSession.matches(List.of(), "")).isTrue();
         assertThat(ConsoleSession.matches(List.of(), "something\n")).isFalse();
     }

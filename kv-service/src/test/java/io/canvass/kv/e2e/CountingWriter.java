@@ -4,17 +4,17 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Counts up in one key, each step conditional on the ETag of the last. Nobody else writes the key, so it shows a lost
- * step, a step applied twice and a stale read alike.
+ * Increments one key with conditional writes. As the key's only writer, it detects lost writes, duplicate writes and
+ * stale reads.
  */
 final class CountingWriter implements Writer {
     private final String key;
     private final List<String> violations = new ArrayList<>();
-    /** The last value that is surely there; -1 before the key is created. */
+    /** The last confirmed value, or -1 before the key is created. */
     private long value = -1;
 
     private String etag = "";
-    /** Whether an attempt at the next value may still be applied, or has been. */
+    /** Whether an attempt to write the next value had an unknown outcome. */
     private boolean nextMayBeThere;
 
     CountingWriter(String key) {
@@ -39,7 +39,7 @@ final class CountingWriter implements Writer {
                 }
                 case UNKNOWN -> nextMayBeThere = true;
                 case NOT_APPLIED -> {
-                    // Tried again, on another node.
+                    // Retry on another node.
                 }
             }
         }
@@ -62,7 +62,7 @@ final class CountingWriter implements Writer {
         return all;
     }
 
-    /** The precondition did not hold: then the next value must be there, by an attempt of which nothing was heard. */
+    /** After a failed precondition, checks that an attempt with an unknown outcome wrote the next value. */
     private boolean lookUp(Client client) {
         Http.Reply reply = client.get(key);
         if (!reply.isSuccess()) {
@@ -79,7 +79,7 @@ final class CountingWriter implements Writer {
     private void advance(long newValue, String newEtag) {
         value = newValue;
         etag = newEtag;
-        // Every earlier attempt demands an ETag that is gone for ever.
+        // Earlier attempts can no longer succeed, because their ETag is outdated.
         nextMayBeThere = false;
     }
 }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Creates keys that nobody else writes, and repeats each write until it knows what became of it.
- * {@code If-None-Match: *} makes that safe: it is refused where an earlier attempt was applied after all.
+ * Creates unique keys, and retries each write until its outcome is known. {@code If-None-Match: *} makes retries safe,
+ * because they fail if an earlier attempt was applied.
  */
 final class CreatingWriter implements Writer {
     private final String name;
@@ -38,7 +38,7 @@ final class CreatingWriter implements Writer {
                 }
                 case UNKNOWN -> mayBeThere = true;
                 case NOT_APPLIED -> {
-                    // Tried again, on another node.
+                    // Retry on another node.
                 }
             }
         }

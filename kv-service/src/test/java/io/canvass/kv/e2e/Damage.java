@@ -10,11 +10,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Comparator;
 import java.util.stream.Stream;
 
-/** What a disk can do to a file of a node that does not run. */
+/** Corrupts the files of a stopped node. */
 final class Damage {
     private Damage() {}
 
-    /** The largest file below a directory whose name ends so. */
+    /** The largest file with this suffix under the directory. */
     static Path largest(Path directory, String suffix) {
         try (Stream<Path> files = Files.walk(directory)) {
             return files.filter(file -> file.toString().endsWith(suffix) && Files.isRegularFile(file))
@@ -33,7 +33,7 @@ final class Damage {
         }
     }
 
-    /** One bit of the byte at this offset; a second time undoes the first. */
+    /** Flips one bit at the offset. A second call restores it. */
     static void flipBit(Path file, long offset) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
             ByteBuffer one = ByteBuffer.allocate(1);
@@ -48,7 +48,7 @@ final class Damage {
         }
     }
 
-    /** The beginning of a record whose rest never reached the disk. */
+    /** Simulates a torn write by appending an incomplete record. */
     static void append(Path file, int bytes) {
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.APPEND)) {
             channel.write(ByteBuffer.allocate(bytes));

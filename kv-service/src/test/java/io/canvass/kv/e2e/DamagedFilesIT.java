@@ -20,16 +20,16 @@ import org.rocksdb.RocksDBException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Files of real nodes that are damaged on the disk: found, never served, healed by command (docs/disks.md). */
+/** Real nodes detect damaged files, never serve from them, and can be repaired with kvctl (docs/disks.md). */
 @Timeout(400)
 @Tag("long")
 class DamagedFilesIT {
     private static final String KEY = "rotten";
     private static final Duration FOUND = Duration.ofSeconds(60);
-    /** In the first block of data of a table, which nobody reads at the opening. */
+    /** An offset in a table's first data block, which is not read when the database opens. */
     private static final long IN_THE_FIRST_BLOCK = 50;
 
-    /** Logs that keep little, so that a state that is lost cannot be built from the log again. */
+    /** Low log limits, so that a lost state cannot be rebuilt from the log. */
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(
             3,
@@ -39,11 +39,11 @@ class DamagedFilesIT {
             "--kv.check.scrub-interval=2s");
 
     /**
-     * Nobody writes from the moment that the node stops, and little until it is found out: who is behind is sent another state,
-     * and its own damage is gone before anybody sees it.
+     * The test writes little until the damage is detected. Otherwise the node would fall behind, and a snapshot would
+     * replace the damaged state first.
      */
     @Test
-    void aFlippedBitInAStateFileTakesTheNodeOutOfServiceUntilItIsHealedByAPeersCopy() {
+    void aCorruptStateFileTakesTheNodeOutOfServiceUntilItIsHealedFromAPeer() {
         LocalNode victim = follower();
         try (Workload workload = Workload.on(cluster.urls())) {
             awaitSnapshot(workload, victim);
@@ -55,7 +55,7 @@ class DamagedFilesIT {
             awaitOutOfService(victim, "CORRUPT", "checksum");
             write(victim, 1);
             assertThatAStartIsRefusedFor(victim, "kvctl heal");
-            // More than the others keep: the copy is of a later index than this node's log ends with.
+            // Write more than the peers' logs keep, so that their snapshot is ahead of this node's log.
             write(victim, 500);
             heal(victim);
             victim.start();
@@ -66,7 +66,7 @@ class DamagedFilesIT {
     }
 
     @Test
-    void aStateThatDiffersThoughEveryChecksumIsRightIsFoundByComparingAndHealed() throws RocksDBException {
+    void aDivergedStateWithValidChecksumsIsDetectedAndHealed() throws RocksDBException {
         LocalNode victim = follower();
         try (Workload workload = Workload.on(cluster.urls())) {
             awaitSnapshot(workload, victim);
@@ -91,7 +91,7 @@ class DamagedFilesIT {
     }
 
     @Test
-    void twoStatesThatDifferGoOnWithAnAlarmUntilTheThirdSaysWhoIsRight() throws RocksDBException {
+    void twoDifferingStatesRaiseAnAlarmUntilAThirdBreaksTheTie() throws RocksDBException {
         LocalNode leader = cluster.awaitLeader();
         LocalNode victim = follower();
         LocalNode third = cluster.others(leader).filter(node -> node != victim).findFirst().orElseThrow();
@@ -112,7 +112,7 @@ class DamagedFilesIT {
             write(third, 1);
             third.start();
             awaitOutOfService(victim, "CORRUPT", "the state of " + victim.id() + " has the hash");
-            await("the end of the doubt").atMost(FOUND).until(() -> !leader.health().text().contains("STATES_DIFFER"));
+            await("the alarm clears").atMost(FOUND).until(() -> !leader.health().text().contains("STATES_DIFFER"));
             third.awaitReady();
             write(victim, 1);
             victim.kill();
@@ -125,7 +125,7 @@ class DamagedFilesIT {
     }
 
     @Test
-    void aFlippedBitInTheLogIsRefusedAndCannotBeHealedAndATornEndIsNoDamage() {
+    void aCorruptLogCannotBeHealedButATornTailIsAccepted() {
         LocalNode victim = follower();
         try (Workload workload = Workload.on(cluster.urls())) {
             victim.kill();
@@ -136,7 +136,7 @@ class DamagedFilesIT {
             assertThatAStartIsRefusedFor(victim, "The Raft directory");
             Shell.Result healing = Kvctl.result(raft(victim), "heal", "--data-dir", data(victim));
             assertThat(healing.exitValue()).as("%s", healing).isEqualTo(1);
-            assertThat(healing.err()).contains("mends a state and not a log");
+            assertThat(healing.err()).contains("repairs the state, not the log");
             workload.awaitProgress();
 
             Damage.flipBit(log, middle);
@@ -144,7 +144,7 @@ class DamagedFilesIT {
             victim.awaitReady();
             workload.awaitProgress();
 
-            // What a crash can leave: a last record that was not written completely.
+            // A crash can leave an incomplete last record.
             victim.kill();
             Damage.append(Damage.largest(raft(victim), ".log"), 6);
             victim.start();
@@ -161,7 +161,7 @@ class DamagedFilesIT {
         return cluster.others(leader).findFirst().orElseThrow();
     }
 
-    /** By the others, so many times the same key. */
+    /** Writes one key repeatedly through the other nodes. */
     private void write(LocalNode except, int times) {
         LocalNode other = cluster.others(except).findFirst().orElseThrow();
         for (int i = 0; i < times; i++) {
@@ -171,7 +171,7 @@ class DamagedFilesIT {
     }
 
     private static void awaitApplied(LocalNode node) {
-        await("that " + node.id() + " has applied all that there is").atMost(FOUND).until(() ->
+        await(node.id() + " has applied all entries").atMost(FOUND).until(() ->
                 node.http().get(node.url() + "/v1/kv/" + KEY).isSuccess());
     }
 
@@ -182,7 +182,7 @@ class DamagedFilesIT {
         }
     }
 
-    /** In service as before, and says that somebody has to look. */
+    /** Waits until the node raises an alarm while it stays in service. */
     private static void awaitDoubt(LocalNode node) {
         await("the alarm of " + node.id()).atMost(FOUND).until(() -> node.health().text().contains("STATES_DIFFER"));
         Health health = node.health();
@@ -191,9 +191,9 @@ class DamagedFilesIT {
         assertThat(node.isReady() && node.isLive()).as("ready and live").isTrue();
     }
 
-    /** Not ready, but alive; says why; serves no read, not even one that may be old. */
+    /** Waits until the node is live but not ready, reports the reason, and rejects even local reads. */
     private static void awaitOutOfService(LocalNode node, String... words) {
-        await("that the damage of " + node.id() + " is found").atMost(FOUND).untilAsserted(() -> {
+        await(node.id() + " detects the damage").atMost(FOUND).untilAsserted(() -> {
             assertThat(node.health().text()).contains(words).contains("\"status\":\"DOWN\"");
             assertThat(node.isReady()).as("ready").isFalse();
             assertThat(node.isLive()).as("live").isTrue();
@@ -221,10 +221,10 @@ class DamagedFilesIT {
         Shell.Result healed = Kvctl.result(raft(node), "heal", "--data-dir", data(node));
         System.out.println("$ kvctl heal\n" + healed.out());
         assertThat(healed.exitValue()).as("%s", healed).isZero();
-        assertThat(healed.out()).contains("is sound", "was moved to", "fetches the state from a peer");
+        assertThat(healed.out()).contains("is intact", "was moved to", "fetches the state from a peer");
     }
 
-    /** As a fault of memory or of the database would: the row is whole, and wrong. */
+    /** Writes a well-formed but wrong row, as a memory error or database bug could. */
     private static void rewriteVersionOf(String key, LocalNode node) throws RocksDBException {
         RocksDB.loadLibrary();
         Path database = state(node).resolve(Damage.content(state(node).resolve("ACTIVE")));

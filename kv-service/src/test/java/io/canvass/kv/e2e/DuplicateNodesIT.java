@@ -44,7 +44,7 @@ class DuplicateNodesIT {
     }
 
     @Test
-    void anEmptyNodeThatAskedWhileTheVoterRanDoesNotTakeItsPlaceDuringARestart() throws InterruptedException {
+    void anEmptyDuplicateDoesNotReplaceARestartingVoter() throws InterruptedException {
         LocalNode voter = follower();
         String directory = voter.health().directory();
         try (LocalNode stranger = second(voter)) {

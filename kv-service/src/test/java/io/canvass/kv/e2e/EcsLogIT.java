@@ -11,7 +11,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The log as JSON, of a node whose operator asked for it. */
+/** Structured JSON logging on a real node. */
 @Timeout(300)
 class EcsLogIT {
     private static final JsonMapper JSON = JsonMapper.shared();
@@ -22,10 +22,10 @@ class EcsLogIT {
             LocalCluster.of(1, "--logging.structured.format.console=ecs", "--kv.security.audit-writes=true");
 
     @Test
-    void eachLineIsAnObjectOfTheCommonSchemaAndThoseOfARequestHaveItsId() {
+    void everyLineIsEcsJsonAndRequestLinesHaveTheRequestId() {
         LocalNode node = cluster.awaitLeader();
         assertThat(node.http().put(node.url() + "/v1/kv/a", "1", "X-Request-Id", REQUEST).status()).isEqualTo(201);
-        // The audit's line may come a moment after the answer.
+        // The audit line may be logged just after the response.
         await().until(() -> node.log().contains("/v1/kv/a"));
         node.stop();
 

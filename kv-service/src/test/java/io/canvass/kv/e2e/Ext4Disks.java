@@ -14,14 +14,14 @@ import java.util.Set;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A disk of its own for each node that turns read-only when its file system meets an error, as most are mounted: ext4 in a file.
- * The error is made by the kernel's own switch for that. Only root may do this, on Linux.
+ * Gives each node a file-backed ext4 disk that becomes read-only on an error. The kernel's fault trigger injects the
+ * error. Requires root on Linux.
  */
 final class Ext4Disks implements LocalCluster.Surroundings {
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final String IMAGE = "disk.img";
     private static final String OPTIONS = "loop,errors=remount-ro";
-    /** Sound, or mended. */
+    /** The fsck exit statuses for "clean" and "repaired". */
     private static final Set<Integer> MENDED = Set.of(0, 1);
 
     private final int megabytes;
@@ -30,7 +30,7 @@ final class Ext4Disks implements LocalCluster.Surroundings {
         this.megabytes = megabytes;
     }
 
-    /** Why this cannot be done here; empty if it can. */
+    /** Returns why this machine cannot run the fixture, or empty if it can. */
     static String missing() {
         try {
             Path probe = Files.createTempDirectory("canvass-ext4");
@@ -74,7 +74,7 @@ final class Ext4Disks implements LocalCluster.Surroundings {
         run("umount", "-l", folder.resolve("data").toString());
     }
 
-    /** The file system meets an error: from now on all writes fail, those to files that are open, too. */
+    /** Triggers a file system error. All later writes fail, even to open files. */
     static void fail(Path data) {
         try {
             Files.writeString(trigger(data), "a test", StandardCharsets.US_ASCII, StandardOpenOption.WRITE);
@@ -83,7 +83,7 @@ final class Ext4Disks implements LocalCluster.Surroundings {
         }
     }
 
-    /** As an operator does, while nobody uses it. */
+    /** Repairs the file system. The node must be stopped. */
     static void mend(Path data) {
         Path image = data.resolveSibling(IMAGE);
         run("umount", data.toString());

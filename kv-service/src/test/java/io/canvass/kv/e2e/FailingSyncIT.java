@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Syncs of a real leader that fail or hang, through a layer between the process and the system (docs/disks.md). */
+/** Makes a real leader's syncs fail or hang, using {@link FaultySync}. */
 @Timeout(400)
 @EnabledIf(value = "canCompile", disabledReason = "the layer that makes syncs fail is compiled by cc, on Linux only")
 @Tag("long")
@@ -26,20 +26,20 @@ class FailingSyncIT {
     static boolean canCompile() {
         String missing = FaultySync.missing();
         if (!missing.isEmpty()) {
-            System.out.println("FailingSyncIT is left out: " + missing);
+            System.out.println("FailingSyncIT is skipped: " + missing);
         }
         return missing.isEmpty();
     }
 
     @Test
-    void aLeaderWhoseSyncFailsStopsForGoodAndNothingAcknowledgedIsLost() {
+    void aFailedSyncHaltsTheLeaderAndLosesNoAcknowledgedWrite() {
         LocalNode leader = cluster.awaitLeader();
         try (Workload workload = Workload.on(cluster.urls())) {
             FAULTS.begin(leader, FaultySync.Kind.FAIL);
-            await("that it halts").atMost(SOON).until(() -> !leader.isLive());
+            await("the node halts").atMost(SOON).until(() -> !leader.isLive());
             FAULTS.end(leader);
             workload.awaitProgress();
-            assertThat(leader.isLive()).as("it never syncs again, though it could").isFalse();
+            assertThat(leader.isLive()).as("the node stays halted after the disk recovers").isFalse();
             assertThat(leader.health().text()).contains("The replica has halted", "\"noCorruption\":\"ok\"");
 
             leader.kill();
@@ -53,17 +53,17 @@ class FailingSyncIT {
     }
 
     @Test
-    void aLeaderWhoseSyncHangsHandsOverIsNotLiveAndComesBackByItself() {
+    void aLeaderWithAHangingSyncResignsFailsLivenessAndRecovers() {
         LocalNode leader = cluster.awaitLeader();
         try (Workload workload = Workload.on(cluster.urls())) {
             FAULTS.begin(leader, FaultySync.Kind.HANG);
             await("an alarm").atMost(SOON).until(() -> leader.health().text().contains("has waited for the disk"));
             await("another leader").atMost(SOON).until(() -> cluster.others(leader).anyMatch(node -> node.health().leads()));
-            await("that it is not live").atMost(SOON).until(() -> !leader.isLive());
+            await("liveness fails").atMost(SOON).until(() -> !leader.isLive());
             workload.awaitProgress();
 
             FAULTS.end(leader);
-            await("that it is live again").atMost(SOON).until(leader::isLive);
+            await("liveness recovers").atMost(SOON).until(leader::isLive);
             leader.awaitReady();
             workload.awaitProgress();
             workload.stop();

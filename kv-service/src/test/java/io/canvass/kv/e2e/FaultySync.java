@@ -15,20 +15,20 @@ import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A library between a node and the system ({@code LD_PRELOAD}) that makes fsync and fdatasync fail, hang or take longer for as
- * long as a file says so. Compiled when it is first needed.
+ * An {@code LD_PRELOAD} library that makes fsync and fdatasync fail, hang or slow down, controlled by a file. It is
+ * compiled on first use.
  */
 final class FaultySync implements LocalCluster.Surroundings {
     private static final String SOURCE = "/faulty-sync.c";
     private static final Duration LIMIT = Duration.ofMinutes(1);
 
-    /** What a sync does; the word is what the library reads. */
+    /** The faults, named as in the control file. */
     enum Kind {
         FAIL,
         HANG
     }
 
-    /** Why this cannot be done here; empty if it can. */
+    /** Returns why this machine cannot run the fixture, or empty if it can. */
     static String missing() {
         if (!System.getProperty("os.name", "").equals("Linux")) {
             return "libraries are put between a process and the system in this way on Linux only";

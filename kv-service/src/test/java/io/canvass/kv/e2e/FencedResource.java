@@ -5,13 +5,13 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What a lock protects, outside of the cluster: remembers the highest token it has seen, and refuses lower ones. It
- * also sees whether somebody was given the lock while another one had it for sure. Thread-safe.
+ * An external resource protected by a lock. It rejects tokens below the highest one it has seen, and detects
+ * overlapping holders. Thread-safe.
  */
 final class FencedResource {
     private long highest;
     private String owner = "";
-    /** Until then the owner has the lock, by {@link System#nanoTime}. */
+    /** The {@link System#nanoTime} until which the owner is guaranteed to hold the lock. */
     private long heldUntilNanos = System.nanoTime();
 
     private long accepted;
@@ -19,10 +19,11 @@ final class FencedResource {
     private final List<String> violations = new ArrayList<>();
 
     /**
-     * Whether the write was let through. Two owners with one token would be two holders at once, and so would be an
-     * owner with a new token before the time of the last one is over.
+     * Returns whether the write is accepted. Records a violation if two owners share a token, or if a new token appears
+     * before the previous holder's time is up.
      *
-     * @param untilNanos how long the writer has the lock for sure, by {@link System#nanoTime}; may have passed
+     * @param untilNanos the {@link System#nanoTime} until which the writer is guaranteed to hold the lock; may be in
+     *     the past
      */
     synchronized boolean write(long token, String writer, long untilNanos) {
         if (token < highest) {
@@ -44,7 +45,7 @@ final class FencedResource {
         return true;
     }
 
-    /** The holder of this token is about to give it back. */
+    /** Call this before releasing the lock. */
     synchronized void release(long token) {
         if (token == highest) {
             heldUntilNanos = System.nanoTime();

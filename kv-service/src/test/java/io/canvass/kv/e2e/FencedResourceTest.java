@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** That what judges the locks would see it if two had one. */
+/** Verifies that {@link FencedResource} detects two concurrent holders. */
 class FencedResourceTest {
     private static final long HOUR = Duration.ofHours(1).toNanos();
 
@@ -21,21 +21,21 @@ class FencedResourceTest {
     }
 
     @Test
-    void twoOwnersWithOneTokenAreSeen() {
+    void twoOwnersWithOneTokenAreDetected() {
         resource.write(1, "a", past());
         resource.write(1, "b", past());
         assertThat(resource.violations()).containsExactly("b and a both have token 1");
     }
 
     @Test
-    void anOwnerBeforeTheTimeOfTheLastIsOverIsSeen() {
+    void overlappingOwnersAreDetected() {
         resource.write(1, "a", System.nanoTime() + HOUR);
         resource.write(2, "b", past());
         assertThat(resource.violations()).singleElement().asString().startsWith("b has token 2, but a had token 1 for");
     }
 
     @Test
-    void afterItsTimeOrWhenItWasGivenBackTheNextOneMayHaveIt() {
+    void aNewOwnerIsAcceptedAfterExpiryOrRelease() {
         resource.write(1, "a", past());
         resource.write(2, "b", System.nanoTime() + HOUR);
         resource.release(1);

@@ -11,18 +11,18 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Reads that say how fresh they must be, on nodes that are not. */
+/** Reads with freshness requirements, on stale nodes. */
 @Timeout(600)
 class FreshReadsIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int WRITES = 100;
 
     @RegisterExtension
-    // Long enough that nobody else is elected because JVMs that have just started wait for a processor.
+    // A long timeout prevents unplanned elections while the JVMs warm up.
     private final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.election-timeout=3s");
 
     @Test
-    void whoHasTheRevisionOfAWriteReadsItOnAnyNodeWithoutAQuorum() {
+    void aReadWithAWritesRevisionSeesItOnAnyNodeWithoutAQuorum() {
         LocalNode leader = cluster.awaitLeader();
         List<LocalNode> followers = cluster.others(leader).toList();
         for (int i = 0; i < WRITES; i++) {
@@ -37,7 +37,7 @@ class FreshReadsIT {
 
     @Test
     @Tag("long")
-    void aNodeThatIsCutOffReadsLocallyUpToTheAgeThatIsAllowed() {
+    void anIsolatedNodeServesLocalReadsWithinTheStalenessLimit() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode left = cluster.others(leader).findFirst().orElseThrow();
         long revision = write(leader, "seen");
@@ -45,7 +45,7 @@ class FreshReadsIT {
                 .isEqualTo("seen");
 
         cluster.others(left).forEach(LocalNode::pause);
-        await("a contact that is older than two seconds").atMost(LIMIT).untilAsserted(() -> assertThat(
+        await("no leader contact for two seconds").atMost(LIMIT).untilAsserted(() -> assertThat(
                         get(left, "consistency=local&max-staleness=2s").body())
                 .contains("/problems/too-stale", "heard its leader"));
         assertThat(get(left, "consistency=local&max-staleness=1h").body()).isEqualTo("seen");

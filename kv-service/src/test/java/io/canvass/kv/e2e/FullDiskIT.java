@@ -17,13 +17,13 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Disks that are nearly full, full, and read-only, for real (docs/disks.md). */
+/** Real disks that are nearly full, full or read-only (docs/disks.md). */
 @Timeout(400)
 @EnabledIf(value = "canMount", disabledReason = "only root can mount the small disks that these tests fill")
 @Tag("long")
 class FullDiskIT {
     private static final int DISK_MEGABYTES = 400;
-    /** Less than the tenth that is kept free. */
+    /** Less than the reserve, which is a tenth of the disk. */
     private static final long LOW_BYTES = 20 << 20;
 
     private static final int LARGE_BYTES = 500_000;
@@ -37,14 +37,14 @@ class FullDiskIT {
     static boolean canMount() {
         String missing = Mounts.missing();
         if (!missing.isEmpty()) {
-            System.out.println("FullDiskIT is left out: " + missing);
+            System.out.println("FullDiskIT is skipped: " + missing);
         }
         return missing.isEmpty();
     }
 
     @Test
-    void aLeaderWhoseDiskIsLowRefusesWhatGrowsAndTakesItAgainByItself() {
-        await("a leader that stays one meanwhile").atMost(Duration.ofMinutes(3)).until(() -> {
+    void aLeaderRefusesWritesWhileDiskSpaceIsLowAndRecovers() {
+        await("a stable leader").atMost(Duration.ofMinutes(3)).until(() -> {
             LocalNode leader = cluster.awaitLeader();
             long epoch = leader.health().epoch();
             assertThat(put(leader, "before").isSuccess()).isTrue();
@@ -52,7 +52,7 @@ class FullDiskIT {
             try {
                 assertRefusesWhatGrows(leader);
             } catch (AssertionError | ConditionTimeoutException e) {
-                // With another leader than the one whose disk is low there is nothing to refuse.
+                // The check applies only if the node with low disk space is still the leader.
                 if (leader.health().epoch() == epoch) {
                     throw e;
                 }
@@ -81,20 +81,20 @@ class FullDiskIT {
         assertThat(health.text()).contains("DISK_LOW");
         assertThat(leader.isReady() && leader.isLive()).as("ready and live").isTrue();
         Http.Reply storage = leader.http().get(leader.url() + "/actuator/health/cluster/storage");
-        System.out.println("$ health of a disk that is low\n" + storage.body());
+        System.out.println("$ health with low disk space\n" + storage.body());
         JsonNode free = storage.json().path("details").path("free").path(0);
         assertThat(free.path("low").asBoolean()).as("%s", free).isTrue();
         assertThat(leader.http().get(leader.url() + "/actuator/prometheus").body()).contains("kv_storage_low 1.0");
     }
 
     @Test
-    void aFollowerWhoseDiskIsFullStopsAndComesBackWithEverythingWhenThereIsRoom() throws IOException {
+    void aFollowerWithAFullDiskHaltsAndRecoversWhenSpaceIsFreed() throws IOException {
         LocalNode full = follower();
         try (Workload workload = Workload.on(cluster.urls())) {
             Path filler = Mounts.fill(data(full), 0);
-            // Large values: a log has some room set aside beforehand.
+            // Use large values, because the log preallocates space.
             String large = "x".repeat(LARGE_BYTES);
-            await("that it stops").atMost(Duration.ofMinutes(2)).until(() -> {
+            await("the node halts").atMost(Duration.ofMinutes(2)).until(() -> {
                 LocalNode other = cluster.others(full).findFirst().orElseThrow();
                 other.http().put(other.url() + "/v1/kv/large", large);
                 return !full.isLive();
@@ -102,7 +102,7 @@ class FullDiskIT {
             workload.awaitProgress();
             full.kill();
             full.start();
-            assertThat(full.awaitExit()).as("the exit of a start without room").isNotZero();
+            assertThat(full.awaitExit()).as("exit status with a full disk").isNotZero();
             workload.awaitProgress();
 
             Files.delete(filler);
@@ -116,13 +116,13 @@ class FullDiskIT {
     }
 
     @Test
-    void aNodeOnAReadOnlyDiskRefusesToStartAndIsAsItWasWhenItIsWritableAgain() {
+    void aNodeRefusesToStartOnAReadOnlyDiskAndKeepsItsData() {
         LocalNode victim = follower();
         try (Workload workload = Workload.on(cluster.urls())) {
             victim.kill();
             Mounts.readOnly(data(victim));
             victim.start();
-            assertThat(victim.awaitExit()).as("the exit of a start without a disk to write to").isNotZero();
+            assertThat(victim.awaitExit()).as("exit status with a read-only disk").isNotZero();
             assertThat(victim.log()).contains("read-only");
             workload.awaitProgress();
 

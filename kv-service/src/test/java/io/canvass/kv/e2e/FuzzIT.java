@@ -15,10 +15,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * Random connections to a real node, at its HTTP port and at its peer port: it stays as it was. {@code bin/fuzz} does the same
- * for as long as one likes.
- */
+/** Fuzzes the HTTP and peer ports of a real node. {@code bin/fuzz} runs the same checks for longer. */
 @Timeout(300)
 class FuzzIT {
     private static final long SEED = Long.getLong("canvass.fuzz.seed", 1);
@@ -29,7 +26,7 @@ class FuzzIT {
     private final LocalCluster cluster = LocalCluster.of(1);
 
     @Test
-    void strangersAtThePeerPortChangeNothing() throws IOException {
+    void randomPeerTrafficChangesNothing() throws IOException {
         LocalNode node = cluster.awaitLeader();
         PeerFuzz fuzz = new PeerFuzz(node.settings().voters().getFirst().peerPort(), node.settings().httpPort());
         Random numbers = new Random(SEED);
@@ -37,7 +34,7 @@ class FuzzIT {
             assertThat(fuzz.next(numbers.nextLong())).as("After connection %d of seed %d", i, SEED).isEmpty();
         }
         assertThat(fuzz.look()).isEmpty();
-        assertThat(fuzz.refused()).as("What was refused and counted").isPositive();
+        assertThat(fuzz.refused()).as("counted refusals").isPositive();
         assertIsFine(node);
     }
 
@@ -56,7 +53,7 @@ class FuzzIT {
     }
 
     @Test
-    void aQueryThatCannotBeReadIsTheClientsFault() {
+    void aMalformedQueryIsAClientError() {
         LocalNode node = cluster.awaitLeader();
         for (String path : List.of("/readyz", "/actuator/health", "/actuator/prometheus", "/actuator/info")) {
             assertThat(node.http().get(node.url() + path + "?a=%ff").status()).as(path).isEqualTo(400);
@@ -67,6 +64,6 @@ class FuzzIT {
     private static void assertIsFine(LocalNode node) {
         assertThat(node.isReady()).isTrue();
         assertThat(node.http().put(node.url() + "/v1/kv/after", "fine").isSuccess()).isTrue();
-        assertThat(NodeLog.complaints(node.log())).as("What the log complains of").isEmpty();
+        assertThat(NodeLog.complaints(node.log())).as("unexpected log lines").isEmpty();
     }
 }

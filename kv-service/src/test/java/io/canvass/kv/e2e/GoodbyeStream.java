@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** One stream of changes at one node, read to its end on a thread of its own. */
+/** Opens a watch stream and reads it to the end on its own thread. */
 final class GoodbyeStream implements AutoCloseable {
     private static final int SILENCE_MILLIS = 120_000;
 
@@ -21,7 +21,6 @@ final class GoodbyeStream implements AutoCloseable {
     private volatile String end = "not ended";
     private volatile long endedAtNanos;
 
-    /** Opens it. */
     GoodbyeStream(String url, String prefix) throws IOException {
         URI node = URI.create(url);
         socket = new Socket(node.getHost(), node.getPort());
@@ -49,14 +48,13 @@ final class GoodbyeStream implements AutoCloseable {
         endedAtNanos = System.nanoTime();
     }
 
-    /** Returns when its first event has come, and fails if none does. */
+    /** Waits for the first event, and fails if none arrives. */
     void awaitOpen() throws InterruptedException {
         if (!open.await(SILENCE_MILLIS, TimeUnit.MILLISECONDS)) {
-            throw new AssertionError("A stream shows nothing: " + end);
+            throw new AssertionError("The stream sent no event: " + end);
         }
     }
 
-    /** Returns when nothing more can come. */
     void awaitEnd() throws InterruptedException {
         thread.join();
     }

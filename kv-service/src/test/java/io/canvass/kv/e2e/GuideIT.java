@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The guide to the HTTP API, typed into a shell with the real curl; needs jq, too. */
+/** Runs the examples of the API guide in a shell. Requires curl and jq. */
 @Timeout(300)
 class GuideIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -24,11 +24,11 @@ class GuideIT {
     private static final List<String> PAGES =
             List.of("api.md", "api/keys.md", "api/writes.md", "api/leases-and-locks.md", "api/watch.md", "api/recipes.md");
 
-    /** Two loaded cores must cause no election of their own, of which the text knows nothing. */
+    /** A long timeout prevents unplanned elections, which would change the documented output. */
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.election-timeout=3s");
 
-    /** The second column of a table: a command with curl. */
+    /** Matches a curl command in a table's second column. */
     private static final Pattern LINE_HERE = Pattern.compile("\\| `((?:printf .*)?curl .*)` \\|$", Pattern.MULTILINE);
 
     private static final String STATUS_ONLY = """
@@ -49,9 +49,9 @@ class GuideIT {
         session.check(folder, LIMIT, GuideMasks::masked);
     }
 
-    /** The curl lines with which the API was specified; in specified-lines.md each has what it must answer. */
+    /** specified-lines.md lists the commands and their required responses. */
     @Test
-    void everyLineOfTheSpecificationAnswersAsItSays() throws IOException {
+    void everySpecifiedCommandGetsItsRequiredResponse() throws IOException {
         try (var lines = GuideIT.class.getResourceAsStream("specified-lines.md")) {
             assertThat(lines).isNotNull();
             ConsoleSession session = session(new String(lines.readAllBytes(), StandardCharsets.UTF_8));
@@ -60,9 +60,8 @@ class GuideIT {
         }
     }
 
-    /** Each line of docs/coming-from.md that is shown as what another store's command is here. */
     @Test
-    void whatOtherStoresDoIsDoneHereAsItIsShown() throws IOException {
+    void theCommandsInTheMigrationGuideWork() throws IOException {
         String page = Files.readString(Repository.root().resolve("docs/coming-from.md"));
         List<String> lines = LINE_HERE.matcher(page)
                 .results()

@@ -3,10 +3,7 @@ package io.canvass.kv.e2e;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/**
- * What differs between two runs of the same commands on fresh clusters, and so is not compared: that it is there, and
- * is of the right form, is.
- */
+/** Masks output that differs between runs, so that only its presence and format are compared. */
 final class GuideMasks {
     private static final List<Pattern> MASKS = List.of(
             mask("(Kv-Request-Id: )[0-9A-Z]{26}\\b"),
@@ -16,13 +13,13 @@ final class GuideMasks {
             mask("(\"epoch\":)\\d+"),
             mask("(contact=)\\d+(?=ms)"),
             mask("(lag=)\\d+"),
-            // Ids of leases are places in the log; they and what is left of a TTL depend on who led, and how fast.
+            // Lease IDs are log indexes. They and the remaining TTLs depend on elections and timing.
             mask("(\"lease\": ?\")[0-9a-f]+(?=\")"),
             mask("(\"id\": ?\")[0-9a-f]+(?=\")"),
             mask("(/v1/leases/)[0-9a-f]+"),
             mask("(Kv-Lease: )[0-9a-f]+"),
             mask("(\"expiresInMs\":)(?:\\d+|null)"),
-            // Cursors carry the cluster's id, or what was made of it.
+            // Cursors depend on the cluster ID.
             mask("(\"next\":\")[A-Za-z0-9_-]+"),
             mask("(cursor=)[A-Za-z0-9_-]+"));
 
@@ -36,7 +33,7 @@ final class GuideMasks {
         return masked;
     }
 
-    /** @param pattern a group that stays, then what is masked */
+    /** @param pattern a group to keep, followed by the text to mask */
     private static Pattern mask(String pattern) {
         return Pattern.compile(pattern);
     }

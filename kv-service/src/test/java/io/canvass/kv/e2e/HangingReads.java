@@ -12,7 +12,7 @@ import java.util.Map;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A library between a node and the system ({@code LD_PRELOAD}) that makes reads of the state's tables hang for as long as a file exists. */
+/** An {@code LD_PRELOAD} library that blocks reads of the state's SST files while a control file exists. */
 final class HangingReads implements LocalCluster.Surroundings {
     private static final String SOURCE = "/hanging-reads.c";
 

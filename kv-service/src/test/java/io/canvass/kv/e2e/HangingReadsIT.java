@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** More reads than there are processors wait for a disk that hangs; what needs no disk is answered. */
+/** Requests that need no disk still succeed when more reads hang than there are processors. */
 @Timeout(300)
 @EnabledIf(value = "canCompile", disabledReason = "the layer that makes reads hang is compiled by cc, on Linux only")
 class HangingReadsIT {
@@ -31,12 +31,12 @@ class HangingReadsIT {
     }
 
     @Test
-    void probesHealthAndWhatIsInMemoryAreAnsweredWhileReadsHang() throws IOException {
+    void probesAndInMemoryReadsSucceedWhileDiskReadsHang() throws IOException {
         LocalNode node = cluster.awaitLeader();
         for (int i = 0; i < READS; i++) {
             assertThat(node.http().put(key(node, "cold" + i), "v".repeat(100_000)).status()).isEqualTo(201);
         }
-        // The state is in tables then, and none of it in the cache.
+        // A restart flushes the state to disk and empties the cache.
         node.stop();
         node.start();
         node.awaitReady();

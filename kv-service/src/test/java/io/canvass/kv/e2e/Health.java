@@ -4,19 +4,16 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * What a node says of itself (OPERATIONS.md, section 2).
+ * A node's health report.
  *
- * @param status UP, DOWN, OUT_OF_SERVICE; empty: the node did not answer
- * @param leader the id of the node that leads; empty: none is known
- * @param voters how many there are
- * @param observers how many there are
- * @param reachable how many voters this node sees, itself included
- * @param hasLeader the check of that name: ok, or why not
+ * @param status UP, DOWN or OUT_OF_SERVICE; empty if the node did not respond
+ * @param leader the leader's ID; empty if none is known
+ * @param reachable the number of reachable voters, including this node
+ * @param hasLeader "ok", or the reason why there is no leader
  */
 record Health(
         String status, String role, long epoch, String leader, int voters, int observers, int reachable, String hasLeader,
         String text) {
-    /** Where it stands. */
     static final String PATH = "/actuator/health/cluster/raft";
 
     static Health of(Http.Reply reply) {

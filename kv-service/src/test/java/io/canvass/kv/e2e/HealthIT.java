@@ -19,7 +19,7 @@ class HealthIT {
     private final LocalCluster cluster = LocalCluster.of(3);
 
     @Test
-    void everyNodeNamesTheSameLeaderAndWhoCanBeReached() {
+    void allNodesReportTheSameLeaderAndReachableVoters() {
         LocalNode leader = cluster.awaitLeader();
         awaitTruth(cluster.nodes());
 
@@ -32,7 +32,7 @@ class HealthIT {
 
     @Test
     @Tag("long")
-    void theLastOfThreeSaysThatItHasNoLeaderAndWhoIsMissing() {
+    void theLastNodeReportsNoLeaderAndNamesTheMissingVoters() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode survivor = cluster.others(leader).findFirst().orElseThrow();
         List<LocalNode> dead = cluster.others(survivor).toList();
@@ -48,7 +48,7 @@ class HealthIT {
                     .contains(dead.get(0).id(), dead.get(1).id());
         });
         await("readiness ends").atMost(LIMIT).until(() -> !survivor.isReady());
-        assertThat(survivor.isLive()).as("liveness, for a restart could not help").isTrue();
+        assertThat(survivor.isLive()).as("live, because a restart would not help").isTrue();
 
         dead.forEach(LocalNode::start);
         dead.forEach(LocalNode::awaitReady);
@@ -73,7 +73,7 @@ class HealthIT {
         cluster.awaitLeader();
     }
 
-    /** Waits until all that run agree on one of them as the leader, follow it, and see as many as there are. */
+    /** Waits until the running nodes agree on a leader and can all reach each other. */
     private void awaitTruth(List<LocalNode> running) {
         await().atMost(LIMIT).untilAsserted(() -> {
             LocalNode leader = cluster.awaitLeaderOf(running);

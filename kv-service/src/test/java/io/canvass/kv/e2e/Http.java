@@ -15,25 +15,25 @@ import java.time.Duration;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** The HTTP that the tests speak: one request, one reply, nothing repeated behind the caller's back. */
+/** The tests' HTTP client. It never retries a request. */
 final class Http implements AutoCloseable {
     private static final JsonMapper JSON = JsonMapper.shared();
 
     private final HttpClient client;
     private final Duration timeout;
-    /** Empty: it says nothing of who asks. */
+    /** Empty for unauthenticated requests. */
     private final String token;
 
-    /** @param timeout for one request, whatever holds it up */
+    /** @param timeout the total time limit of one request */
     Http(Duration timeout) {
         this(timeout, "");
     }
 
-    /** @param token that each request shows */
+    /** @param token sent with every request */
     Http(Duration timeout, String token) {
         this.timeout = timeout;
         this.token = token;
-        // HTTP/1.1 said out loud: the default asks to upgrade, which is not what curl does.
+        // Force HTTP/1.1, like curl. By default, Java's client requests an upgrade to HTTP/2.
         this.client = HttpClient.newBuilder()
                 .version(HttpClient.Version.HTTP_1_1)
                 .connectTimeout(timeout)
@@ -44,7 +44,7 @@ final class Http implements AutoCloseable {
         return send(request(url).GET());
     }
 
-    /** @param headers names and values in turn */
+    /** @param headers alternating names and values */
     Reply put(String url, String body, String... headers) {
         HttpRequest.Builder request = request(url).PUT(BodyPublishers.ofString(body));
         if (headers.length > 0) {
@@ -70,7 +70,6 @@ final class Http implements AutoCloseable {
         return send(request(url).POST(BodyPublishers.noBody()));
     }
 
-    /** Without a body. */
     Reply post(String url, String... headers) {
         return send(request(url).POST(BodyPublishers.noBody()).headers(headers));
     }
@@ -79,7 +78,7 @@ final class Http implements AutoCloseable {
         return send(request(url).DELETE());
     }
 
-    /** @param tag what If-Match asks for, quotes included */
+    /** @param tag the If-Match value, including quotes */
     Reply deleteIf(String url, String tag) {
         return send(request(url).DELETE().header("If-Match", tag));
     }
@@ -112,21 +111,21 @@ final class Http implements AutoCloseable {
         client.close();
     }
 
-    /** How far a request came. */
+    /** How far a request got. */
     enum Reach {
-        /** Surely nowhere. */
+        /** The request was not sent. */
         NOT_CONNECTED,
-        /** It may have been done. */
+        /** The request may have been applied, but got no response. */
         LOST,
         ANSWERED
     }
 
     /**
-     * @param status 0: none came
-     * @param etag empty: none came
-     * @param version of the key; 0: not said
-     * @param body of the response; what went wrong if none came
-     * @param last whether the connection ended with it
+     * @param status 0 if there was no response
+     * @param etag empty if absent
+     * @param version the key's version, or 0 if absent
+     * @param body the response body, or the error if there was no response
+     * @param last whether the response closed the connection
      */
     record Reply(Reach reach, int status, String etag, long version, String body, boolean last) {
         boolean isSuccess() {
@@ -137,7 +136,7 @@ final class Http implements AutoCloseable {
             return JSON.readTree(body);
         }
 
-        /** What a client may conclude about a write (KV-API.md, section 8). */
+        /** What a client may conclude about a write (docs/errors.md). */
         Outcome outcome() {
             if (isSuccess()) {
                 return Outcome.ACKNOWLEDGED;
@@ -151,7 +150,6 @@ final class Http implements AutoCloseable {
         }
     }
 
-    /** What became of a write. */
     enum Outcome {
         ACKNOWLEDGED,
         PRECONDITION_FAILED,

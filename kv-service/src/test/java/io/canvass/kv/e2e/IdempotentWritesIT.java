@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Whatever happens to the nodes: a write with an Idempotency-Key is applied once and keeps its first receipt. */
+/** A write with an Idempotency-Key is applied once and keeps its first result, despite node failures. */
 @Timeout(600)
 class IdempotentWritesIT {
     private static final String[] KEY = {"Idempotency-Key", "\"4f1c9b\""};
@@ -23,7 +23,7 @@ class IdempotentWritesIT {
 
     @Test
     @Tag("long")
-    void whatEndedInAnUnknownOutcomeIsAddedOnceHoweverOftenItIsSent() {
+    void anIncrementRetriedAfterAnUnknownOutcomeIsAppliedOnce() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         List<LocalNode> others = cluster.others(leader).toList();
         try (Http http = new Http(PATIENCE)) {
@@ -49,7 +49,7 @@ class IdempotentWritesIT {
 
     @Test
     @Tag("long")
-    void theFirstReceiptOutlivesSnapshotsAndRestarts() {
+    void theStoredResultSurvivesSnapshotsAndRestarts() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         LocalNode away = cluster.others(leader).findFirst().orElseThrow();
         LocalNode third = cluster.others(leader).filter(node -> node != away).findFirst().orElseThrow();
@@ -57,8 +57,8 @@ class IdempotentWritesIT {
             away.kill();
             String first = added(http, third);
             long written = log(leader, "lastIndex");
-            // Then no log has that entry any more, and nothing but a snapshot brings the receipt to who was away.
-            await("logs that begin later")
+            // After compaction, only a snapshot can bring the stored result to the stopped node.
+            await("compacted logs")
                     .atMost(LocalNode.START_LIMIT)
                     .pollInterval(Duration.ofMillis(1))
                     .until(() -> {
@@ -85,9 +85,12 @@ class IdempotentWritesIT {
         }
     }
 
-    /** What the members speak must be written down before some are taken away, or such a write waits for them. */
+    /**
+     * Idempotent writes wait until all members' protocol versions are recorded, so that must happen before any node
+     * stops.
+     */
     private LocalNode awaitLeaderThatTakesKeys() {
-        return await("an addition is taken")
+        return await("an increment is accepted")
                 .atMost(LocalNode.START_LIMIT)
                 .until(cluster::awaitLeader, leader -> leader.http()
                         .post(leader.url() + "/v1/counters/other?add=1")
@@ -98,7 +101,7 @@ class IdempotentWritesIT {
         return node.http().get(node.url() + Health.PATH).json().path("details").path("log").path(what).asLong();
     }
 
-    /** What a client does that has such a key: it sends the request again until it is answered. */
+    /** Retries with the same idempotency key until it gets a result. */
     private static String added(Http http, LocalNode node) {
         return await("an answer of " + node.id())
                 .atMost(LocalNode.START_LIMIT)

@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
 
 import static org.awaitility.Awaitility.await;
 
-/** Names keys in groups that fit in one page, and reads a group back by linearizable reads. */
+/** Names keys in groups that fit in one page, and reads the groups back linearizably. */
 final class Keys implements AutoCloseable {
     private static final int GROUP = 500;
     private static final Duration READ_LIMIT = Duration.ofMinutes(1);
@@ -25,7 +25,7 @@ final class Keys implements AutoCloseable {
         return String.format("%s/%04d/%06d", writer, number / GROUP, number);
     }
 
-    /** Everything a writer's keys hold, up to that number, excluded. */
+    /** Reads a writer's first {@code count} keys. */
     Map<String, Entry> read(String writer, int count) {
         Map<String, Entry> entries = new HashMap<>();
         for (int group = 0; group * GROUP < count; group++) {
@@ -62,6 +62,5 @@ final class Keys implements AutoCloseable {
         return page;
     }
 
-    /** A key as it stands. */
     record Entry(String value, long version) {}
 }

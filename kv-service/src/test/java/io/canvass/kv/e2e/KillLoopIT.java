@@ -9,14 +9,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(1800)
 class KillLoopIT {
-    /** {@code -Dcanvass.kill.rounds} gives another number (docs/testing.md). */
+    /** Override with {@code -Dcanvass.kill.rounds} (docs/testing.md). */
     private static final int ROUNDS = Integer.getInteger("canvass.kill.rounds", 3);
 
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(3);
 
     @Test
-    void nothingAcknowledgedIsLostWhenNodesAreKilledAgainAndAgainUnderLoad() {
+    void repeatedKillsUnderLoadLoseNoAcknowledgedWrite() {
         long seed = Long.getLong("canvass.seed", System.nanoTime());
         System.out.println("Kill loop with -Dcanvass.seed=" + seed);
         Random random = new Random(seed);
@@ -35,7 +35,7 @@ class KillLoopIT {
         StoredStates.assertSame(cluster);
     }
 
-    /** The leader, all nodes at once, any node, and so on. */
+    /** Cycles through the leader, all nodes, and a random node. */
     private List<LocalNode> victims(int round, Random random) {
         return switch (round % 3) {
             case 1 -> List.of(cluster.awaitLeader());

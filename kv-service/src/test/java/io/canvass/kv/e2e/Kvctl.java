@@ -7,13 +7,13 @@ import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The operator's tools of the jar, each call in a process of its own. */
+/** Runs kvctl in a separate process. */
 final class Kvctl {
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private Kvctl() {}
 
-    /** Runs a command that is to succeed, and returns what it printed. */
+    /** Runs a command, asserts that it succeeds, and returns its output. */
     static String run(Path folder, Object... arguments) {
         Shell.Result result = result(folder, arguments);
         assertThat(result.exitValue()).as("%s", result).isZero();

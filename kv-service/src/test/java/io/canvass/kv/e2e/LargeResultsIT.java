@@ -11,13 +11,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Transactions that return much more than they bring, on nodes with a heap of 256 MiB ({@link Repository#jvmFlags}). */
+/** Small transactions with large results, on nodes with a 256 MiB heap ({@link Repository#jvmFlags}). */
 @Timeout(600)
 @Tag("long")
 class LargeResultsIT {
     private static final int VALUE_BYTES = 1 << 20;
     private static final int READS = 7;
-    /** Their results take twice the heap. */
+    /** Together, their results are twice the heap size. */
     private static final int TRANSACTIONS = 80;
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -26,7 +26,7 @@ class LargeResultsIT {
     private final LocalCluster cluster = LocalCluster.of(3);
 
     @Test
-    void aFollowerThatWasPausedAppliesThemAllAndSoDoesItsNextStart() {
+    void aFollowerAppliesAllTransactionsAfterAPauseAndAfterARestart() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode follower = cluster.others(leader).findFirst().orElseThrow();
         try (Http http = new Http(PATIENCE)) {

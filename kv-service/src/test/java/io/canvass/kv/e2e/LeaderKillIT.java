@@ -16,7 +16,7 @@ class LeaderKillIT {
 
     @Test
     @Tag("long")
-    void writesGoOnSoonAfterTheLeaderIsKilledAndNoAcknowledgedWriteIsLost() {
+    void writesResumeAfterALeaderKillAndNoAcknowledgedWriteIsLost() {
         LocalNode leader = cluster.awaitLeader();
         long epoch = leader.health().epoch();
         try (Workload workload = Workload.on(cluster.urls())) {
@@ -26,7 +26,7 @@ class LeaderKillIT {
             LocalNode next = cluster.awaitLeader();
             workload.awaitProgress();
 
-            // Told, not judged: on a busy machine most of it is the machine's.
+            // Printed but not asserted, because it depends on the machine's load.
             System.out.println("The leader was killed; longest time without an acknowledged write: " + pause);
             assertThat(next).isNotSameAs(leader);
             assertThat(next.health().epoch()).isGreaterThan(epoch);
@@ -34,14 +34,14 @@ class LeaderKillIT {
 
             leader.start();
             leader.awaitReady();
-            assertThat(cluster.awaitLeader()).as("who leads when the killed node is back").isSameAs(next);
+            assertThat(cluster.awaitLeader()).as("the leader after the killed node returns").isSameAs(next);
             workload.verify(leader);
         }
     }
 
     @Test
     @Tag("long")
-    void afterAllNodesAreKilledAtOnceEverythingAcknowledgedIsThereAgain() {
+    void acknowledgedWritesSurviveKillingAllNodes() {
         try (Workload workload = Workload.on(cluster.urls())) {
             cluster.nodes().parallelStream().forEach(LocalNode::kill);
             cluster.nodes().forEach(LocalNode::start);

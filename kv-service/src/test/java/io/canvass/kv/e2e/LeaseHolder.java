@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps leases alive for a while, then lets each go, and sees how long it lives: never shorter than its TTL after the
- * last keep-alive that was answered was sent, whatever happens to the nodes.
+ * Renews each lease for a while, then lets it expire. Checks that it lasts at least its TTL, counted from when the last
+ * acknowledged keep-alive was sent.
  */
 final class LeaseHolder implements Runnable {
     private final List<String> urls;
@@ -26,7 +26,7 @@ final class LeaseHolder implements Runnable {
         stopped = true;
     }
 
-    /** How long after its time each lease was seen to be gone. */
+    /** The observed delay of each expiry. */
     synchronized List<Long> lateMillis() {
         return List.copyOf(lateMillis);
     }
@@ -60,7 +60,7 @@ final class LeaseHolder implements Runnable {
         sleep(Duration.ofMillis(50));
     }
 
-    /** @param grantedNanos when the request that granted it was sent */
+    /** @param grantedNanos when the grant request was sent */
     private void follow(Http http, String lease, long grantedNanos) {
         long keptNanos = grantedNanos;
         for (int i = 0; i < 4; i++) {

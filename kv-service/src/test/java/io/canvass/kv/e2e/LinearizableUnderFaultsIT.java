@@ -19,12 +19,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Three nodes under kills, pauses, full stops and slow syncs, judged by the responses that concurrent clients get. */
+/** Checks the responses of concurrent clients while three nodes suffer kills, pauses, full restarts and slow syncs. */
 @Timeout(7200)
 @EnabledIf(value = "canCompile", disabledReason = "the library that delays syncs is compiled by cc, on Linux only")
 @Tag("long")
 class LinearizableUnderFaultsIT {
-    /** The least time; {@code -Dcanvass.faults.time=PT10M} sets another one (docs/testing.md). */
+    /** The minimum run time. Override with {@code -Dcanvass.faults.time=PT10M} (docs/testing.md). */
     private static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT1M"));
 
     private static final int CLIENTS = 6;
@@ -33,9 +33,9 @@ class LinearizableUnderFaultsIT {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LONGEST_SYNC = ELECTION_TIMEOUT.multipliedBy(2);
     private static final Duration LONGEST_PAUSE = ELECTION_TIMEOUT.multipliedBy(4);
-    /** Half of the clients ask on while a node is paused. */
+    /** Half of the clients time out quickly and continue while a node is paused. */
     private static final Duration IMPATIENT = Duration.ofSeconds(1);
-    /** The other half still listen when a paused node resumes, and record what it sends. */
+    /** The other half wait long enough to record the responses of a resumed node. */
     private static final Duration PATIENT = Duration.ofSeconds(15);
 
     private static final FaultySync FAULTY_SYNC = new FaultySync();
@@ -72,7 +72,7 @@ class LinearizableUnderFaultsIT {
                 client.get();
             }
         }
-        // An acknowledged write that was lost after the last request for its key.
+        // A final read detects writes that were lost after their key was last used.
         keys.created().forEach(key -> readBack(clients.getLast(), key));
         clients.forEach(RandomClient::close);
         requireLinearizable();

@@ -21,22 +21,22 @@ import org.springframework.util.FileSystemUtils;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Real nodes on this machine: registered as an extension, a fresh cluster for each test, ready when the test begins and
- * gone when it ends. When a test fails, the ends of all logs are printed.
+ * A JUnit extension that starts a fresh cluster of local processes for each test, and stops it afterwards. If a test
+ * fails, it prints the end of each node's log.
  */
 final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoCloseable {
-    /** Where the first node of {@code bin/cluster} answers, and so in all documents. */
+    /** The first node's port in {@code bin/cluster} and in the documentation. */
     private static final int SHOWN_PORT = 8081;
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
 
     private final int size;
-    /** So many of the first know no Pre-Vote. */
+    /** The number of nodes, counted from the first, that run without Pre-Vote. */
     private final int oldPeers;
     private final List<String> arguments;
     private final boolean started;
     private final Supplier<List<String>> application;
     private final List<LocalNode> nodes = new ArrayList<>();
-    /** The nodes may outlive neither the test nor its JVM. */
+    /** Stops the nodes if the JVM exits during a test. */
     private final Thread lastResort = new Thread(this::close);
     private Surroundings surroundings = (id, own) -> Map.of();
     private Path folder = Path.of("");
@@ -50,41 +50,41 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
         this.application = application;
     }
 
-    /** @param arguments for each node, further ones */
+    /** @param arguments extra arguments for every node */
     static LocalCluster of(int size, String... arguments) {
         return new LocalCluster(size, 0, List.of(arguments), true, Repository::application);
     }
 
-    /** Nodes with empty disks, none of which runs when the test begins. */
+    /** A cluster with empty data directories, whose nodes the test starts itself. */
     static LocalCluster notStarted(int size, String... arguments) {
         return new LocalCluster(size, 0, List.of(arguments), false, Repository::application);
     }
 
-    /** What is done before a node is first started, and after the last of all has ended. */
+    /** Setup and cleanup of each node's environment. */
     interface Surroundings {
         /**
-         * @param folder of the node; its data will be in {@code data} below
-         * @return of the process's environment
+         * @param folder the node's folder; its data goes in the {@code data} subdirectory
+         * @return extra environment variables for the process
          */
         Map<String, String> prepare(String id, Path folder);
 
-        /** The folder is removed next. */
+        /** Called before the folder is deleted. */
         default void remove(Path folder) {}
     }
 
-    /** @param arguments for each node, further ones */
+    /** @param arguments extra arguments for every node */
     static LocalCluster in(Surroundings surroundings, int size, String... arguments) {
         LocalCluster cluster = new LocalCluster(size, 0, List.of(arguments), true, Repository::application);
         cluster.surroundings = surroundings;
         return cluster;
     }
 
-    /** One whose first node knows no Pre-Vote. */
+    /** A cluster whose first node runs without Pre-Vote. */
     static LocalCluster withOldPeer(int size) {
         return new LocalCluster(size, 1, List.of(), true, Repository::application);
     }
 
-    /** One of another release. */
+    /** A cluster that runs another release. */
     static LocalCluster ofRelease(int size, Supplier<List<String>> application) {
         return new LocalCluster(size, 0, List.of(), true, application);
     }
@@ -135,7 +135,7 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
         nodes.forEach(LocalNode::close);
     }
 
-    /** A node more, which is not on its list and does not run yet; gone with the cluster. */
+    /** Creates a node that is not in the voter list, without starting it. It is closed with the cluster. */
     LocalNode add(String id, String... more) {
         NodeSettings first = nodes.getFirst().settings();
         Path own = folder.resolve(id);
@@ -162,7 +162,7 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
         return nodes.stream().map(LocalNode::url).toList();
     }
 
-    /** A document whose commands speak to the nodes of {@code bin/cluster}, with the ports of these. */
+    /** Replaces the ports of {@code bin/cluster} in a document with this cluster's ports. */
     String withOurPorts(String document) {
         String text = document;
         for (int i = 0; i < nodes.size(); i++) {
@@ -173,12 +173,12 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
         return text;
     }
 
-    /** The node that leads, once every node that runs says so. */
+    /** Waits until all running nodes agree on the leader. */
     LocalNode awaitLeader() {
         return awaitLeaderOf(nodes.stream().filter(LocalNode::isRunning).toList());
     }
 
-    /** The one of these nodes that leads, once all of them say so in the same epoch. */
+    /** Waits until these nodes agree on the epoch and on a leader among them. */
     LocalNode awaitLeaderOf(List<LocalNode> some) {
         return await("one leader of " + some.stream().map(LocalNode::id).toList())
                 .atMost(ELECTION_LIMIT)

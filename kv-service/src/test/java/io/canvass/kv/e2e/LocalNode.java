@@ -17,9 +17,9 @@ import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** One node in a JVM of its own. Its process is ended by {@link #close}, whatever state it is in. */
+/** A node in its own JVM. {@link #close} always ends the process. */
 final class LocalNode implements AutoCloseable {
-    /** Generous, for two cores may have to start three JVMs and run the load at once. */
+    /** Generous, because two cores may have to start three JVMs under load. */
     static final Duration START_LIMIT = Duration.ofMinutes(4);
 
     private static final Duration END_LIMIT = Duration.ofMinutes(1);
@@ -33,14 +33,14 @@ final class LocalNode implements AutoCloseable {
     private List<String> application;
     private @Nullable Process process;
 
-    /** @param folder for the log, and the working directory of the process */
+    /** @param folder the working directory, which also holds the log */
     LocalNode(NodeSettings settings, Path folder) {
         this(settings, folder, Repository.application(), Map.of());
     }
 
     /**
-     * @param application what starts a node, as {@link Repository} says it
-     * @param environment of the process, beside that of this one
+     * @param application the command from {@link Repository}
+     * @param environment extra environment variables
      */
     LocalNode(NodeSettings settings, Path folder, List<String> application, Map<String, String> environment) {
         this.settings = settings;
@@ -61,9 +61,9 @@ final class LocalNode implements AutoCloseable {
         return "http://127.0.0.1:" + settings.httpPort();
     }
 
-    /** Starts the process; that it is ready is another matter. */
+    /** Starts the process without waiting for readiness. */
     void start() {
-        assertThat(isRunning()).as("%s runs already", id()).isFalse();
+        assertThat(isRunning()).as("%s is already running", id()).isFalse();
         try {
             Files.createDirectories(folder);
             ProcessBuilder builder = new ProcessBuilder(commandLine())
@@ -77,7 +77,7 @@ final class LocalNode implements AutoCloseable {
         }
     }
 
-    /** Ends the process by SIGTERM, and starts it from another release, on the same data; returns when it is ready. */
+    /** Restarts the node gracefully with another release, and waits until it is ready. */
     void becomes(List<String> release) {
         stop();
         application = List.copyOf(release);
@@ -85,19 +85,19 @@ final class LocalNode implements AutoCloseable {
         awaitReady();
     }
 
-    /** SIGKILL; returns when the process is gone. */
+    /** Sends SIGKILL and waits for the process to exit. */
     void kill() {
         running().destroyForcibly();
         awaitEnd();
     }
 
-    /** SIGTERM; returns when the process has ended by itself. */
+    /** Sends SIGTERM and waits for the process to exit. */
     void stop() {
         running().destroy();
         awaitEnd();
     }
 
-    /** SIGTERM, without waiting for the end. */
+    /** Sends SIGTERM without waiting. */
     void beginStop() {
         running().destroy();
     }
@@ -116,17 +116,16 @@ final class LocalNode implements AutoCloseable {
         return process != null && process.isAlive();
     }
 
-    /** Waits for the end of a process that ends by itself. */
     int awaitExit() {
         awaitEnd();
         return running().exitValue();
     }
 
-    /** Waits until the node takes requests; fails at once if it ends instead. */
+    /** Waits until the node is ready. Fails immediately if it exits. */
     LocalNode awaitReady() {
         try {
             await("readiness of " + id()).atMost(START_LIMIT).pollInterval(POLL).until(() -> {
-                assertThat(isRunning()).as("%s ended while it started:%n%s", id(), logTail()).isTrue();
+                assertThat(isRunning()).as("%s exited during startup:%n%s", id(), logTail()).isTrue();
                 return isReady();
             });
         } catch (ConditionTimeoutException e) {
@@ -135,7 +134,7 @@ final class LocalNode implements AutoCloseable {
         return this;
     }
 
-    /** Memory that the process has, as Linux tells it. */
+    /** The resident set size that Linux reports. */
     long residentBytes() throws IOException {
         return Files.readAllLines(Path.of("/proc", Long.toString(running().pid()), "status")).stream()
                 .filter(line -> line.startsWith("VmRSS:"))
@@ -156,7 +155,7 @@ final class LocalNode implements AutoCloseable {
         return Health.of(http.get(url() + Health.PATH));
     }
 
-    /** What these tests ask it from now on shows this token. */
+    /** Sends this token with all later requests. */
     void asksWith(String token) {
         http.close();
         http = new Http(Duration.ofSeconds(2), token);
@@ -174,7 +173,6 @@ final class LocalNode implements AutoCloseable {
         }
     }
 
-    /** The end of the log, for a person who looks for a failure. */
     String logTail() {
         List<String> lines = log().lines().toList();
         return "---- the end of the log of " + id() + " ----\n"

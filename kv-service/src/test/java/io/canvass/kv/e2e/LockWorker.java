@@ -7,9 +7,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Takes one lock again and again, waiting for it, and writes to what it protects while it holds it. Now and then it
- * falls asleep past its lease and writes all the same, as a process does that was paused: the resource has to refuse
- * that.
+ * Repeatedly acquires a lock and writes to the protected resource. Sometimes it sleeps past its lease before it writes,
+ * like a paused process. The resource must reject the outdated token.
  */
 final class LockWorker implements Runnable {
     private static final int WRITES = 5;
@@ -22,7 +21,7 @@ final class LockWorker implements Runnable {
     private final AtomicLong taken = new AtomicLong();
     private volatile boolean stopped;
     private int turn;
-    /** The token that it gave back last, whether the cluster has heard of that or will hear of it later. */
+    /** The token of the last release attempt, whatever its outcome. */
     private long givenBack;
 
     LockWorker(String id, String lock, List<String> urls, FencedResource resource, Duration ttl) {

@@ -17,7 +17,7 @@ import static org.awaitility.Awaitility.await;
 /** Locks with fencing tokens, and leases kept alive, while nodes are killed and paused. */
 @Timeout(1800)
 class LocksUnderKillsIT {
-    /** {@code -Dcanvass.lock.rounds} gives the long form another number (docs/testing.md). */
+    /** Rounds of the long test. Override with {@code -Dcanvass.lock.rounds} (docs/testing.md). */
     private static final int ROUNDS = Integer.getInteger("canvass.lock.rounds", 20);
 
     private static final int LOCKS = 2;
@@ -36,13 +36,13 @@ class LocksUnderKillsIT {
 
     @Test
     @Tag("long")
-    void aLeaderThatIsKilledAndOneThatIsPausedLetNoTwoHoldersThrough() throws InterruptedException {
+    void locksStayExclusiveWhenTheLeaderIsKilledOrPaused() throws InterruptedException {
         run(2);
     }
 
     @Test
     @Tag("long")
-    void nodesThatAreKilledAndPausedAgainAndAgainLetNoTwoHoldersThrough() throws InterruptedException {
+    void locksStayExclusiveUnderRepeatedKillsAndPauses() throws InterruptedException {
         run(ROUNDS);
     }
 
@@ -54,7 +54,7 @@ class LocksUnderKillsIT {
         try {
             for (int round = 1; round <= rounds; round++) {
                 awaitProgress();
-                // The first two, and half of all, strike the leader.
+                // Target the leader in the first two rounds and in half of the others.
                 LocalNode victim = round <= 2 || random.nextBoolean()
                         ? cluster.awaitLeader()
                         : cluster.nodes().get(random.nextInt(cluster.nodes().size()));
@@ -111,7 +111,7 @@ class LocksUnderKillsIT {
         });
     }
 
-    /** Else nothing would be known of how late they end. */
+    /** At least one expiry is needed to measure the delay. */
     private void awaitSeenEnd() {
         await("leases that ended").atMost(PROGRESS_LIMIT).until(
                 () -> holders.stream().allMatch(holder -> !holder.lateMillis().isEmpty()));
@@ -131,7 +131,7 @@ class LocksUnderKillsIT {
         System.out.println("Locks taken: " + workers.stream().mapToLong(LockWorker::taken).sum()
                 + "; writes accepted: " + resources.stream().mapToLong(FencedResource::accepted).sum()
                 + ", refused by their token: " + resources.stream().mapToLong(FencedResource::refused).sum());
-        System.out.println("Leases that ended: " + late.size() + "; late by (ms, as seen by a client that asks): median "
-                + late.get(late.size() / 2) + ", at most " + late.getLast() + ", earliest " + late.getFirst());
+        System.out.println("Expired leases: " + late.size() + "; delay seen by a polling client (ms): median "
+                + late.get(late.size() / 2) + ", maximum " + late.getLast() + ", minimum " + late.getFirst());
     }
 }

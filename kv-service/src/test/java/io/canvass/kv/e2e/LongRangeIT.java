@@ -28,8 +28,8 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * More keys than a node has memory for, read by cursor, as a stream and as an export, on the heap that all tests' nodes have
- * (256 MiB). {@code -Dcanvass.range.keys} says how many.
+ * Reads more keys than fit in a 256 MiB heap, by cursor, as a stream and as an export. {@code -Dcanvass.range.keys}
+ * sets the number of keys.
  */
 @Tag("long")
 @Timeout(7200)
@@ -38,14 +38,14 @@ class LongRangeIT {
     private static final int CONNECTIONS = 8;
     private static final int BATCH = 100;
     private static final String VALUE = "v".repeat(400);
-    /** Beside the caches, which the first walk fills. */
+    /** Excludes the caches, which the first scan fills. */
     private static final long MAX_GROWTH_BYTES = 64L << 20;
 
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(1);
 
     @Test
-    void aScanOfAMillionKeysTakesNoMemory() throws Exception {
+    void aScanOfAMillionKeysUsesBoundedMemory() throws Exception {
         LocalNode node = cluster.awaitLeader();
         long begun = System.nanoTime();
         fill(node);
@@ -64,7 +64,7 @@ class LongRangeIT {
         System.out.printf("exported in %d s%n", secondsSince(begun));
         long after = node.residentBytes();
         System.out.printf("resident before: %d MiB, after: %d MiB%n", before >> 20, after >> 20);
-        assertThat(after - before).as("growth by reading").isLessThan(MAX_GROWTH_BYTES);
+        assertThat(after - before).as("memory growth while reading").isLessThan(MAX_GROWTH_BYTES);
     }
 
     private static void fill(LocalNode node) throws Exception {
@@ -101,7 +101,7 @@ class LongRangeIT {
                 .isEqualTo(to - from);
     }
 
-    /** From page to page, each key once and in order. */
+    /** Reads all pages, and checks that each key appears once and in order. */
     private static int scan(LocalNode node) {
         int count = 0;
         String cursor = "";
@@ -120,7 +120,7 @@ class LongRangeIT {
         }
     }
 
-    /** How many lines come, the last of which says that it was all. */
+    /** Counts the lines of a stream, and checks that the last one marks its end. */
     private static int lines(LocalNode node, String target, String end) throws IOException, InterruptedException {
         try (HttpClient client = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
             HttpRequest request = HttpRequest.newBuilder(URI.create(node.url() + target))

@@ -19,11 +19,11 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** How nodes come to belong to a cluster, and how they cease to (docs/members.md). */
+/** Bootstrap, joining and removal of real nodes (docs/members.md). */
 @Timeout(600)
 class MembersIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
-    /** Long enough for several rounds of questions, and for an election if somebody were to hold one. */
+    /** Long enough for several bootstrap rounds and an election. */
     private static final Duration WHILE = Duration.ofSeconds(8);
 
     private static final Pattern CLUSTER = Pattern.compile("is up: cluster ([0-9a-f-]{36})");
@@ -33,23 +33,23 @@ class MembersIT {
 
     @Test
     @Tag("long")
-    void aNodeWaitsForAllOnItsListAndEndsAtOnceWhenToldTo() {
+    void aNodeWaitsForAllInitialVotersAndCanBeStoppedMeanwhile() {
         LocalNode three = cluster.node("kv-3");
         LocalNode one = cluster.node("kv-1");
         three.start();
         one.start();
         awaitLog(three, "kv-3 waits for kv-2 at");
         awaitLog(one, "kv-1 waits for kv-2 at");
-        assertThat(one.settings().dataDir().resolve("raft")).as("what is formatted only when all were heard").doesNotExist();
+        assertThat(one.settings().dataDir().resolve("raft")).as("not formatted until all voters respond").doesNotExist();
 
         long before = System.nanoTime();
         one.stop();
-        assertThat(Duration.ofNanos(System.nanoTime() - before)).as("the end of a start").isLessThan(Duration.ofSeconds(10));
+        assertThat(Duration.ofNanos(System.nanoTime() - before)).as("exit during startup").isLessThan(Duration.ofSeconds(10));
 
         one.start();
         cluster.node("kv-2").start();
         cluster.nodes().forEach(LocalNode::awaitReady);
-        // A node that heard the others late, on a busy machine, joined what they had formed, and is promoted.
+        // On a busy machine, a slow node may join as an observer and be promoted later.
         awaitMembers(3, 0);
         assertThat(cluster.nodes().stream().map(MembersIT::clusterId).distinct()).as("clusters").hasSize(1);
         assertThat(three.http().put(three.url() + "/v1/kv/formed", "yes").isSuccess()).isTrue();
@@ -75,10 +75,10 @@ class MembersIT {
     }
 
     @Test
-    void twoVotersOnNewDisksMakeNoClusterBesideTheThird() throws IOException {
+    void twoVotersWithEmptyDisksDoNotFormASecondCluster() throws IOException {
         startAll();
         assertThat(cluster.node("kv-1").http().put(cluster.node("kv-1").url() + "/v1/kv/kept", "yes").isSuccess()).isTrue();
-        // At its birth: kv-3 need not have heard yet which directories the others have (docs/design/membership.md, Pinning).
+        // Right after bootstrap, kv-3 may not know the others' directory IDs yet (docs/design/membership.md, Pinning).
         cluster.nodes().forEach(LocalNode::kill);
         List<LocalNode> blank = List.of(cluster.node("kv-1"), cluster.node("kv-2"));
         for (LocalNode node : blank) {
@@ -95,7 +95,7 @@ class MembersIT {
         for (LocalNode node : blank) {
             awaitLog(node, "joins cluster");
         }
-        // One of three remembers: no majority does, and nobody may act as if it did.
+        // Only one of three nodes has its data, so there must be no majority.
         await().during(WHILE).atMost(WHILE.plusSeconds(5)).until(() -> cluster.nodes().stream().noneMatch(LocalNode::isReady));
         assertThat(third.http().put(third.url() + "/v1/kv/after?timeout=2s", "no").isSuccess()).isFalse();
     }
@@ -174,7 +174,7 @@ class MembersIT {
         await(voters + " voters everywhere").atMost(LIMIT).until(() -> cluster.nodes().stream().allMatch(node -> node.health().voters() == voters));
     }
 
-    /** Whether the leader says so of the replica that it hears. */
+    /** Whether the leader reports the connected replica as a voter. */
     private boolean isVoter(LocalNode node) {
         Health leader = cluster.awaitLeader().health();
         return leader.voters() == 3 && leader.reachable() == 3 && node.health().follows(leader.leader());
@@ -190,10 +190,10 @@ class MembersIT {
                 });
     }
 
-    /** As the start's last line says it. */
+    /** Reads the cluster ID from the startup log line. */
     private static String clusterId(LocalNode node) {
         Matcher matcher = CLUSTER.matcher(node.log());
-        assertThat(matcher.find()).as("the line that says that %s is up:%n%s", node, node.logTail()).isTrue();
+        assertThat(matcher.find()).as("the startup line of %s:%n%s", node, node.logTail()).isTrue();
         return matcher.group(1);
     }
 

@@ -11,11 +11,11 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A rolling upgrade stopped half-way: one of three nodes speaks the protocol of before Pre-Vote. */
+/** A half-finished rolling upgrade, in which one of three nodes does not support Pre-Vote. */
 @Timeout(600)
 class MixedVersionsIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
-    /** An answer may come just when the round it belongs to has run out of time; not so often. */
+    /** A response can occasionally arrive just after its round has timed out. */
     private static final int ATTEMPTS = 10;
 
     @RegisterExtension
@@ -23,7 +23,7 @@ class MixedVersionsIT {
 
     @Test
     @Tag("long")
-    void oneOldPeerOfThreeKeepsNobodyFromElectingAndTheFallbackIsUsed() {
+    void electionsFallBackWhenAPeerDoesNotSupportPreVote() {
         LocalNode old = cluster.nodes().getFirst();
         assertThat(preVote(old).path("enabled").asBoolean(true)).as("Pre-Vote of the old peer").isFalse();
         try (Workload workload = Workload.on(cluster.urls())) {
@@ -48,13 +48,13 @@ class MixedVersionsIT {
         StoredStates.assertSame(cluster);
     }
 
-    /** With the third node gone, one that knows Pre-Vote has but the old peer to ask, and that does not understand. */
+    /** With the third node stopped, the only peer left to ask does not support Pre-Vote. */
     private void electWithTheOldPeerAlone(LocalNode old, LocalNode asker) {
         LocalNode third = cluster.others(old).filter(node -> node != asker).findFirst().orElseThrow();
         cluster.awaitLeader();
         third.kill();
         for (int attempt = 0; fallbacks(asker) == 0; attempt++) {
-            assertThat(attempt).as("times that the old peer was asked and nothing came of it").isLessThan(ATTEMPTS);
+            assertThat(attempt).as("failed attempts with the old peer").isLessThan(ATTEMPTS);
             old.pause();
             await(asker + " canvasses").atMost(LIMIT).until(() -> asker.health().role().equals("PROSPECTIVE"));
             old.resume();
@@ -65,7 +65,7 @@ class MixedVersionsIT {
         cluster.awaitLeader();
     }
 
-    /** Rounds of pre-votes that ended because a peer does not know them. */
+    /** The number of pre-vote rounds that ended because a peer does not support them. */
     private static double fallbacks(LocalNode node) {
         return node.http().get(node.url() + "/actuator/prometheus").body().lines()
                 .filter(line -> line.startsWith("kv_raft_elections_total{")

@@ -10,7 +10,7 @@ import java.util.Map;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A small disk of its own for each node: a file system in memory, of a fixed size. Only root may make them. */
+/** Gives each node a small tmpfs disk. Requires root. */
 final class Mounts implements LocalCluster.Surroundings {
     private static final Duration LIMIT = Duration.ofSeconds(20);
 
@@ -20,7 +20,7 @@ final class Mounts implements LocalCluster.Surroundings {
         this.megabytes = megabytes;
     }
 
-    /** Why this cannot be done here; empty if it can. */
+    /** Returns why this machine cannot run the fixture, or empty if it can. */
     static String missing() {
         try {
             Path probe = Files.createTempDirectory("canvass-mount");
@@ -49,11 +49,11 @@ final class Mounts implements LocalCluster.Surroundings {
 
     @Override
     public void remove(Path folder) {
-        // Lazily: also what was mounted over it.
+        // Unmount lazily, including nested mounts.
         run("umount", "-l", "-R", folder.resolve("data").toString());
     }
 
-    /** From now on no file can be made or opened for writing there. */
+    /** Prevents creating files and opening them for writing. */
     static void readOnly(Path data) {
         run("mount", "-o", "remount,ro", data.toString());
     }
@@ -62,7 +62,7 @@ final class Mounts implements LocalCluster.Surroundings {
         run("mount", "-o", "remount,rw", data.toString());
     }
 
-    /** Takes up room until so many bytes are left. */
+    /** Fills the disk until only {@code leftBytes} are free. */
     static Path fill(Path data, long leftBytes) {
         Path filler = data.resolve("filler");
         long size = data.toFile().getUsableSpace() - leftBytes;

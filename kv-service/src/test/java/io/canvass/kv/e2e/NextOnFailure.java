@@ -2,12 +2,12 @@ package io.canvass.kv.e2e;
 
 import java.util.List;
 
-/** Stays with a node until it fails, then turns to the next. For one client. */
+/** Uses one node until it fails, then the next. Serves a single client. */
 final class NextOnFailure implements Route {
     private final List<String> urls;
     private int current;
 
-    /** @param first the node to begin with, by its place in the list */
+    /** @param first the index of the node to start with */
     NextOnFailure(List<String> urls, int first) {
         this.urls = List.copyOf(urls);
         this.current = first % urls.size();

@@ -14,7 +14,7 @@ import io.canvass.raft.transport.TestAuthority;
 import io.canvass.raft.transport.TestAuthority.Issued;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Gives each node its certificate in files that a bundle {@code peers} reads, and reads again when they change. */
+/** Writes each node's certificate files for the reloadable bundle {@code peers}. */
 final class NodeCertificates implements LocalCluster.Surroundings {
     private static final String CERTIFICATE = "node.crt";
     private static final String KEY = "node.key";
@@ -47,12 +47,12 @@ final class NodeCertificates implements LocalCluster.Surroundings {
         return Map.of("SPRING_APPLICATION_JSON", JsonMapper.shared().writeValueAsString(settings));
     }
 
-    /** Whose certificates count for this node from now on. */
+    /** Replaces the CAs that the node trusts. */
     void trust(String id, TestAuthority... authorities) {
         write(id, TRUSTED, Arrays.stream(authorities).map(TestAuthority::pem).collect(Collectors.joining()));
     }
 
-    /** What this node shows from now on. */
+    /** Replaces the node's certificate. */
     void issue(String id, Issued own) {
         write(id, KEY, own.keyPem());
         write(id, CERTIFICATE, own.certificatePem());
@@ -62,7 +62,7 @@ final class NodeCertificates implements LocalCluster.Surroundings {
         return folders.getOrDefault(id, Path.of("")).resolve(TRUSTED);
     }
 
-    /** As a whole, and not before it is. */
+    /** Replaces the file atomically. */
     private void write(String id, String name, String text) {
         Path folder = folders.getOrDefault(id, Path.of(""));
         try {

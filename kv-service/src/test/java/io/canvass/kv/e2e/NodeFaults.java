@@ -42,7 +42,7 @@ final class NodeFaults {
         return kills + " kills, " + pauses + " pauses, " + fullStops + " full stops";
     }
 
-    /** The leader in half of the cases, if there is one. */
+    /** Picks the leader, if there is one, half of the time. */
     private LocalNode victim() {
         LocalNode any = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
         return random.nextBoolean()
@@ -66,7 +66,7 @@ final class NodeFaults {
         node.resume();
     }
 
-    /** No node runs for a moment. */
+    /** Stops all nodes at the same time. */
     private void stopAll() {
         List<LocalNode> nodes = cluster.nodes();
         if (random.nextBoolean()) {

@@ -9,12 +9,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a node is told: the only place of these tests that knows the service's settings.
+ * A node's command-line settings.
  *
- * @param voters as they are listed, right or wrong
- * @param clusterId null: not said
- * @param protocolVersion the highest it speaks to its peers
- * @param more further arguments, as they are
+ * @param voters the voter list, which may be invalid on purpose
+ * @param clusterId null if unset
+ * @param protocolVersion the highest peer protocol version
+ * @param more extra arguments
  */
 record NodeSettings(
         String id, int httpPort, Path dataDir, List<Voter> voters, @Nullable UUID clusterId, int protocolVersion,
@@ -52,7 +52,6 @@ record NodeSettings(
         return new NodeSettings(id, httpPort, dataDir, voters, other, protocolVersion, more);
     }
 
-    /** As before the release that brought Pre-Vote. */
     NodeSettings withoutPreVote() {
         return new NodeSettings(id, httpPort, dataDir, voters, clusterId, WITHOUT_PRE_VOTE, more);
     }
@@ -61,7 +60,6 @@ record NodeSettings(
         return new NodeSettings(id, httpPort, dataDir, voters, clusterId, protocolVersion, arguments);
     }
 
-    /** Where its peers reach it, as it is on the list or told otherwise. */
     String peerAddress() {
         String port = more.stream()
                 .filter(argument -> argument.startsWith(PEER_PORT))
@@ -92,7 +90,6 @@ record NodeSettings(
         return arguments;
     }
 
-    /** One item of the list of voters. */
     record Voter(String id, int httpPort, int peerPort) {
         String text() {
             return id + "@127.0.0.1:" + peerPort + "=http://127.0.0.1:" + httpPort;

@@ -20,15 +20,15 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Data directories that released versions have written, log and state: {@code data-directories/README.md} says how. */
+/** Opens data directories written by earlier releases. See {@code data-directories/README.md}. */
 class OldDataTest {
     private static final int MANY = 200;
     private static final int ROUNDS = 3;
     private static final int GONE = 20;
-    /** Each write and each delete is one. */
+    /** Each put and each delete adds one revision. */
     private static final int REVISION = MANY * ROUNDS + 2 * GONE + 4;
 
-    /** Keys of the node that stopped. */
+    /** The number of keys on the halted node. */
     private static final int KEPT = 50;
 
     @TempDir
@@ -36,7 +36,7 @@ class OldDataTest {
 
     @ParameterizedTest
     @ValueSource(strings = "release-0.1")
-    void aDirectoryOfAnEarlierReleaseIsReadWholeAndWrittenOn(String release) throws IOException {
+    void anEarlierReleasesDirectoryIsReadableAndWritable(String release) throws IOException {
         unpack(release);
         for (int start = 1; start <= 2; start++) {
             try (ConfigurableApplicationContext node = start(); Http http = new Http(Duration.ofSeconds(10))) {

@@ -15,7 +15,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.UnknownFieldSet;
 import com.sun.net.httpserver.HttpServer;
 
-/** Takes spans as OTLP by HTTP, and reads of them what the tests ask for, by the field numbers of opentelemetry-proto. */
+/** Receives spans over OTLP/HTTP, and decodes the needed fields by their numbers in opentelemetry-proto. */
 final class OtlpReceiver implements AutoCloseable {
     private static final int RESOURCE_SPANS = 1;
     private static final int RESOURCE = 1;
@@ -26,8 +26,8 @@ final class OtlpReceiver implements AutoCloseable {
     private final CopyOnWriteArrayList<Span> spans = new CopyOnWriteArrayList<>();
 
     /**
-     * @param node what the resource says, as text among bytes
-     * @param parent hex; empty for none
+     * @param node the undecoded resource, as text
+     * @param parent the parent span's ID in hex, or empty
      */
     record Span(String node, String trace, String id, String parent, String name) {}
 

@@ -17,7 +17,7 @@ class PauseIT {
     private static final Duration RECOVERY_LIMIT = Duration.ofSeconds(30);
 
     @RegisterExtension
-    // Long enough that nobody else is elected because JVMs that have just started wait for a processor.
+    // A long timeout prevents unplanned elections while the JVMs warm up.
     private final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.election-timeout=3s");
 
     @Test

@@ -23,22 +23,22 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Strangers at the port that is for peers: turned away and counted, and the cluster goes on as if nothing had been. */
+/** Invalid traffic on the peer port is rejected and counted, and does not affect the cluster. */
 @Timeout(300)
 class PeerPortIT {
-    /** The meter of what was refused at the peer port, whatever its tags are. */
+    /** Matches the peer refusal counter with any tags. */
     private static final Pattern REFUSED = Pattern.compile("^kv_peer_refusals_total(?:\\{[^}]*})? ([0-9.E]+)$");
 
     private static final String HTTP2_PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** Two loaded cores must cause no election of their own: none is what is asserted. */
+    /** The test asserts that no election happens, so a busy machine must not cause one. */
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.election-timeout=5s");
 
     @Test
     @Tag("long")
-    void whatIsNoPeersIsCountedAndHarmless() throws IOException {
+    void invalidPeerTrafficIsCountedAndHarmless() throws IOException {
         byte[] garbage = new byte[64 * 1024];
         new Random(1).nextBytes(garbage);
         isTurnedAway(garbage);
@@ -46,7 +46,9 @@ class PeerPortIT {
         isTurnedAway(oversizedFrame());
     }
 
-    /** RFC 9113, section 4.1: SETTINGS, empty; then DATA on stream 1 that says to be 16 MiB - 1 long. */
+    /**
+     * An empty SETTINGS frame, then a DATA frame on stream 1 that declares 16 MiB - 1 bytes (RFC 9113, section 4.1).
+     */
     private static byte[] oversizedFrame() {
         byte[] preface = ascii(HTTP2_PREFACE);
         return ByteBuffer.allocate(preface.length + 9 + 9 + 32 * 1024)
@@ -90,16 +92,16 @@ class PeerPortIT {
             socket.getOutputStream().write(bytes);
             readToTheEnd(socket.getInputStream());
         } catch (SocketTimeoutException e) {
-            throw new AssertionError(node.id() + " keeps a stranger's connection open", e);
+            throw new AssertionError(node.id() + " keeps an invalid connection open", e);
         } catch (SocketException e) {
-            // A reset while we still wrote is an end too.
+            // A reset during the write also counts as closed.
         }
     }
 
     private static void readToTheEnd(InputStream in) throws IOException {
         byte[] scratch = new byte[8 * 1024];
         while (in.read(scratch) >= 0) {
-            // HTTP/2 says SETTINGS and GOAWAY before it hangs up; what it says is its own affair.
+            // Discard the SETTINGS and GOAWAY frames that precede the close.
         }
     }
 

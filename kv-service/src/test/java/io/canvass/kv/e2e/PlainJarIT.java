@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** {@code java -jar} in an empty folder, as the README has it: the other tests run the jar unpacked. */
+/** Runs {@code java -jar} in an empty folder. The other tests run the unpacked jar. */
 @Timeout(180)
 class PlainJarIT {
     /** Major version of the class file format. */
@@ -29,7 +29,7 @@ class PlainJarIT {
     @TempDir
     private Path folder;
 
-    /** Spring Boot's loader runs on Java 17; what it starts first must do so, too, to say what is needed. */
+    /** The first class must load on Java 17, like Spring Boot's loader, so that it can report the required version. */
     @Test
     void theFirstClassRunsOnJava17() throws IOException {
         try (JarFile jar = new JarFile(Repository.jar().toFile())) {
@@ -43,10 +43,10 @@ class PlainJarIT {
     }
 
     @Test
-    void theJarAloneInAnEmptyFolderIsANodeThatLeadsItself() throws IOException, InterruptedException {
+    void theJarStartsASingleNodeClusterInAnEmptyFolder() throws IOException, InterruptedException {
         int port = Ports.next();
         List<String> command = new ArrayList<>(List.of(Repository.java()));
-        // Without any for native code: the jar says itself that it has some.
+        // No native access flag is needed, because the jar's manifest enables it.
         command.addAll(List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         command.addAll(List.of(
                 "-jar", Repository.jar().toString(), "--server.port=" + port, "--kv.peer.port=" + Ports.next()));
@@ -67,7 +67,7 @@ class PlainJarIT {
             assertThat(folder.resolve("data")).isDirectory();
             JsonNode info = JsonMapper.shared().readTree(http.get(url + "/actuator/info").body());
             assertThat(info.path("version").asString("")).matches("\\d+\\.\\d+\\.\\d+.*");
-            assertThat(info.path("commit").asString("")).as("of a build from sources alone: unknown").matches("[0-9a-f]{40}|unknown");
+            assertThat(info.path("commit").asString("")).as("the commit, or unknown without git").matches("[0-9a-f]{40}|unknown");
             assertThat(info.at("/protocol/max").asInt(-1)).isPositive();
             assertThat(Files.readString(log)).as("a normal first start").doesNotContain("WARN", "ERROR");
             node.destroy();

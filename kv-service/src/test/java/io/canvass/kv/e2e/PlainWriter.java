@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes keys that nobody else writes, each by one request without any precondition that is never repeated. So a second
- * version can only come from the cluster itself; and where it was said that a write was not applied, none may appear.
+ * Writes each key once, without preconditions or retries. A second version would mean that the cluster duplicated the
+ * write. A write reported as not applied must not appear.
  */
 final class PlainWriter implements Writer {
     private static final String VALUE = "once";
 
     private final String name;
-    /** By the number of the key. */
+    /** Indexed by key number. */
     private final List<Http.Outcome> outcomes = new ArrayList<>();
 
     PlainWriter(String name) {
@@ -49,7 +49,7 @@ final class PlainWriter implements Writer {
                 }
                 case PRECONDITION_FAILED -> all.add(key + " was refused for a precondition that was not set");
                 case UNKNOWN -> {
-                    // Either is right.
+                    // The key may or may not exist.
                 }
             }
         }

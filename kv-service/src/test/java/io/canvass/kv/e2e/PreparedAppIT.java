@@ -16,7 +16,7 @@ import org.springframework.util.FileSystemUtils;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code bin/lib/prepare-app}: nodes start from a cache, which the JVM leaves out without a word if it does not fit. */
+/** Tests {@code bin/lib/prepare-app}. The JVM silently ignores a startup cache that does not match the jar. */
 @Tag("long")
 class PreparedAppIT {
     private static final Duration LIMIT = Duration.ofMinutes(5);
@@ -25,7 +25,7 @@ class PreparedAppIT {
     private Path folder;
 
     @Test
-    void theCacheOfACopiedCheckoutIsMadeAgain() throws IOException {
+    void theCacheOfACopiedCheckoutIsRebuilt() throws IOException {
         Path jar = Files.copy(Repository.jar(), folder.resolve("service.jar"));
         Path prepared = prepare(jar);
         assertThat(usesCache(prepared)).as("the cache when it is new").isTrue();
@@ -34,7 +34,7 @@ class PreparedAppIT {
         Files.copy(jar, copy.resolve("service.jar"));
         Path app = copy.resolve(prepared.getFileName());
         FileSystemUtils.copyRecursively(prepared, app);
-        // As cp does.
+        // Copying a checkout changes the modification time.
         Files.setLastModifiedTime(app.resolve("canvass.jar"), FileTime.from(Instant.now()));
         assertThat(usesCache(app)).as("the cache of the copy").isFalse();
 

@@ -7,7 +7,7 @@ import org.awaitility.Awaitility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A row of the probe table, as a node answers it.
+ * The results of a node's three probes.
  *
  * @param cluster the status of {@code /actuator/health/cluster/raft}
  */
@@ -20,14 +20,14 @@ record ProbeAnswers(boolean live, boolean ready, String cluster) {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Duration POLL = Duration.ofMillis(50);
 
-    /** Cluster health first: while a state worsens, it says so before readiness does. */
+    /** Reads cluster health first, because it fails before readiness does. */
     static ProbeAnswers of(LocalNode node) {
         String status = node.health().status();
         boolean ready = node.isReady();
         return new ProbeAnswers(node.isLive(), ready, status);
     }
 
-    /** Waits until all three are as they should be. */
+    /** Waits until all three probes give the expected results. */
     static void await(LocalNode node, ProbeAnswers answers, String state) {
         Awaitility.await(node.id() + ": " + state).atMost(LIMIT).pollInterval(POLL).untilAsserted(
                 () -> assertThat(of(node)).as(state).isEqualTo(answers));

@@ -15,8 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * OPERATIONS.md, section 3, on real processes: those of its cells that no other test shows there (docs/monitoring.md has the whole
- * table, with the tests). What is awaited is all three answers at once.
+ * Checks the probe table of docs/monitoring.md on real processes, for the states that no other integration test covers.
  */
 @Timeout(400)
 @EnabledIf(value = "canCompile", disabledReason = "the layer that makes syncs hang is compiled by cc, on Linux only")
@@ -25,7 +24,7 @@ class ProbeTableIT {
     private static final FaultySync FAULTS = new FaultySync();
     private static final Duration LIMIT = Duration.ofSeconds(90);
 
-    /** The election timeout is long: an election in progress lasts for two of them until readiness ends. */
+    /** A long election timeout gives the test time to see a node that has no leader but is still ready. */
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.in(
             FAULTS, 3, "--kv.raft.election-timeout=6s", "--kv.raft.disk-stall-limit=1s",
@@ -34,13 +33,13 @@ class ProbeTableIT {
     static boolean canCompile() {
         String missing = FaultySync.missing();
         if (!missing.isEmpty()) {
-            System.out.println("ProbeTableIT is left out: " + missing);
+            System.out.println("ProbeTableIT is skipped: " + missing);
         }
         return missing.isEmpty();
     }
 
     @Test
-    void withoutALeaderTheClusterIsDownAtOnceReadinessAfterThreeTimeoutsAndLivenessNever() {
+    void leaderLossFailsClusterHealthThenReadinessButNeverLiveness() {
         LocalNode leader = cluster.awaitLeader();
         cluster.nodes().forEach(node -> ProbeAnswers.await(node, ProbeAnswers.WELL, "a member that has its leader"));
 
@@ -56,7 +55,7 @@ class ProbeTableIT {
     }
 
     @Test
-    void aLeaderOnTheMinoritySideIsAliveAndNotReadyAndSoIsOneThatStartsThere() {
+    void nodesInAMinorityAreLiveButNotReady() {
         LocalNode leader = cluster.awaitLeader();
         List<LocalNode> followers = cluster.others(leader).toList();
         followers.forEach(LocalNode::pause);
@@ -71,11 +70,11 @@ class ProbeTableIT {
     }
 
     @Test
-    void aNodeThatJoinsIsAliveAndNotReadyAnObserverForGoodIsReadyAndOneThatWasRemovedIsNot() {
+    void permanentObserversAreReadyButJoiningAndRemovedNodesAreNot() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode fourth = cluster.add("kv-4", "--kv.cluster.auto-join=false");
         fourth.start();
-        // No leader speaks to it before it is a member.
+        // The leader does not contact it until it is a member.
         ProbeAnswers.await(fourth, ProbeAnswers.NOT_READY, "a node that waits to be added");
 
         String body = JsonMapper.shared().writeValueAsString(Map.of(
@@ -90,18 +89,18 @@ class ProbeTableIT {
     }
 
     @Test
-    void aNodeThatIsToldToStopIsNotReadyWhileItStillServes() {
+    void aStoppingNodeIsNotReadyButStillServes() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode follower = cluster.others(leader).findFirst().orElseThrow();
         follower.beginStop();
-        // It still has its leader: the cluster is as it is.
+        // The node still has a leader, so cluster health is not DOWN.
         ProbeAnswers.await(follower, new ProbeAnswers(true, false, "UP"), "a node that drains");
         assertThat(follower.http().get(follower.url() + "/v1/kv/none").status()).as("a read meanwhile").isEqualTo(404);
         assertThat(follower.awaitExit()).as("by SIGTERM").isEqualTo(143);
     }
 
     @Test
-    void aSyncThatHangsBreaksAllThreeUntilItReturnsAndOneThatFailsForGood() {
+    void aHangingSyncFailsAllProbesTemporarilyAndAFailedSyncPermanently() {
         LocalNode leader = cluster.awaitLeader();
         FAULTS.begin(leader, FaultySync.Kind.HANG);
         cluster.others(leader).forEach(node -> node.http().put(node.url() + "/v1/kv/a", "1"));
@@ -114,12 +113,12 @@ class ProbeTableIT {
         next.http().put(next.url() + "/v1/kv/b", "1");
         ProbeAnswers.await(next, ProbeAnswers.BROKEN, "a sync that failed");
         FAULTS.end(next);
-        // For good: the others have a leader again, and it stays so.
+        // The node stays down even after the others elect a leader.
         cluster.awaitLeaderOf(cluster.others(next).toList());
         assertThat(ProbeAnswers.of(next)).isEqualTo(ProbeAnswers.BROKEN);
     }
 
-    /** What may come true by waiting is waited for. */
+    /** Retries after temporary errors. */
     private static void asked(LocalNode node, String method, String path, String body) {
         await(method + " " + path).atMost(LIMIT).untilAsserted(() -> {
             Http.Reply reply = node.http().send(method, node.url() + path, body);

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.raft.simulation.Operation;
 
-/** Reads and writes keys on random nodes, one request at a time, and records each in a history. One thread. */
+/** Reads and writes keys on random nodes, and records each request in a history. Not thread-safe. */
 final class RandomClient implements AutoCloseable {
     private static final Duration PAUSE = Duration.ofMillis(10);
 
@@ -19,7 +19,7 @@ final class RandomClient implements AutoCloseable {
     private final Http http;
     private int values;
 
-    /** @param patience for one request */
+    /** @param patience the timeout of one request */
     RandomClient(String name, List<String> urls, ClientHistory history, Random random, Duration patience) {
         this.name = name;
         this.urls = List.copyOf(urls);
@@ -41,7 +41,7 @@ final class RandomClient implements AutoCloseable {
         } else if (key.claimDelete()) {
             delete(key.name());
         }
-        // Leaves the nodes their cores.
+        // Leave CPU time for the nodes.
         LockSupport.parkNanos(PAUSE.toNanos());
     }
 

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A disk that turns read-only under a running node, for real (docs/disks.md). */
+/** A real disk becomes read-only under a running node (docs/disks.md). */
 @Timeout(400)
 @EnabledIf(value = "canMount", disabledReason = "only root can mount the disks that turn read-only")
 @Tag("long")
@@ -27,28 +27,28 @@ class ReadOnlyDiskIT {
     static boolean canMount() {
         String missing = Ext4Disks.missing();
         if (!missing.isEmpty()) {
-            System.out.println("ReadOnlyDiskIT is left out: " + missing);
+            System.out.println("ReadOnlyDiskIT is skipped: " + missing);
         }
         return missing.isEmpty();
     }
 
     @Test
-    void aLeaderWhoseDiskTurnsReadOnlyStopsForGoodAndComesBackWhenTheDiskIsMended() {
+    void aLeaderHaltsOnAReadOnlyDiskAndRestartsAfterRepair() {
         LocalNode leader = cluster.awaitLeader();
         Path data = leader.settings().dataDir();
         try (Workload workload = Workload.on(cluster.urls())) {
             workload.awaitProgress();
             Ext4Disks.fail(data);
-            await("that it halts").atMost(SOON).until(() -> !leader.isLive());
+            await("the node halts").atMost(SOON).until(() -> !leader.isLive());
             workload.awaitProgress();
-            // A write that is under way at that moment may be told of another error, EIO.
+            // A write in progress at that moment may fail with EIO instead.
             assertThat(leader.health().text()).contains("The replica has halted: Writing the log failed", "\"noCorruption\":\"ok\"");
             System.out.println("$ health of a node whose disk turned read-only\n" + leader.health().text());
 
             leader.kill();
             int before = leader.log().length();
             leader.start();
-            assertThat(leader.awaitExit()).as("the exit of a start without a disk to write to").isNotZero();
+            assertThat(leader.awaitExit()).as("exit status with a read-only disk").isNotZero();
             assertThat(leader.log().substring(before)).containsIgnoringCase("read-only");
             workload.awaitProgress();
 

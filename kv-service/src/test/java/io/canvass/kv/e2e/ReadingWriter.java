@@ -4,20 +4,19 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Overwrites a key, and reads it back after each write: a read that does not show the last write is stale, or it was lost. A write of
- * which nothing was heard may be applied at any later time, over newer ones: its key is not used any more.
+ * Overwrites a key and reads it back, to detect stale reads and lost writes. After an unknown outcome it abandons the
+ * key, because that write could still overwrite later ones.
  */
 final class ReadingWriter implements Writer {
     private final String name;
     private final List<Register> registers = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
 
-    /** One key, and what is known of it. */
     private static final class Register {
         private final String key;
-        /** The number of the last write that was acknowledged; 0: none. */
+        /** The number of the last acknowledged write, or 0. */
         private long acknowledged;
-        /** Sent last; the same, unless nothing was heard of it. */
+        /** The number of the last write sent. Differs from the acknowledged one only after an unknown outcome. */
         private long sent;
 
         Register(String key) {

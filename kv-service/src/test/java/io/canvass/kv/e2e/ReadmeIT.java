@@ -13,10 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The examples of the README and the quick start, typed into a shell with the real curl. */
+/** Runs the examples of the README and the quick start in a shell. */
 @Timeout(300)
 class ReadmeIT {
-    /** Two loaded cores must cause no election of their own, of which the text knows nothing. */
+    /** A long timeout prevents unplanned elections, which would change the documented output. */
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.election-timeout=3s");
 

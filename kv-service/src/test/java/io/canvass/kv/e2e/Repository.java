@@ -8,17 +8,17 @@ import java.util.List;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Where things are. */
+/** Locates the repository's files and build outputs. */
 final class Repository {
     private Repository() {}
 
-    /** The root, whether the tests run in it or in their module. */
+    /** Works from the repository root and from the module's directory. */
     static Path root() {
         Path here = Path.of("").toAbsolutePath();
         return Files.isDirectory(here.resolve("kv-service")) ? here : here.resolveSibling("");
     }
 
-    /** The service as it is shipped; {@code -Dcanvass.jar} names another. */
+    /** The packaged service. Override with {@code -Dcanvass.jar}. */
     static Path jar() {
         String named = System.getProperty("canvass.jar", "");
         Path jar = named.isEmpty() ? root().resolve("kv-service/target/canvass-kv-service.jar") : Path.of(named);
@@ -26,7 +26,7 @@ final class Repository {
         return jar;
     }
 
-    /** The flags of a node's JVM that {@code bin/cluster} gives, too, so that what was prepared for one serves the other. */
+    /** The same JVM flags as in {@code bin/cluster}, so that both can share one startup cache. */
     static List<String> jvmFlags() {
         return List.of(
                 "-Xms64m",
@@ -40,24 +40,23 @@ final class Repository {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
 
-    /** What starts a node quickly: flags and jar, as {@code bin/cluster} has them. */
+    /** The flags and jar for a fast start, as in {@code bin/cluster}. */
     static List<String> application() {
         return Prepared.APPLICATION;
     }
 
-    /** The same of another jar. */
     static List<String> application(Path jar) {
         return Prepared.prepare(jar);
     }
 
-    /** The service of the release before this one: {@code -Dcanvass.previous.jar}. */
+    /** The previous release's jar, from {@code -Dcanvass.previous.jar}. */
     static Path previousJar() {
         Path jar = Path.of(System.getProperty("canvass.previous.jar", ""));
         assertThat(jar).as("The jar of the previous release").isRegularFile();
         return jar;
     }
 
-    /** Once for all tests of a JVM. */
+    /** Initialized once per test JVM. */
     private static final class Prepared {
         static final List<String> APPLICATION = prepare(jar());
 
@@ -69,7 +68,7 @@ final class Repository {
             assertThat(prepared.exitValue()).as("%s", prepared).isZero();
             String folder = prepared.out().strip().lines().reduce((_, last) -> last).orElseThrow();
             List<String> application = new ArrayList<>(jvmFlags());
-            // Most nodes of a test live for seconds. The best compiler would take more than half of their processor time.
+            // Most test nodes run for seconds, and would spend over half their CPU time in the optimizing JIT.
             application.add("-XX:TieredStopAtLevel=1");
             application.addAll(List.of(
                     "-Xlog:aot=off", "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));

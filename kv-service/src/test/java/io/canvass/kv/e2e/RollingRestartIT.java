@@ -11,15 +11,15 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a rollout does: each node is ended by SIGTERM and started again, one after the other, under load through all of them. */
+/** Restarts each node in turn with SIGTERM, under load on all nodes. */
 @Timeout(900)
 @Tag("long")
 class RollingRestartIT {
     private static final int NODES = 5;
 
     /**
-     * So long that two loaded cores cause no election of their own: an epoch that rises by more than the hand-overs would else say
-     * nothing. It is also what a pause would last if nobody handed over.
+     * Long enough to prevent unplanned elections on a busy machine, so that only transfers raise the epoch. Without a
+     * transfer, writes would pause for this long.
      */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
@@ -28,7 +28,7 @@ class RollingRestartIT {
             LocalCluster.of(NODES, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms");
 
     @Test
-    void noRequestFailsWhenEachNodeIsRestartedUnderLoadAndEachLeaderHandsOver() {
+    void aRollingRestartTransfersLeadershipAndFailsNoRequest() {
         long epoch = cluster.awaitLeader().health().epoch();
         int handOvers = 0;
         try (Balancer balancer = new Balancer(cluster.urls());
@@ -37,7 +37,7 @@ class RollingRestartIT {
             while (!left.isEmpty()) {
                 LocalNode leader = cluster.awaitLeader();
                 assertThat(leader.health().epoch()).as("epoch after %d hand-overs", handOvers).isEqualTo(epoch + handOvers);
-                // The leader, if it is still to come: so as many as possible hand over.
+                // Restart the leader next if possible, to cause the most transfers.
                 LocalNode node = left.contains(leader) ? leader : left.getFirst();
                 handOvers += node == leader ? 1 : 0;
                 left.remove(node);
@@ -53,7 +53,7 @@ class RollingRestartIT {
             cluster.nodes().forEach(workload::verify);
         }
         assertThat(handOvers).as("restarts of leaders").isPositive();
-        assertThat(handedOver()).as("hand-overs that the logs tell of").isEqualTo(handOvers);
+        assertThat(handedOver()).as("logged leadership transfers").isEqualTo(handOvers);
         StoredStates.assertSame(cluster);
     }
 

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
- * From the release before this one to this one, under load, and back half-way: nothing new is used before all nodes know it, so
- * until then the old release takes its place again.
+ * Upgrades from the previous release under load, with a rollback halfway. Rollback works because new features stay off
+ * until all nodes support them.
  */
 @Timeout(1200)
 @EnabledIfSystemProperty(
@@ -22,7 +22,7 @@ class RollingUpgradeIT {
             LocalCluster.ofRelease(3, () -> Repository.application(Repository.previousJar()));
 
     @Test
-    void nodesAreUpgradedOneByOneUnderLoadAndDowngradedAgainBeforeAnythingNewIsUsed() {
+    void aRollingUpgradeUnderLoadCanBeRolledBackBeforeNewFeaturesAreUsed() {
         List<String> older = Repository.application(Repository.previousJar());
         List<String> newer = Repository.application();
         LocalNode first = cluster.nodes().get(0);

@@ -1,10 +1,10 @@
 package io.canvass.kv.e2e;
 
-/** Which node a client turns to. */
+/** Chooses the node for each request. */
 interface Route {
     /** The node for the next request, as its base URL. */
     String next();
 
-    /** What came of a request to it. */
+    /** Reports the result of a request. */
     void settled(String url, Http.Reply reply, long nanos);
 }

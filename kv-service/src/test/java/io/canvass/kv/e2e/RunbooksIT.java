@@ -17,13 +17,15 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The curl lines of the runbooks before nodes that ask who you are, in a shell that was prepared as docs/runbooks/README.md says. */
+/**
+ * Runs the runbooks' curl commands against nodes with authentication, in a shell set up as in docs/runbooks/README.md.
+ */
 @Timeout(300)
 class RunbooksIT {
     private static final String ADMIN = "the-first-admin-of-this-cluster-0123456789";
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final Path PAGES = Repository.root().resolve("docs/runbooks");
-    /** Those that only look: no other option than -s, and one URL. */
+    /** Matches read-only commands: curl -s with one URL. */
     private static final Pattern LOOKS = Pattern.compile("(?:\\$ |`)(curl -s localhost:808[123]/[^\\s`|]+)");
     private static final Pattern ANY = Pattern.compile("(?:\\$ |`)curl ");
     private static final String STATUS = " -o /dev/null -w '%{http_code}\\n'";
@@ -47,7 +49,7 @@ class RunbooksIT {
     }
 
     @Test
-    void everyLineThatLooksIsAnsweredOnceTheShellIsPrepared() throws IOException {
+    void everyReadOnlyCommandWorksInAPreparedShell() throws IOException {
         assertEachPageSaysWhereTheShellIsPrepared();
         List<String> lines;
         try (Stream<Path> pages = Files.list(PAGES)) {
@@ -57,12 +59,12 @@ class RunbooksIT {
         Path token = Files.writeString(folder.resolve("admin-token"), ADMIN + "\n");
         String prepared = preparation().replace("/etc/canvass/admin-token", token.toString());
         for (String line : lines) {
-            assertThat(statusOf(line, "")).as("it asks who you are: %s", line).isEqualTo("401");
+            assertThat(statusOf(line, "")).as("authentication is required: %s", line).isEqualTo("401");
             assertThat(statusOf(line, prepared)).as(line).isIn("200", "404", "503");
         }
     }
 
-    /** Who opens a page at night sees there what a 401 wants. */
+    /** An operator who opens any runbook must be able to find out how to authenticate. */
     private static void assertEachPageSaysWhereTheShellIsPrepared() throws IOException {
         try (Stream<Path> pages = Files.list(PAGES)) {
             assertThat(pages.filter(page -> !page.endsWith("README.md")).filter(page -> ANY.matcher(text(page)).find()))

@@ -21,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** docs/secure-cluster.md as it is written; only names, ports and folders are those of this machine. */
+/** Follows docs/secure-cluster.md, with local names, ports and folders. */
 @Timeout(600)
 class SecuredClusterIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int NODES = 3;
-    /** Status of a process that a signal ended is 128 and its number. */
+    /** 128 plus the signal number. */
     private static final int AFTER_SIGHUP = 129;
 
     private final List<Integer> httpPorts = new ArrayList<>();
@@ -42,7 +42,7 @@ class SecuredClusterIT {
     }
 
     @Test
-    void theExampleIsAClusterThatAsksWhoYouAreAndEndsAsTheUnitExpects() throws Exception {
+    void theExampleClusterRequiresAuthenticationAndExitsAsSystemdExpects() throws Exception {
         String page = Files.readString(Repository.root().resolve("docs/secure-cluster.md"));
         for (int n = 0; n < NODES; n++) {
             httpPorts.add(Ports.next());
@@ -79,7 +79,7 @@ class SecuredClusterIT {
         return text;
     }
 
-    /** @param n the node on whose machine it would be */
+    /** @param n the number of the node that the text is for */
     private String local(int n, String text) {
         String local = text.replace("/etc/canvass", folder.resolve("kv-" + n).resolve("etc").toString())
                 .replace("/var/lib/canvass", folder.resolve("kv-" + n).toString())
@@ -111,7 +111,7 @@ class SecuredClusterIT {
         assertThat(command.set(0, Repository.java())).isEqualTo("/usr/bin/java");
         command.addAll(1, List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
         if (OS.LINUX.isCurrentOs()) {
-            // As systemd does. A build under nohup would pass on that SIGHUP is ignored.
+            // Reset SIGHUP as systemd does. Under nohup, the node would inherit an ignored SIGHUP.
             command.addAll(0, List.of("env", "--default-signal=HUP"));
         }
         return new ProcessBuilder(command)

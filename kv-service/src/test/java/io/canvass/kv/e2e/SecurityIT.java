@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Authentication on three nodes: a token of one is a token of all, also after a restart, and revoked it is none on any. */
+/** Token authentication on three real nodes. */
 class SecurityIT {
     private static final String ADMIN = "the-first-admin-of-this-cluster-0123456789";
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -39,7 +39,7 @@ class SecurityIT {
     }
 
     @Test
-    void aTokenIsGoodOnAllNodesAndAfterARestartUntilItIsRevoked() throws IOException {
+    void aTokenWorksOnAllNodesAndAfterARestartUntilItIsRevoked() throws IOException {
         cluster.nodes().forEach(node -> node.asksWith(ADMIN));
         LocalNode leader = cluster.awaitLeader();
         LocalNode follower = cluster.others(leader).findFirst().orElseThrow();
@@ -66,7 +66,7 @@ class SecurityIT {
                 assertThat(leader.http().delete(leader.url() + "/v1/auth/tokens/ci").isSuccess()).isTrue();
                 assertThat(lines.lines().anyMatch(line -> line.contains("\"revoked\""))).isTrue();
             }
-            // Of a node that has not heard of it yet, a write is refused where it is applied.
+            // A node may not know of the revocation yet, but apply still rejects the write.
             for (LocalNode node : cluster.nodes()) {
                 assertThat(put(client, node, "app/late").status()).isIn(401, 403);
             }
@@ -77,7 +77,7 @@ class SecurityIT {
         }
     }
 
-    /** A young cluster takes them once all members are known to understand. */
+    /** A new cluster accepts tokens only after it knows that all members support them. */
     private static String makeToken(LocalNode node) {
         Http http = node.http();
         await("a role").atMost(LIMIT).until(() -> http.send("PUT", node.url() + "/v1/auth/roles/app",

@@ -12,8 +12,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Predicate;
 
 /**
- * The few keys that all clients use at a time. Each is replaced after some seconds, so that the history of one key stays short and the
- * checker quick, however long the test runs.
+ * A few keys shared by all clients. Each is replaced after a few seconds, which keeps its history short enough to check
+ * quickly.
  */
 final class SharedKeys {
     private static final int COUNT = 3;
@@ -34,7 +34,7 @@ final class SharedKeys {
             return name;
         }
 
-        /** Returns true once, so that one client deletes the key, and never again. */
+        /** Returns true only once, so that the key is deleted at most once. */
         boolean claimDelete() {
             return deleting.compareAndSet(false, true);
         }
@@ -57,7 +57,9 @@ final class SharedKeys {
         }
     }
 
-    /** One of the keys. The first client that finds it old tries to replace it; the others go on with the old one. */
+    /**
+     * Returns a random key. The first client to find it too old tries to replace it, while the others keep using it.
+     */
     Key any(Random random, Predicate<String> creation) {
         int place = random.nextInt(COUNT);
         Key key = current.get(place);

@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs commands as a person would type them. */
+/** Runs external commands. */
 final class Shell {
     private Shell() {}
 
-    /** Runs a command to its end; one that does not end in time is killed, and the test fails. */
+    /** Runs a command to completion. On a timeout, kills it and fails the test. */
     static Result run(Path folder, Duration limit, List<String> command) {
         Path out = temporaryFile();
         Path err = temporaryFile();
@@ -48,7 +48,7 @@ final class Shell {
         }
     }
 
-    /** What a command printed. Into files, not pipes: a server it leaves behind would hold a pipe open for ever. */
+    /** Output is captured in files, because a server started by the command would keep a pipe open. */
     record Result(int exitValue, String out, String err) {}
 
     private static Path temporaryFile() {

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** SIGTERM to a leader with many clients (OPERATIONS.md, section 6): what each of them is told, in which order, and that nothing waits. */
+/** Sends SIGTERM to a leader with many clients, and checks their responses and that no shutdown step times out. */
 @Timeout(900)
 class ShutdownIT {
     private static final int WATCHES = 100;
@@ -25,7 +25,7 @@ class ShutdownIT {
     private static final int LEAST_WRITES = 500;
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-    /** What a node says when something did not end in its time. */
+    /** Log messages that indicate a shutdown timeout. */
     private static final List<String> OVERRUN =
             List.of("Failed to shut down", "Graceful shutdown aborted", "did not end", "not closed in time", "Interrupted while clients");
 
@@ -38,13 +38,13 @@ class ShutdownIT {
     private final CountDownLatch warm = new CountDownLatch(LEAST_WRITES);
 
     @Test
-    void aLeaderThatIsStoppedSaysGoodbyeToAHundredStreamsAndLosesNoneOfFiftyWritersWrites() throws Exception {
+    void aStoppingLeaderClosesStreamsCleanlyAndLosesNoWrite() throws Exception {
         LocalNode leader = cluster.awaitLeader();
         List<GoodbyeStream> streams = new ArrayList<>();
         List<Thread> writers = new ArrayList<>();
         try {
             for (int i = 0; i < WATCHES; i++) {
-                // Some see all that is written, some nothing.
+                // Half of the streams see every write, and the others see none.
                 streams.add(new GoodbyeStream(leader.url(), i % 2 == 0 ? "writer-" : "quiet-"));
             }
             for (GoodbyeStream stream : streams) {
@@ -68,7 +68,7 @@ class ShutdownIT {
                     WATCHES, WRITERS, millis(endedNanos - begun), millis(lastStream - begun), acknowledged.size(), lost.get());
 
             assertThat(streams).extracting(GoodbyeStream::last).containsOnly("goodbye {\"reason\":\"shutdown\"}, ended by the node");
-            assertThat(wrong).as("answers that a writer cannot use").isEmpty();
+            assertThat(wrong).as("unexpected responses").isEmpty();
             String log = leader.log();
             OVERRUN.forEach(words -> assertThat(log).doesNotContain(words));
             assertThat(log).contains("Leadership was handed over in ");
@@ -84,7 +84,7 @@ class ShutdownIT {
         return TimeUnit.NANOSECONDS.toMillis(nanos);
     }
 
-    /** One new key after the other, until the node takes no connection any more. */
+    /** Writes new keys until the node refuses connections. */
     private void write(LocalNode node, int writer) {
         try (Http http = new Http(PATIENCE)) {
             for (int n = 0; ; n++) {
@@ -97,7 +97,7 @@ class ShutdownIT {
                     acknowledged.put(key, "value " + n);
                     warm.countDown();
                 } else if (reply.reach() == Http.Reach.LOST) {
-                    // A connection that the system had taken and the node not: whoever has no answer knows that it is unknown.
+                    // The kernel accepted the connection but the node did not, so the client sees an unknown outcome.
                     lost.incrementAndGet();
                 } else if (reply.status() != 503) {
                     wrong.add(key + ": " + reply);
@@ -112,7 +112,7 @@ class ShutdownIT {
                     .filter(write -> !http.get(node.url() + "/v1/kv/" + write.getKey()).body().equals(write.getValue()))
                     .map(Map.Entry::getKey)
                     .toList();
-            assertThat(missing).as("acknowledged writes that are not there, of %d", acknowledged.size()).isEmpty();
+            assertThat(missing).as("missing writes, of %d acknowledged", acknowledged.size()).isEmpty();
         }
     }
 }

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Disks of all nodes whose syncs take about as long as the election timeout. */
+/** Every node's syncs take about as long as the election timeout. */
 @Timeout(600)
 @EnabledIf(value = "canCompile", disabledReason = "the library that delays syncs is compiled by cc, on Linux only")
 @Tag("long")

@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Delays the syncs of random nodes, in spells with breaks between them, until it is closed. */
+/** Delays the syncs of random nodes intermittently, until closed. */
 final class SlowSyncs implements AutoCloseable {
     private static final int SYNCS_OF_A_SPELL = 5;
     private static final Duration BREAK = Duration.ofSeconds(5);
-    /** Long enough for the library between process and system to see that a fault has ended. */
+    /** Long enough for the preloaded library to notice that a fault has ended. */
     private static final Duration BETWEEN_SYNCS = Duration.ofMillis(50);
 
     private final FaultySync faults;
@@ -22,7 +22,7 @@ final class SlowSyncs implements AutoCloseable {
     private final Thread thread;
     private volatile boolean closed;
 
-    /** @param longest time that a sync takes */
+    /** @param longest the maximum delay of a sync */
     SlowSyncs(FaultySync faults, List<LocalNode> nodes, Random random, Duration longest) {
         this.faults = faults;
         this.nodes = List.copyOf(nodes);
@@ -31,7 +31,7 @@ final class SlowSyncs implements AutoCloseable {
         this.thread = Thread.ofPlatform().name("slow-syncs").start(this::run);
     }
 
-    /** How often the disk of a node stood still; each time delays one sync or more if the node writes. */
+    /** The number of disk stalls so far. Each delays at least one sync if the node is writing. */
     int delays() {
         return delays.get();
     }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Logs that keep little, so that a node that was away is sent the state itself. */
+/** Uses low log limits, so that a returning node needs a snapshot. */
 @Timeout(300)
 class SnapshotIT {
     private static final int KEPT_ENTRIES = 50;
@@ -18,7 +18,7 @@ class SnapshotIT {
 
     @Test
     @Tag("long")
-    void aNodeThatWasAwayForLongIsSentASnapshotUnderLoadAndNothingIsMissing() {
+    void aNodeFarBehindCatchesUpFromASnapshotUnderLoad() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode away = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
         try (Workload workload = Workload.on(cluster.urls())) {
@@ -35,7 +35,7 @@ class SnapshotIT {
             workload.stop();
             cluster.nodes().forEach(workload::verify);
         }
-        assertThat(log(away, "snapshotIndex")).as("what came by snapshot").isPositive();
+        assertThat(log(away, "snapshotIndex")).as("data from the snapshot").isPositive();
     }
 
     private static long lastIndex(LocalNode node) {
@@ -48,7 +48,7 @@ class SnapshotIT {
 
     @Test
     @Tag("long")
-    void afterAllNodesAreKilledLogsThatBeganLaterAreWholeAgain() {
+    void compactedLogsSurviveKillingAllNodes() {
         try (Workload workload = Workload.on(cluster.urls())) {
             LocalNode any = cluster.awaitLeader();
             while (log(any, "snapshotIndex") == 0) {

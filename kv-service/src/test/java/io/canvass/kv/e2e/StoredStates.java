@@ -9,16 +9,15 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What replicas have on their disks when all is written: the same, by the hash over every change (HAZARDS H6). */
+/** Checks that all replicas store the same state, by comparing their state hashes. */
 final class StoredStates {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    /** What is said of a state wherever it lies. */
     private record Stored(long revision, long keyCount, long stateHash) {}
 
     private StoredStates() {}
 
-    /** Stops all nodes, once each has applied all that there is, and compares; nobody may write any more. */
+    /** Waits until all entries are applied, stops the nodes and compares their states. Writes must have stopped. */
     static void assertSame(LocalCluster cluster) {
         await("all nodes have applied the whole log").atMost(LIMIT).until(() -> {
             List<JsonNode> logs = cluster.nodes().stream().map(StoredStates::log).toList();

@@ -21,10 +21,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * OPERATIONS.md, section 3, its last row, on real processes: the loop of consensus stands still, and nothing else does. A
- * debugger holds its thread.
- */
+/** Checks the probes of a real node while a debugger suspends only its consensus thread. */
 @Timeout(300)
 @Tag("long")
 class StuckLoopIT {
@@ -43,7 +40,7 @@ class StuckLoopIT {
     }
 
     @Test
-    void aLoopThatStandsStillBreaksAllThreeAndOneThatGoesOnMendsThem() throws Exception {
+    void aStuckLoopFailsAllProbesUntilItResumes() throws Exception {
         LocalNode leader = cluster.awaitLeader();
         LocalNode stuck = cluster.others(leader).findFirst().orElseThrow();
         ProbeAnswers.await(stuck, ProbeAnswers.WELL, "a follower");
@@ -56,8 +53,8 @@ class StuckLoopIT {
                     .orElseThrow();
             loop.suspend();
             ProbeAnswers.await(stuck, ProbeAnswers.BROKEN, "a loop that stands still");
-            assertThat(stuck.health().text()).contains("The consensus loop has not gone round for ");
-            assertThat(cluster.awaitLeaderOf(cluster.others(stuck).toList())).as("who leads the others").isSameAs(leader);
+            assertThat(stuck.health().text()).contains("The consensus loop has been stuck for ");
+            assertThat(cluster.awaitLeaderOf(cluster.others(stuck).toList())).as("the other nodes' leader").isSameAs(leader);
 
             loop.resume();
             ProbeAnswers.await(stuck, ProbeAnswers.WELL, "a loop that goes on");

@@ -33,30 +33,30 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Three nodes whose peer ports take TLS only: who comes in, and that nobody notices when all certificates are replaced. */
+/** Peer authentication and certificate rotation on three nodes that require TLS. */
 @Timeout(900)
 class TlsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
-    private static final String RELOADED = "New connections between nodes are made with the certificate";
+    private static final String RELOADED = "New connections between nodes use the reloaded certificate";
 
     private final TestAuthority first = new TestAuthority("first");
     private final TestAuthority second = new TestAuthority("second");
     private final NodeCertificates certificates = new NodeCertificates(first);
 
-    /** Two loaded cores must cause no election of their own: any would count as one of the rotation. */
+    /** The test asserts that no election happens, so a busy machine must not cause one. */
     @RegisterExtension
     private final LocalCluster cluster =
             LocalCluster.in(certificates, 3, "--kv.peer.tls.bundle=peers", "--kv.raft.election-timeout=5s");
 
     @Test
     @Tag("long")
-    void allCertificatesAndTheirAuthorityAreReplacedUnderLoadWithoutAFailedRequestOrAnElection() throws Exception {
+    void rotatingTheCaUnderLoadCausesNoFailedRequestOrElection() throws Exception {
         long epoch = cluster.awaitLeader().health().epoch();
         LocalNode node = cluster.nodes().getFirst();
         assertThat(shownBy(node, first)).isEqualTo(first.certificate().getSubjectX500Principal().getName());
         try (Balancer balancer = new Balancer(cluster.urls());
                 Workload workload = Workload.through(balancer)) {
-            // The order of docs/tls.md: trust the next, show the next, trust the former no more.
+            // The order in docs/tls.md: trust the new CA, replace the certificates, then remove the old CA.
             rotate(1, id -> certificates.trust(id, first, second));
             workload.awaitProgress();
             rotate(2, id -> certificates.issue(id, second.issue(id)));
@@ -68,7 +68,7 @@ class TlsIT {
             cluster.nodes().forEach(each -> assertThat(each.log()).doesNotContain("is disconnected"));
             assertThat(shownBy(node, second)).isEqualTo(second.certificate().getSubjectX500Principal().getName());
 
-            // New connections among nodes: a follower comes back.
+            // Restart a follower to force new peer connections.
             LocalNode follower = cluster.others(cluster.awaitLeader()).findFirst().orElseThrow();
             follower.stop();
             follower.start();
@@ -88,7 +88,7 @@ class TlsIT {
         void on(String id);
     }
 
-    /** One node after the other, as by hand; each has taken it before the next is changed. */
+    /** Changes one node at a time, and waits for its reload. */
     private void rotate(int times, Step step) {
         for (LocalNode node : cluster.nodes()) {
             step.on(node.id());
@@ -100,7 +100,7 @@ class TlsIT {
         return (int) node.log().lines().filter(line -> line.contains(RELOADED)).count();
     }
 
-    /** Who signed what a node shows at its peer port to a peer with a certificate of that authority. */
+    /** Connects to the peer port with a certificate from this CA, and returns the issuer of the node's certificate. */
     private static String shownBy(LocalNode node, TestAuthority authority) throws Exception {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(
@@ -121,13 +121,13 @@ class TlsIT {
     }
 
     @Test
-    void onlyANodeWithItsOwnCertificateOfTheAuthorityComesInAtThePeerPort() {
+    void thePeerPortRequiresATrustedCertificateWithTheNodesName() {
         LocalNode node = cluster.awaitLeader();
         assertRefused(node, PeerSecurity.plain(), "plain_connection", "This node takes TLS only from its peers");
         assertRefused(node, tls(second.issue("kv-9")), "tls_handshake", "Received fatal alert");
         assertRefused(node, tls(first.issue(Duration.ofHours(-1), "kv-9")), "tls_handshake", "Received fatal alert");
         assertRefused(node, tls(first.issue("kv-8")), "foreign_certificate", "FOREIGN_CERTIFICATE");
-        // Its own: the greeting is taken, so nobody of the above was refused for anything else.
+        // A correct certificate is accepted, so the rejections above were caused by the certificates.
         try (GrpcTransport own = dial(node, tls(first.issue("kv-9")))) {
             await().atMost(PATIENCE).until(() -> connection(own, node).connected());
         }
@@ -145,12 +145,12 @@ class TlsIT {
         try (GrpcTransport stranger = dial(node, security)) {
             await(reason).atMost(PATIENCE).until(() -> refusals(node, reason) > before);
             await(told).atMost(PATIENCE).until(() -> connection(stranger, node).detail().matches("(?s).*(" + told + ").*"));
-            System.out.printf("%s: the one that dials is told: %s%n", reason, connection(stranger, node).detail());
+            System.out.printf("%s: the connecting node sees: %s%n", reason, connection(stranger, node).detail());
             assertThat(connection(stranger, node).connected()).isFalse();
         }
     }
 
-    /** As a node kv-9 does it. */
+    /** Connects as node kv-9. */
     private static GrpcTransport dial(LocalNode node, PeerSecurity security) {
         UUID clusterId = UUID.fromString(node.http().get(node.url() + "/v1/cluster").json().path("clusterId").asString());
         GrpcTransport transport = GrpcTransport.open(

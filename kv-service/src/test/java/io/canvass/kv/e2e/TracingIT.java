@@ -11,7 +11,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The trace of a write that a follower hands to the leader, as both send it to a collector. */
+/** Checks the spans that a follower and the leader export for a forwarded write. */
 @Timeout(300)
 class TracingIT {
     private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";

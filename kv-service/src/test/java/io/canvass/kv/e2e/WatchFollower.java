@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** A client of one stream from revision 1 on, which goes on at some node whenever it is cut off. */
+/** Watches from revision 1, and resumes on a random node after each disconnect. */
 final class WatchFollower implements AutoCloseable {
     private static final int SILENCE_MILLIS = 60_000;
     private static final int PAUSE_MILLIS = 200;
-    /** Small, so that the system takes in little for a client that does not read. */
+    /** Small, so that the kernel buffers little while the client is not reading. */
     private static final int RECEIVE_BUFFER_BYTES = 4096;
 
     private final List<String> urls;
@@ -36,7 +36,7 @@ final class WatchFollower implements AutoCloseable {
     private volatile boolean closed;
     private volatile CountDownLatch reading = new CountDownLatch(0);
 
-    /** @param range the query that names it */
+    /** @param range the query string that selects the keys */
     WatchFollower(List<String> urls, String range, Random random) {
         this.urls = List.copyOf(urls);
         this.range = range;
@@ -51,7 +51,7 @@ final class WatchFollower implements AutoCloseable {
         thread.start();
     }
 
-    /** Keeps the connection and reads nothing of it. */
+    /** Keeps the connection open. */
     void stopReading() {
         reading = new CountDownLatch(1);
     }
@@ -60,7 +60,7 @@ final class WatchFollower implements AutoCloseable {
         reading.countDown();
     }
 
-    /** Whether everything up to that revision was shown. */
+    /** Whether all events up to the revision have arrived. */
     synchronized boolean has(long revision) {
         return lastId >= revision;
     }
@@ -69,7 +69,7 @@ final class WatchFollower implements AutoCloseable {
         return interruptions;
     }
 
-    /** How often a node said that it cut this client off because it did not read. */
+    /** How often a node closed this client's stream as lagging. */
     synchronized long lagging() {
         return lagging;
     }
@@ -78,7 +78,7 @@ final class WatchFollower implements AutoCloseable {
         return List.copyOf(violations);
     }
 
-    /** What came up to that revision. */
+    /** The events received up to the revision. */
     synchronized List<String> seen(long through) {
         int count = 0;
         while (count < revisions.size() && revisions.get(count) <= through) {
@@ -87,7 +87,7 @@ final class WatchFollower implements AutoCloseable {
         return List.copyOf(seen.subList(0, count));
     }
 
-    /** What a stream that begins now shows of the past. */
+    /** The past events that a new stream returns. */
     static List<String> history(List<String> urls, String range, long through) {
         try (WatchFollower follower = new WatchFollower(urls, range, new Random(through))) {
             while (!follower.has(through)) {
@@ -115,7 +115,7 @@ final class WatchFollower implements AutoCloseable {
         }
     }
 
-    /** One connection, until it ends or shows that revision. */
+    /** Reads one connection until it closes or reaches the revision. */
     private void follow(long through) {
         URI url = URI.create(urls.get(random.nextInt(urls.size())));
         try (Socket socket = new Socket()) {
@@ -147,7 +147,9 @@ final class WatchFollower implements AutoCloseable {
         return lastId;
     }
 
-    /** A node that starts or stops may refuse; that a revision is unknown or gone may none say. */
+    /**
+     * A starting or stopping node may reject the watch, but no node may report the revision as unknown or compacted.
+     */
     private synchronized void refused(String status) {
         if (status != null && !status.contains(" 503")) {
             violations.add("After " + lastId + " the stream was refused: " + status);
@@ -161,7 +163,7 @@ final class WatchFollower implements AutoCloseable {
         }
     }
 
-    /** @return whether there was a whole one */
+    /** Returns whether a complete event was read. */
     private boolean event(BufferedReader in) throws IOException {
         String name = "";
         String data = "";
@@ -201,7 +203,7 @@ final class WatchFollower implements AutoCloseable {
             }
             case "compacted" -> violations.add("After " + lastId + " came compacted: " + data);
             case "lagging" -> lagging++;
-            // The rest ends the stream, or begins it.
+            // Other events only open or close the stream.
             default -> {}
         }
     }

@@ -15,21 +15,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * Streams of different ranges while the leader is killed again and again under load: whoever is cut off goes on at any node
- * with the last id, a quarter do not read meanwhile, and in the end each has seen each revision of its range once, whole and
- * in order.
+ * Watches several ranges while the leader is repeatedly killed under load. Clients resume on any node from their last
+ * event ID, and a quarter of them stop reading for a while. Each must see every revision in its range once, complete
+ * and in order.
  */
 @Timeout(1800)
 class WatchUnderKillsIT {
     private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(5);
-    /** The keys of {@link Workload}, all of them and parts. */
+    /** Ranges that cover all or some of the keys of {@link Workload}. */
     private static final List<String> RANGES = List.of(
             "prefix=", "prefix=create-", "prefix=create-1/", "prefix=create-2/0000/", "prefix=plain-1/", "prefix=plain-2/",
             "prefix=register/", "start=create-2&end=plain-2", "start=p", "prefix=nobody/");
 
     @RegisterExtension
-    // A stream of a range in which nothing happens is judged by its word of progress.
-    // Little waits for one that is not read.
+    // Progress events show how far an idle stream is. Small buffers make unread streams lag.
     private final LocalCluster cluster =
             LocalCluster.of(3, "--kv.watch.progress-interval=1s", "--kv.watch.buffer-revisions=64");
 
@@ -81,7 +80,7 @@ class WatchUnderKillsIT {
         long interruptions = followers.stream().mapToLong(WatchFollower::interruptions).sum();
         long lagging = followers.stream().mapToLong(WatchFollower::lagging).sum();
         System.out.println(followers.size() + " streams are at revision " + last + " after " + interruptions
-                + " interruptions, " + lagging + " of them told as lagging");
+                + " interruptions, " + lagging + " of them for lagging");
         assertThat(interruptions).as("streams that were cut off").isPositive();
         for (String range : RANGES) {
             List<String> history = WatchFollower.history(cluster.urls(), range, last);
@@ -95,7 +94,7 @@ class WatchUnderKillsIT {
         }
     }
 
-    /** As a linearizable read shows it. */
+    /** Uses a linearizable read. */
     private static long revision(LocalNode node) {
         return await().atMost(CATCH_UP_LIMIT)
                 .until(() -> node.http().get(node.url() + "/v1/kv?prefix=&limit=1"), Http.Reply::isSuccess)

@@ -9,15 +9,12 @@ import java.util.function.IntFunction;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * Concurrent clients of all nodes that write without a break while a test does its worst, and the check of all that
- * they were told.
- */
+/** Concurrent clients that write continuously while a test injects faults, and verify their results afterwards. */
 final class Workload implements AutoCloseable {
     private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(1);
-    /** Short, for a node that hangs must not hold a client for longer than an election lasts. */
+    /** Short, so that a hung node does not block a client for longer than an election. */
     private static final Duration IMPATIENT = Duration.ofSeconds(1);
-    /** Longer than a node takes to answer in any case (kv.request.timeout). */
+    /** Longer than kv.request.timeout. */
     private static final Duration PATIENT = Duration.ofSeconds(30);
 
     private final List<Writer> writers = List.of(
@@ -35,12 +32,12 @@ final class Workload implements AutoCloseable {
 
     private Workload() {}
 
-    /** Clients that turn to the next node as soon as one fails them. Starts to write, and returns when that goes well. */
+    /** Starts clients that switch nodes after a failure. Returns once writes succeed. */
     static Workload on(List<String> urls) {
         return begin(first -> new NextOnFailure(urls, first), IMPATIENT);
     }
 
-    /** Clients that wait for their answers, on this route. */
+    /** Starts clients with a long timeout on the given route. */
     static Workload through(Route route) {
         return begin(_ -> route, PATIENT);
     }
@@ -58,13 +55,13 @@ final class Workload implements AutoCloseable {
         return workload;
     }
 
-    /** Waits for so many more acknowledged writes that each writer may have been among them. */
+    /** Waits for enough new acknowledged writes to give every writer a turn. */
     void awaitProgress() {
         int before = acknowledgedAtNanos.size();
         await("acknowledged writes").atMost(PROGRESS_LIMIT).until(() -> acknowledgedAtNanos.size() > before + 100);
     }
 
-    /** Writes of all clients so far. */
+    /** The total for all clients. */
     int acknowledged() {
         return acknowledgedAtNanos.size();
     }
@@ -80,7 +77,7 @@ final class Workload implements AutoCloseable {
         return Duration.ofNanos(longest);
     }
 
-    /** Ends the load; what is under way is finished first. */
+    /** Stops the load after the requests in progress finish. */
     void stop() {
         stopped = true;
         for (Thread thread : threads) {
@@ -93,8 +90,8 @@ final class Workload implements AutoCloseable {
     }
 
     /**
-     * Ends the load, reads everything back from a node, and fails if an acknowledged write is lost, if one was applied
-     * twice, or one that was refused is there.
+     * Stops the load and reads everything back. Fails if a write was lost, applied twice, or applied despite being
+     * rejected.
      */
     void verify(LocalNode node) {
         stop();
@@ -103,7 +100,7 @@ final class Workload implements AutoCloseable {
         try (Keys keys = new Keys(node.url())) {
             List<String> violations =
                     writers.stream().flatMap(writer -> writer.violations(keys).stream()).toList();
-            assertThat(violations).as("broken promises among %d acknowledged writes", acknowledgedAtNanos.size())
+            assertThat(violations).as("violations among %d acknowledged writes", acknowledgedAtNanos.size())
                     .isEmpty();
         }
     }

@@ -2,15 +2,13 @@ package io.canvass.kv.e2e;
 
 import java.util.List;
 
-/** One way to write, and what may be relied on afterwards. Steps run on one thread; the check when that has ended. */
+/**
+ * A write pattern and the check of its guarantees. Steps run on one thread, and the check runs after that thread ends.
+ */
 interface Writer {
-    /**
-     * Writes once, to the end of that write.
-     *
-     * @return whether it was acknowledged
-     */
+    /** Performs one write, and returns whether it was acknowledged. */
     boolean step(Client client);
 
-    /** Every broken promise, as a sentence; empty: none. */
+    /** Describes each violated guarantee. */
     List<String> violations(Keys keys);
 }

@@ -1,7 +1,6 @@
 /**
- * Whole nodes in processes of their own, spoken to over HTTP and signals only, as a client and an operator would. Needs
- * the service's jar, so Failsafe runs these tests ({@code *IT}) behind the packaging. Nothing of the service's own code
- * is used here: a test that shared it could share its mistakes.
+ * End-to-end tests that control node processes through HTTP and signals. Failsafe runs them ({@code *IT}) after the jar
+ * is packaged. They avoid the service's own code, so that they do not share its bugs.
  */
 @NullMarked
 package io.canvass.kv.e2e;

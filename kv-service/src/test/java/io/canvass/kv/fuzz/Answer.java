@@ -13,10 +13,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * One answer, read by the letter of RFC 9112.
+ * An HTTP response, parsed strictly according to RFC 9112.
  *
- * @param headers whole lines
- * @param body its first megabyte; all that came before it was cut
+ * @param headers complete header lines
+ * @param body the body received, up to one megabyte
  */
 record Answer(int status, List<String> headers, String body, boolean wasCut) {
     private static final Pattern STATUS_LINE = Pattern.compile("HTTP/1\\.1 ([1-5][0-9][0-9]) ?[\\x20-\\x7e]*");
@@ -24,7 +24,7 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
     private static final int MAX_LINE = 64 * 1024;
     private static final int KEPT_BYTES = 1 << 20;
 
-    /** What came is no answer of HTTP/1.1. */
+    /** The response is not valid HTTP/1.1. */
     static final class UnsoundException extends IOException {
         private static final long serialVersionUID = 1;
 
@@ -33,15 +33,15 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
         }
     }
 
-    /** Thrown by a stream whose reader has waited for long enough. */
+    /** The time limit for reading has passed. */
     static final class CutException extends IOException {
         private static final long serialVersionUID = 1;
     }
 
     /**
-     * The next answer; empty where the connection ended before one began.
+     * Reads the next response. Returns empty if the connection closed before it began.
      *
-     * @throws CutException where time was up before its headers were there
+     * @throws CutException if the headers did not arrive in time
      */
     static Optional<Answer> read(InputStream in, String method) throws IOException {
         int first = in.read();
@@ -51,13 +51,13 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
         String line = (char) first + line(in);
         Matcher matcher = STATUS_LINE.matcher(line);
         if (!matcher.matches()) {
-            throw new UnsoundException("This is no status line: " + line);
+            throw new UnsoundException("Invalid status line: " + line);
         }
         int status = Integer.parseInt(matcher.group(1));
         List<String> headers = new ArrayList<>();
         for (String header = line(in); !header.isEmpty(); header = line(in)) {
             if (!HEADER.matcher(header).matches()) {
-                throw new UnsoundException("This is no header: " + header);
+                throw new UnsoundException("Invalid header: " + header);
             }
             headers.add(header);
         }
@@ -84,7 +84,7 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
         long lengths = headers.stream().filter(line -> line.regionMatches(true, 0, "content-length:", 0, 15)).count();
         Optional<String> coding = header("Transfer-Encoding");
         if (lengths > 1 || (lengths == 1 && coding.isPresent())) {
-            throw new UnsoundException("The length is said twice: " + headers);
+            throw new UnsoundException("The body length is declared twice: " + headers);
         }
         Body read = new Body();
         boolean cut = false;
@@ -106,31 +106,31 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
         for (long size = chunkSize(in); size > 0; size = chunkSize(in)) {
             body.take(in, size);
             if (!line(in).isEmpty()) {
-                throw new UnsoundException("A chunk is longer than it says");
+                throw new UnsoundException("A chunk is longer than its declared size");
             }
         }
         if (!line(in).isEmpty()) {
-            throw new UnsoundException("An answer with trailers");
+            throw new UnsoundException("Unexpected trailers");
         }
     }
 
     private static long chunkSize(InputStream in) throws IOException {
         String line = line(in);
         if (!line.matches("[0-9a-fA-F]{1,8}")) {
-            throw new UnsoundException("This is no size of a chunk: " + line);
+            throw new UnsoundException("Invalid chunk size: " + line);
         }
         return Long.parseLong(line, 16);
     }
 
-    /** Without its end, which must be CR LF. */
+    /** Reads a line and strips the required CRLF. */
     private static String line(InputStream in) throws IOException {
         StringBuilder line = new StringBuilder();
         for (int c = in.read(); c != '\n'; c = in.read()) {
             if (c < 0) {
-                throw new EOFException("The connection ended within an answer, after: " + line);
+                throw new EOFException("The connection closed during a response, after: " + line);
             }
             if (line.length() > MAX_LINE) {
-                throw new UnsoundException("A line without an end: " + line.substring(0, 100));
+                throw new UnsoundException("Line too long: " + line.substring(0, 100));
             }
             line.append((char) c);
         }
@@ -140,7 +140,7 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
         return line.substring(0, line.length() - 1);
     }
 
-    /** Keeps the beginning. */
+    /** Keeps only the start of the body. */
     private static final class Body {
         private final ByteArrayOutputStream kept = new ByteArrayOutputStream();
 

@@ -6,7 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** JSON and lines of JSON, spoiled. */
+/** Corrupts JSON and NDJSON bodies. */
 final class BodyNoise {
     private static final List<String> VALUES = List.of(
             "null", "true", "{}", "[]", "\"\"", "0", "-0", "-1", "1.5", "1e999999", "1e-999999", "01", "NaN", "Infinity",
@@ -59,12 +59,12 @@ final class BodyNoise {
         };
     }
 
-    /** A body that was made longer before is not made so long again that this process has no memory for it. */
+    /** Limits repetition, so that enlarging a body twice cannot exhaust the heap. */
     private static int times(int length, int wanted) {
         return Math.min(wanted, Math.max(1, MAX_BYTES / length));
     }
 
-    /** What stands behind one of the colons becomes something else. */
+    /** Replaces the value after a random colon. */
     private String replaceValue(String text) {
         int colon = text.indexOf(':', text.isEmpty() ? 0 : random.nextInt(text.length()));
         if (colon < 0) {

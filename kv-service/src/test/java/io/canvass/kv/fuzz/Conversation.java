@@ -16,26 +16,24 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What came of an exchange.
+ * The result of an {@link Exchange}.
  *
- * @param answers those that came, in order
- * @param unsound why what came is no HTTP; empty if it is
- * @param end how it ended
+ * @param answers the responses, in order
+ * @param unsound the reason why the data is not valid HTTP, if any
+ * @param end how the connection ended
  */
 record Conversation(List<Answer> answers, Optional<String> unsound, End end) {
-    /** How long a stream, or an answer that may come late, is waited for. */
+    /** How long to wait for a stream or a long poll. */
     private static final Duration CUT_AFTER = Duration.ofMillis(150);
 
     /** How long an answer may take. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
-    /** How a connection ended. */
     enum End {
-        /** By the node, or when all answers were there. */
+        /** The node closed the connection, or all responses arrived. */
         ORDERLY,
-        /** By a reset. */
         RESET,
-        /** By us: time was up. */
+        /** The fuzzer closed the connection after its time limit. */
         CUT
     }
 
@@ -68,7 +66,7 @@ record Conversation(List<Answer> answers, Optional<String> unsound, End end) {
         } catch (Answer.UnsoundException e) {
             return new Conversation(answers, Optional.of(String.valueOf(e.getMessage())), End.ORDERLY);
         } catch (EOFException e) {
-            // A batch is answered line by line, as far as it came.
+            // A batch response has a line for each request line that arrived.
             Optional<String> unsound =
                     exchange.isWhole() ? Optional.of(String.valueOf(e.getMessage())) : Optional.empty();
             return new Conversation(answers, unsound, End.ORDERLY);
@@ -77,7 +75,7 @@ record Conversation(List<Answer> answers, Optional<String> unsound, End end) {
         }
     }
 
-    /** False where the other side has hung up before all was sent. */
+    /** Returns false if the node closed the connection before everything was sent. */
     private static boolean send(Socket socket, Exchange exchange) {
         try {
             OutputStream out = socket.getOutputStream();
@@ -90,12 +88,12 @@ record Conversation(List<Answer> answers, Optional<String> unsound, End end) {
             }
             return true;
         } catch (IOException e) {
-            // An answer may be there all the same, but the reset that follows may take it away.
+            // The node may have responded, but the reset can discard that response.
             return false;
         }
     }
 
-    /** Ends by a {@link Answer.CutException} when time is up. */
+    /** Throws {@link Answer.CutException} at the deadline. */
     private static final class Bounded extends FilterInputStream {
         private final Socket socket;
         private final long deadlineNanos;

@@ -5,12 +5,12 @@ import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A request before it is bytes, to be spoiled in its parts. Texts stand for bytes one to one (ISO 8859-1). */
+/** A mutable request whose parts can be corrupted. Each character represents one byte (ISO 8859-1). */
 final class Draft {
     String method;
     String path;
     final List<String> query = new ArrayList<>();
-    /** Whole lines, without their ends. */
+    /** Complete header lines, without CRLF. */
     final List<String> headers = new ArrayList<>();
     byte[] body = new byte[0];
     String version = "HTTP/1.1";
@@ -21,11 +21,11 @@ final class Draft {
         this.path = path;
     }
 
-    /** How the body says where it ends. */
+    /** How the end of the body is marked. */
     enum Framing {
         LENGTH,
         CHUNKED,
-        /** Said by nothing: a header that is in the list already, or none at all. */
+        /** No framing header is added. The header list may already contain one. */
         UNSAID
     }
 
@@ -48,7 +48,7 @@ final class Draft {
         return query.isEmpty() ? path : path + "?" + String.join("&", query);
     }
 
-    /** @param last whether the connection is to end with the answer */
+    /** @param last whether to ask the node to close the connection after the response */
     byte[] bytes(boolean last) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
         StringBuilder head = new StringBuilder(method).append(' ').append(target()).append(' ').append(version)

@@ -5,15 +5,15 @@ import java.util.Arrays;
 import java.util.List;
 
 /**
- * What goes over one connection.
+ * The data to send over one connection.
  *
- * @param number what it was made of, {@link HttpRequests#exchange}
- * @param pieces sent one by one, flushed each
- * @param methods of the requests in it, as far as they were meant
- * @param isRight whether nothing was spoiled
- * @param isWhole whether an answer must come: nothing was spoiled that says where a request ends
- * @param mayStream whether it may ask for an answer that does not end, or comes late; it is cut then
- * @param ending what follows the last piece
+ * @param number the seed for {@link HttpRequests#exchange}
+ * @param pieces each is written and flushed separately
+ * @param methods the intended request methods
+ * @param isRight whether the requests are valid
+ * @param isWhole whether the framing is intact, so that a response is required
+ * @param mayStream whether the response may be a stream or a long poll, which is then cut off
+ * @param ending what to do after the last piece
  */
 record Exchange(
         long number,
@@ -25,24 +25,23 @@ record Exchange(
         Ending ending) {
     private static final int SHOWN_BYTES = 2000;
 
-    /** How the sender ends. */
     enum Ending {
-        /** Says that nothing more comes, and reads. */
+        /** Shuts down the output, then reads. */
         HALF_CLOSE,
-        /** Says nothing, and reads. */
+        /** Keeps the output open, and reads. */
         WAIT,
-        /** Hangs up without reading an answer. */
+        /** Closes the connection without reading. */
         HANG_UP
     }
 
-    /** ISO 8859-1, so that each byte is seen. */
+    /** Decodes as ISO 8859-1, which preserves every byte. */
     String text() {
         StringBuilder text = new StringBuilder();
         pieces.forEach(piece -> text.append(new String(piece, StandardCharsets.ISO_8859_1)));
         return text.toString();
     }
 
-    /** For a person: what is not ASCII or does not print is escaped, and the end is cut off. */
+    /** Truncated for display, with non-printable and non-ASCII bytes escaped. */
     String shown() {
         StringBuilder shown = new StringBuilder();
         int length = pieces.stream().mapToInt(piece -> piece.length).sum();

@@ -14,14 +14,14 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * What {@code bin/fuzz} runs against nodes that it has started: random connections to their HTTP ports and their peer ports in
- * turn, until time is up. Ends with status 1 at what is not as it should be, and prints how to see it again.
+ * The main class of {@code bin/fuzz}. Fuzzes the nodes' HTTP and peer ports in turn until time is up. On a failure, it
+ * prints how to reproduce it and exits with status 1.
  */
 public final class Fuzz {
     private static final int HTTP_TURN = 200;
     private static final int PEER_TURN = 40;
     private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(1);
-    /** A node at rest may have so many more than it had after the first turns. */
+    /** Allowed growth on an idle node, compared with the count after the first rounds. */
     private static final int MORE_THREADS = 40;
 
     private static final int MORE_FILES = 60;
@@ -44,8 +44,8 @@ public final class Fuzz {
     private record Node(int httpPort, int peerPort, Path log, HttpFuzz http) {}
 
     /**
-     * Arguments: the seed, the minutes, {@code http:}K or {@code peer:}K for one connection alone or {@code -}, and for each node
-     * its HTTP port, its peer port and its log, with commas between.
+     * Arguments: the seed; the minutes; {@code http:K} or {@code peer:K} to replay one connection, otherwise {@code -};
+     * and {@code httpPort,peerPort,logFile} for each node.
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         List<Node> nodes = new ArrayList<>();
@@ -57,7 +57,7 @@ public final class Fuzz {
         Fuzz fuzz = new Fuzz(nodes, Long.parseLong(args[0]), Duration.ofMinutes(Long.parseLong(args[1])));
         Optional<String> fault = args[2].equals("-") ? fuzz.run() : fuzz.alone(args[2]);
         fault.ifPresent(what -> {
-            System.out.println("NOT AS IT SHOULD BE\n" + what);
+            System.out.println("FAILED\n" + what);
             System.exit(1);
         });
         System.out.println("Nothing found.");
@@ -131,7 +131,7 @@ public final class Fuzz {
         return text.toString();
     }
 
-    /** Connections that were left take their time to end. */
+    /** Allows time for abandoned connections to close. */
     private Optional<String> grown(List<Load> before) throws IOException, InterruptedException {
         Thread.sleep(REST_MILLIS);
         List<Load> after = loads();
@@ -168,7 +168,7 @@ public final class Fuzz {
         return loads;
     }
 
-    /** What a node holds, as its own metrics tell it; heap and direct memory have bounds of their own. */
+    /** A node's resource usage, from its metrics. The JVM itself limits heap and direct memory. */
     private record Load(double threads, double files, double heapMiB) {
         static Load of(Node node) throws IOException {
             String metrics = Plain.get(node.httpPort(), "/actuator/prometheus").map(Answer::body).orElse("");
@@ -178,7 +178,7 @@ public final class Fuzz {
                     sum(metrics, "jvm_memory_used_bytes\\{area=\"heap\"[^}]*}") / (1 << 20));
         }
 
-        /** Of the databases, in the folder beside the log: they come with what is written, and have a bound of their own. */
+        /** Counts the databases' SST files. They grow with the data and have their own limit, so they are not leaks. */
         private static long tables(Node node) throws IOException {
             try (Stream<Path> all = Files.walk(node.log().resolveSibling("data"))) {
                 return all.filter(file -> file.toString().endsWith(".sst")).count();

@@ -5,7 +5,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** Writes frames of HTTP/2 (RFC 9113) by hand, right ones and wrong ones. */
+/** Writes valid and invalid HTTP/2 frames (RFC 9113). */
 final class Http2 {
     static final int DATA = 0;
     static final int HEADERS = 1;
@@ -21,7 +21,7 @@ final class Http2 {
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
-    /** What a right client begins with. */
+    /** Starts with a valid client preface. */
     static Http2 begun() {
         return new Http2().raw(PREFACE).frame(SETTINGS, 0, 0);
     }
@@ -35,7 +35,7 @@ final class Http2 {
         return head(payload.length, type, flags, stream).raw(payload);
     }
 
-    /** The head alone, whatever follows it. */
+    /** Writes only a frame header. */
     Http2 head(int length, int type, int flags, int stream) {
         return raw(ByteBuffer.allocate(9)
                 .put((byte) (length >> 16))
@@ -46,7 +46,7 @@ final class Http2 {
                 .array());
     }
 
-    /** HPACK (RFC 7541, section 6.2.2): each a literal that nobody need remember. */
+    /** Encodes each field as an HPACK literal without indexing (RFC 7541, section 6.2.2). */
     static byte[] block(Map<String, String> fields) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         fields.forEach((name, value) -> {
@@ -72,7 +72,7 @@ final class Http2 {
         block.writeBytes(bytes);
     }
 
-    /** A message as gRPC frames it. */
+    /** Adds gRPC's message framing. */
     static byte[] message(int compressed, int length, byte... message) {
         return ByteBuffer.allocate(5 + message.length).put((byte) compressed).putInt(length).put(message).array();
     }

@@ -12,7 +12,7 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** Sends requests to one node, one after the other, and judges each answer. Nobody else may write meanwhile. */
+/** Sends requests to one node sequentially and checks each response. No other client may write meanwhile. */
 public final class HttpFuzz {
     private static final int BETWEEN_SIGNS_OF_LIFE = 100;
     private static final int REPEATS = 3;
@@ -26,13 +26,13 @@ public final class HttpFuzz {
     private long sent;
     private long moved;
 
-    /** @param port of a node on this machine */
+    /** @param port the HTTP port of a local node */
     public HttpFuzz(int port) {
         this.port = port;
         this.judge = new HttpJudge(port);
     }
 
-    /** Sends the requests of a number. What is wrong with what came back, empty if nothing is. */
+    /** Sends the requests generated from the number, and returns the problem found, if any. */
     public Optional<String> next(long number) throws IOException {
         Exchange exchange = HttpRequests.exchange(number);
         long before = Plain.revision(port);
@@ -52,19 +52,17 @@ public final class HttpFuzz {
                         + conversation.answers());
     }
 
-    /** A line of counts. */
     public String summary() {
         return sent + " connections, answers by status " + statuses + ", " + moved + " times the revision moved by itself";
     }
 
-    /** How many answers had that status. */
     public long answers(int status) {
         return statuses.getOrDefault(status, 0L);
     }
 
     /**
-     * What a connection asked for that was left may still be done, line by line of a batch, and what ends by itself may move the
-     * revision at any time. A request that is wrongly applied moves it again, each time, also when all else is over.
+     * Repeats the exchange on an idle store. Abandoned requests and lease expiry can also raise the revision, but a
+     * wrongly applied request raises it every time.
      */
     private boolean movedAgain(Exchange exchange) throws IOException {
         for (int i = 0; i < REPEATS; i++) {
@@ -78,7 +76,7 @@ public final class HttpFuzz {
         return true;
     }
 
-    /** Once it has stayed the same for a while; the last one seen if it does not for long. */
+    /** Waits for the revision to settle. On a timeout, returns the last one seen. */
     private long revisionAtRest() throws IOException {
         long seen = Plain.revision(port);
         int same = 0;
@@ -105,7 +103,7 @@ public final class HttpFuzz {
                 return true;
             }
             JsonNode problem = JsonMapper.shared().readTree(answer.body());
-            // Who waited in vain had a place in the queue and gave it back.
+            // A lock request that timed out has joined and left the queue.
             return !problem.path("outcome").asString("").equals("unknown")
                     && !problem.path("type").asString("").equals("/problems/lock-held");
         } catch (JacksonException e) {

@@ -13,9 +13,9 @@ import tools.jackson.core.JacksonException;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
-/** What must hold of an answer, whatever was asked: KV-API.md, sections 1 and 8. */
+/** Checks the rules that apply to every response (docs/api.md, docs/errors.md). */
 final class HttpJudge {
-    /** KV-API.md, section 8, and what this service has beside it under {@code /problems}; 500 is none of them. */
+    /** The documented statuses, except 500, which always counts as a failure here. */
     private static final Set<Integer> DOCUMENTED = Set.of(
             200, 201, 204, 304, 307, 400, 401, 403, 404, 405, 406, 408, 409, 410, 412, 413, 415, 417, 421, 422, 428, 429, 501,
             503, 504, 505, 507);
@@ -25,18 +25,18 @@ final class HttpJudge {
                     + "\\.[a-z]+[.$][A-Za-z]|[A-Za-z]Exception\\b|\\.java:\\d|\\tat |/(?:tmp|home|usr|root|var|opt|work)/");
 
     private final int port;
-    /** Whether {@code /problems} knows a type, and its page the status. */
+    /** Caches whether {@code /problems} documents a type with a given status. */
     private final Map<String, Boolean> known = new HashMap<>();
 
     HttpJudge(int port) {
         this.port = port;
     }
 
-    /** What is wrong; nothing if all is well. */
+    /** Returns the problems found. */
     List<String> judge(Exchange exchange, Conversation conversation) throws IOException {
         List<String> faults = new ArrayList<>();
         conversation.unsound().ifPresent(faults::add);
-        // Tomcat hangs up after a 400. Who still sends then, another request perhaps, may lose the answer to the reset.
+        // Tomcat closes the connection after a 400. If the client is still sending, the reset can discard the response.
         boolean mayBeRefused = !exchange.isRight() || exchange.methods().size() > 1;
         boolean mayBeReset = mayBeRefused && conversation.end() == Conversation.End.RESET;
         if (exchange.isWhole() && !mayBeReset && exchange.ending() != Exchange.Ending.HANG_UP && !exchange.mayStream()
@@ -97,7 +97,7 @@ final class HttpJudge {
                 + answer.body()));
     }
 
-    /** What looks as if it came from the inside, and not from the request. */
+    /** Finds internal details in a response that were not echoed from the request. */
     private static Optional<String> leak(String text, String request) {
         return LEAK.matcher(text).results().filter(match -> !request.contains(match.group())).findFirst().map(match -> {
             int from = Math.max(0, match.start() - 20);

@@ -8,14 +8,13 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Random;
 
-/** What is sent to the HTTP port. */
 final class HttpRequests {
     private static final int MOST_PIPELINED = 4;
     private static final int MOST_NOISE_BYTES = 30_000;
 
     private HttpRequests() {}
 
-    /** One connection's requests; the same for the same number. */
+    /** Generates one connection's requests deterministically from the number. */
     static Exchange exchange(long number) {
         Random random = new Random(number);
         return switch (random.nextInt(20)) {
@@ -64,7 +63,7 @@ final class HttpRequests {
     private static Exchange scrambled(long number, Random random) {
         Draft draft;
         do {
-            // A scrambled request may be any other: one that changes who is a member must not come of it.
+            // Scrambling must not produce a valid membership change by accident.
             draft = new ValidRequests(random).next();
         } while (draft.path.startsWith("/v1/cluster"));
         byte[] bytes = new Spoiling(random).scramble(draft.bytes(true));

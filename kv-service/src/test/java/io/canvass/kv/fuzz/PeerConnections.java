@@ -16,7 +16,7 @@ import io.canvass.proto.kv.v1.TellRequest;
 import io.canvass.proto.kv.v1.WriteRequest;
 import io.canvass.proto.raft.v1.Frame;
 
-/** What is sent to the peer port: noise, broken HTTP/2, broken gRPC, and right calls of strangers. */
+/** Generates peer port traffic: noise, invalid HTTP/2, invalid gRPC, and valid calls from non-members. */
 final class PeerConnections {
     private static final List<Call> CALLS = List.of(
             new Call("/canvass.raft.v1.Peer/Exchange", Frame.getDescriptor()),
@@ -28,7 +28,7 @@ final class PeerConnections {
             new Call("/canvass.kv.v1.Check/Tell", TellRequest.getDescriptor()),
             new Call("/canvass.kv.v1.Check/Fetch", FetchRequest.getDescriptor()));
     private static final int MOST_STREAMS = 20;
-    /** SETTINGS_MAX_FRAME_SIZE as it is at first (RFC 9113, section 6.5.2). */
+    /** The initial SETTINGS_MAX_FRAME_SIZE (RFC 9113, section 6.5.2). */
     private static final int MOST_DATA = 16 * 1024;
 
     private final Random random;
@@ -41,7 +41,7 @@ final class PeerConnections {
 
     private record Call(String path, Descriptor request) {}
 
-    /** All bytes of one connection; the same for the same number. */
+    /** Generates one connection's bytes deterministically from the number. */
     static byte[] bytes(long number) {
         return new PeerConnections(number).bytes();
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Connects to one node's peer port as a stranger, and looks by HTTP what became of the node. */
+/** Fuzzes one node's peer port, and checks the node's state over HTTP. */
 public final class PeerFuzz {
     private static final Pattern REFUSED = Pattern.compile("(?m)^kv_peer_refusals_total(?:\\{[^}]*})? ([0-9.E]+)$");
     private static final int BETWEEN_LOOKS = 20;
@@ -23,7 +23,6 @@ public final class PeerFuzz {
     private final double refusalsBefore;
     private long sent;
 
-    /** @param httpPort of the same node */
     public PeerFuzz(int peerPort, int httpPort) throws IOException {
         this.peerPort = peerPort;
         this.httpPort = httpPort;
@@ -32,14 +31,17 @@ public final class PeerFuzz {
         this.refusalsBefore = refusals();
     }
 
-    /** One connection. What is wrong with the node, empty if nothing is; looked for at some only. Nobody may write meanwhile. */
+    /**
+     * Sends one connection's data. Periodically checks the node and returns the problem found, if any. No client may
+     * write meanwhile.
+     */
     public Optional<String> next(long number) throws IOException {
         send(number);
         sent++;
         return sent % BETWEEN_LOOKS == 0 ? look() : Optional.empty();
     }
 
-    /** Whether the node is as it was when this was made, but for what it counts. */
+    /** Checks that the node is unchanged since fuzzing began, apart from its counters. */
     public Optional<String> look() throws IOException {
         String now = epoch();
         if (!now.equals(epoch)) {
@@ -51,7 +53,7 @@ public final class PeerFuzz {
                 : Optional.of("The revision was " + revision + " and is " + revisionNow);
     }
 
-    /** What the node has refused at its peer port since this was made. */
+    /** The number of peer port refusals since fuzzing began. */
     public double refused() throws IOException {
         return refusals() - refusalsBefore;
     }
@@ -62,7 +64,7 @@ public final class PeerFuzz {
             socket.getOutputStream().write(PeerConnections.bytes(number));
             listen(socket.getInputStream());
         } catch (SocketTimeoutException | SocketException e) {
-            // It waits for more, or has hung up; both are its right.
+            // The node may wait for more data or close the connection.
         }
     }
 
@@ -70,14 +72,14 @@ public final class PeerFuzz {
         byte[] scratch = new byte[8 * 1024];
         long deadline = System.nanoTime() + LISTEN_MILLIS * 4_000_000L;
         while (in.read(scratch) >= 0 && System.nanoTime() < deadline) {
-            // What it says to a stranger does not matter, as long as it says it in bounds.
+            // Only the size of the response matters.
         }
     }
 
     private String epoch() throws IOException {
         return Plain.get(httpPort, "/v1/kv/fuzz-probe")
                 .flatMap(answer -> answer.header("Kv-Epoch"))
-                .orElseThrow(() -> new IOException("A plain GET told no epoch"));
+                .orElseThrow(() -> new IOException("A plain GET returned no epoch"));
     }
 
     private double refusals() throws IOException {

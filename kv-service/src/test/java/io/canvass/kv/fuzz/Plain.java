@@ -6,10 +6,10 @@ import java.util.Optional;
 
 import tools.jackson.databind.json.JsonMapper;
 
-/** Requests in which nothing is wrong, between those of the fuzzer. */
+/** Valid requests that inspect and reset the node between fuzzed ones. */
 final class Plain {
     private static final String PROBE = "/v1/kv/fuzz-probe";
-    /** A page of leases each, at most. */
+    /** Each round revokes up to one page of leases. */
     private static final int ROUNDS = 100;
 
     private Plain() {}
@@ -18,7 +18,7 @@ final class Plain {
         return send(port, new Draft("GET", target));
     }
 
-    /** The store's newest revision, as a linearizable read tells it. */
+    /** The current revision, from a linearizable read. */
     static long revision(int port) throws IOException {
         Answer answer = get(port, PROBE).orElseThrow(() -> new IOException("A plain GET got no answer"));
         return Long.parseLong(answer.header("Kv-Store-Revision")
@@ -26,14 +26,14 @@ final class Plain {
     }
 
     /**
-     * Ends all leases, so that nothing moves the revision by itself; also those of clients that were left waiting for a lock and
-     * are given it meanwhile.
+     * Revokes all leases, so that no expiry changes the revision. This includes leases of abandoned lock requests that
+     * are granted meanwhile.
      *
-     * @throws IOException if there are still some after so many rounds
+     * @throws IOException if leases remain after the last round
      */
     static void endLeases(int port) throws IOException {
         for (int round = 0; round < ROUNDS; round++) {
-            Answer answer = get(port, "/v1/leases").orElseThrow(() -> new IOException("The leases were not told"));
+            Answer answer = get(port, "/v1/leases").orElseThrow(() -> new IOException("Cannot list the leases"));
             List<String> ids = JsonMapper.shared()
                     .readTree(answer.body())
                     .path("items")
@@ -47,10 +47,10 @@ final class Plain {
                 Optional<Answer> _ = send(port, new Draft("DELETE", "/v1/leases/" + id));
             }
         }
-        throw new IOException("Leases do not end: " + get(port, "/v1/leases"));
+        throw new IOException("Leases remain after revocation: " + get(port, "/v1/leases"));
     }
 
-    /** Writes and reads; what went wrong, if anything did. */
+    /** Writes and reads a key, and returns the problem found, if any. */
     static Optional<String> isAlive(int port, long number) throws IOException {
         String value = "alive-" + number;
         Optional<Answer> put = send(port, new Draft("PUT", PROBE).body(value));

@@ -9,7 +9,7 @@ import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.DynamicMessage;
 
-/** Messages of protobuf whose fields are all drawn at random; none names a cluster that there is. */
+/** Protobuf messages with random fields. None has a real cluster ID. */
 final class RandomMessages {
     private static final List<String> TEXTS = List.of(
             "", "kv-1", "kv-2", "kv-3", "kv-97", "127.0.0.1:9", "http://127.0.0.1:9", "app/color", "a", "\ud83d\udddd", "\u0000",
@@ -42,7 +42,7 @@ final class RandomMessages {
                     message.addRepeatedField(field, value(field, depth));
                 }
             } else {
-                // Of a oneof the last one drawn stays, so each has its turn.
+                // The last field set in a oneof wins, so skip some to give each a chance.
                 if (field.getRealContainingOneof() == null
                         || random.nextInt(field.getRealContainingOneof().getFieldCount()) == 0) {
                     message.setField(field, value(field, depth));
@@ -79,13 +79,13 @@ final class RandomMessages {
         return ByteString.copyFrom(bytes);
     }
 
-    /** What is almost the message, or not at all. */
+    /** Corrupts or replaces the encoded message. */
     byte[] spoil(byte[] message) {
         return switch (random.nextInt(6)) {
             case 0 -> Arrays.copyOf(message, random.nextInt(message.length + 1));
             case 1 -> Arrays.copyOf(message, message.length + 1 + random.nextInt(20));
             case 2 -> noise(random.nextInt(2000));
-            // A field with a length of 2 GB, and a group that opens for ever.
+            // A field with a length of 2 GB, and endlessly nested groups.
             case 3 -> new byte[] {0x12, -1, -1, -1, -1, 7};
             case 4 -> {
                 byte[] groups = new byte[10_000];

@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Random;
 
-/** Makes a request a little wrong. What it does to who is a member stays harmless: {@code /v1/cluster} keeps its parts. */
+/** Corrupts parts of a request. Requests to {@code /v1/cluster} never turn into real membership changes. */
 final class Spoiling {
     static final List<String> ODD_VALUES = List.of(
             "", "0", "-1", "+1", "1.5", "1e3", "NaN", "99999999999999999999", "9223372036854775807", "9223372036854775808",
@@ -46,7 +46,7 @@ final class Spoiling {
         this.random = random;
     }
 
-    /** Whether it is still clear where the request ends. */
+    /** Whether the request's framing is still intact. */
     boolean isWhole() {
         return isWhole;
     }
@@ -120,7 +120,7 @@ final class Spoiling {
         draft.headers.add(name + ": " + (random.nextInt(4) == 0 ? of(ODD_VALUES) : of(HEADER_VALUES)));
     }
 
-    /** What a parser of headers may stumble over. */
+    /** Adds headers that are hard to parse. */
     private void oddHeaders(Draft draft) {
         isWhole = false;
         switch (random.nextInt(9)) {
@@ -142,14 +142,14 @@ final class Spoiling {
 
     private void body(Draft draft, boolean keepsParts) {
         if (keepsParts) {
-            // Whatever becomes of it, it does not become another request that is right.
+            // Pure noise cannot turn into a different valid request.
             draft.body = new BodyNoise(random).noise();
         } else {
             draft.body = new BodyNoise(random).spoil(draft.body);
         }
     }
 
-    /** What says where the body ends, wrongly. */
+    /** Corrupts the body's framing. */
     private void framing(Draft draft) {
         isWhole = false;
         draft.framing = Draft.Framing.UNSAID;
@@ -181,7 +181,7 @@ final class Spoiling {
         draft.version = of(VERSIONS);
     }
 
-    /** Bytes of the whole request changed, left out or doubled, here and there. */
+    /** Changes, drops or duplicates random bytes. */
     byte[] scramble(byte[] bytes) {
         isWhole = false;
         byte[] scrambled = bytes.clone();

@@ -5,9 +5,9 @@ import java.util.Random;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Requests as KV-API.md, sections 3 to 7, has them, of few keys, so that they meet each other's traces. */
+/** Generates valid API requests. They use few keys, so that they affect each other. */
 final class ValidRequests {
-    /** No member of a cluster bears one of these. */
+    /** IDs that no member has. */
     private static final List<String> STRANGERS = List.of("kv-97", "kv-98", "nobody");
 
     private static final List<String> NAMES = List.of(
@@ -195,7 +195,7 @@ final class ValidRequests {
         return draft;
     }
 
-    /** Never what would really change who is a member or leads: it is a dry run, or speaks of a stranger. */
+    /** Never changes the members or the leader: each request is a dry run or names a non-member. */
     private Draft cluster() {
         String stranger = "/v1/cluster/members/" + of(STRANGERS);
         String member = "/v1/cluster/members/" + of("kv-1", "kv-2", "kv-3");

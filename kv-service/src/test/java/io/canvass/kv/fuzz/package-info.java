@@ -1,7 +1,7 @@
 /**
- * Random requests, right, nearly right and plain noise, to a node's HTTP port and to its peer port, and what must hold
- * whatever came in. Each request is made of a number of its own, so that it can be sent again alone. Needs nothing but
- * what a node has on its class path: {@code bin/fuzz} runs it without a test framework.
+ * Sends valid, corrupted and random data to a node's HTTP and peer ports, and checks invariants. Each connection has
+ * its own seed, so it can be replayed alone. {@code bin/fuzz} runs this package on the node's class path, without a
+ * test framework.
  */
 @NullMarked
 package io.canvass.kv.fuzz;

@@ -13,7 +13,7 @@ class BuildInfoTest {
     private static final Map<String, Integer> PROTOCOL = Map.of("min", 0, "max", 2);
 
     @Test
-    void aBuildSaysItsVersionItsCommitAndItsProtocol() {
+    void reportsVersionCommitAndProtocol() {
         Properties properties = new Properties();
         properties.setProperty("version", "1.4.0");
         properties.setProperty("commit", "4f1d");
@@ -22,7 +22,7 @@ class BuildInfoTest {
     }
 
     @Test
-    void whatIsNotKnownIsSaidToBeUnknown() {
+    void missingValuesAreReportedAsUnknown() {
         Map<String, Object> unknown = Map.of("version", "unknown", "commit", "unknown", "protocol", PROTOCOL);
         assertThat(told(new BuildInfo(null, 2))).isEqualTo(unknown);
         assertThat(told(new BuildInfo(new BuildProperties(new Properties()), 2))).isEqualTo(unknown);

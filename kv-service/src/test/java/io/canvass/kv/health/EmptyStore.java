@@ -6,7 +6,7 @@ import java.util.Optional;
 import io.canvass.kv.store.KvReader;
 import io.canvass.raft.core.Bytes;
 
-/** A store at revision 1044, compacted up to 900, of which nobody asks more. */
+/** An empty store at revision 1044, compacted up to 900. */
 final class EmptyStore implements KvReader {
     static final long REVISION = 1044;
     static final long COMPACT_REVISION = 900;

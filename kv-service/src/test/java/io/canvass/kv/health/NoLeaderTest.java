@@ -22,21 +22,21 @@ class NoLeaderTest {
     private final Statuses prospective = Statuses.follower().role(RoleName.PROSPECTIVE).noLeader(14_500);
 
     @Test
-    void twoOfThreeKilled() {
+    void namesBothUnreachableVoters() {
         assertThat(explain(prospective
                         .preVote(round(Phase.PRE_VOTE, Ending.TIMED_OUT, 300, Map.of()))
                         .peers(Statuses.peer(0, 14_000, false), Statuses.peer(2, 15_000, false))))
-                .isEqualTo("pre-vote round 12 timed out: 1 of 2 needed; kv-0 not reachable since 14 s (Connection refused);"
-                        + " kv-2 not reachable since 15 s (Connection refused)");
+                .isEqualTo("pre-vote round 12 timed out: 1 of 2 needed; kv-0 not reachable for 14 s (Connection refused);"
+                        + " kv-2 not reachable for 15 s (Connection refused)");
     }
 
     @Test
-    void onePeerKilledAndTheOtherHearsALeaderThatThisNodeDoesNot() {
+    void namesAnUnreachablePeerAndAPeerThatStillHasALeader() {
         assertThat(explain(prospective
                         .preVote(round(Phase.PRE_VOTE, Ending.LOST, 300, Map.of("kv-0", VoteRefusal.LEADER_ALIVE)))
                         .peers(Statuses.peer(0, 10, true), Statuses.peer(2, 14_000, false))))
                 .isEqualTo("pre-vote round 12 lost: 1 of 2 needed; kv-0 refused: its leader is alive;"
-                        + " kv-2 not reachable since 14 s (Connection refused)");
+                        + " kv-2 not reachable for 14 s (Connection refused)");
     }
 
     @Test
@@ -48,26 +48,26 @@ class NoLeaderTest {
     }
 
     @Test
-    void aRoundOfLongAgoExplainsNothing() {
+    void anOldRoundIsNotReported() {
         assertThat(explain(prospective.preVote(round(Phase.PRE_VOTE, Ending.WON, 4_001, Map.of()))))
-                .isEqualTo("no round of votes has ended since the leader was lost, contact was 14 s ago");
+                .isEqualTo("no voting round has ended since the leader was lost, last contact 14 s ago");
     }
 
     @Test
-    void aLeaderThatIsKnownButNotHeard() {
-        assertThat(explain(Statuses.follower().leader(Statuses.replica(0), 1500))).isEqualTo("kv-0 led last, contact was 1500 ms ago");
+    void namesASilentLeader() {
+        assertThat(explain(Statuses.follower().leader(Statuses.replica(0), 1500))).isEqualTo("kv-0 was the last leader, last contact 1500 ms ago");
     }
 
     @Test
-    void rightAfterTheStart() {
+    void reportsNoLeaderContactAfterStartup() {
         assertThat(explain(Statuses.follower().role(RoleName.UNATTACHED).noLeader(-1)))
-                .isEqualTo("no round of votes has ended since the leader was lost, none was heard since the start");
+                .isEqualTo("no voting round has ended since the leader was lost, no leader contact since startup");
     }
 
     @Test
     void anObserverDoesNotCampaign() {
         assertThat(explain(Statuses.follower().observer().noLeader(-1)))
-                .isEqualTo("this node is not a voter and waits to hear of a leader");
+                .isEqualTo("this node is not a voter and is waiting for a leader");
     }
 
     private static String explain(Statuses status) {

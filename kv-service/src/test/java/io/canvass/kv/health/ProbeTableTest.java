@@ -27,7 +27,7 @@ import org.springframework.boot.availability.LivenessState;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** OPERATIONS.md, section 3, row by row. The election timeout is one second. */
+/** Checks each row of the probe table in docs/monitoring.md. The election timeout is one second. */
 class ProbeTableTest {
     private static final long T = 1000;
     private static final long STUCK = 30_000;
@@ -36,7 +36,7 @@ class ProbeTableTest {
     private static final String DOWN = "DOWN";
     private static final String OUT = "OUT_OF_SERVICE";
 
-    static Stream<Arguments> theStateOfANodeAndWhatEachProbeAnswers() {
+    static Stream<Arguments> eachNodeStateGivesTheDocumentedProbeResults() {
         return Stream.of(
                 row("replaying its log", Statuses.follower().behind(), UP, OUT, OUT),
                 row("follower, leader fresh", Statuses.follower(), UP, UP, UP),
@@ -66,7 +66,7 @@ class ProbeTableTest {
 
     @ParameterizedTest(name = "{0}: liveness {2}, readiness {3}, cluster {4}")
     @MethodSource
-    void theStateOfANodeAndWhatEachProbeAnswers(
+    void eachNodeStateGivesTheDocumentedProbeResults(
             String state, Statuses status, String liveness, String readiness, String cluster) {
         NodeHealth health = health(new FakeRaft(status.get()), Gates.open(), LIMITS);
         assertThat(health.liveness().getStatus().getCode()).as("liveness: %s", state).isEqualTo(liveness);
@@ -85,7 +85,7 @@ class ProbeTableTest {
     }
 
     @Test
-    void aNodeThatWasRemovedIsAliveAndOutOfServiceForGood() {
+    void aRemovedNodeIsLiveButOutOfService() {
         NodeHealth health = health(
                 new FakeRaft(Statuses.follower().observer().get()), Gates.open(), LIMITS,
                 new MemberState.Removed(new Removal(Instant.EPOCH, 7, 41)));
@@ -99,16 +99,16 @@ class ProbeTableTest {
     }
 
     @Test
-    void aNodeThatJoinsSaysWhatItWaitsFor() {
+    void aJoiningNodeReportsWhatItIsWaitingFor() {
         NodeHealth health = health(
                 new FakeRaft(Statuses.follower().observer().get()), Gates.open(), LIMITS,
                 new MemberState.Joining("kv-0 adds it"));
         assertThat(health.cluster().getStatus().getCode()).isEqualTo(OUT);
-        assertThat(health.readiness().getDetails()).containsExactly(Map.entry("reason", "The node joins its cluster: kv-0 adds it"));
+        assertThat(health.readiness().getDetails()).containsExactly(Map.entry("reason", "The node is joining its cluster: kv-0 adds it"));
     }
 
     @Test
-    void readinessCanBeToldNotToAskForALeader() {
+    void readinessCanBeConfiguredToIgnoreTheLeader() {
         FakeRaft raft = new FakeRaft(Statuses.follower().role(RoleName.PROSPECTIVE).noLeader(60 * T).get());
         NodeHealth health = health(raft, Gates.open(), new Limits(T, STUCK, false));
         assertThat(health.readiness().getStatus().getCode()).isEqualTo(UP);
@@ -117,14 +117,14 @@ class ProbeTableTest {
     }
 
     @Test
-    void aProbeThatSaysNoSaysWhy() {
+    void aFailingProbeGivesAReason() {
         NodeHealth health = health(new FakeRaft(Statuses.follower().behind().get()), Gates.open(), LIMITS);
         assertThat(health.readiness().getDetails()).containsExactly(Map.entry(
-                "reason", "The node has not yet applied what was committed when it started: 5120 of at least 5120"));
+                "reason", "The node is catching up after its start: it has applied index 5120 of at least 5120"));
     }
 
     @Test
-    void aHaltedReplicaBreaksLivenessOnceAndForGood() {
+    void aHaltedReplicaPublishesBrokenLivenessOnce() {
         FakeRaft raft = new FakeRaft(Statuses.follower().get());
         AtomicReference<Object> published = new AtomicReference<>("nothing");
         LoopHealth loop = new LoopHealth(health(raft, Gates.open(), LIMITS), event -> assertThat(published.getAndSet(event)).isEqualTo("nothing"));
@@ -139,7 +139,7 @@ class ProbeTableTest {
     }
 
     @Test
-    void aLoopThatComesBackBreaksNothingForGood() {
+    void livenessRecoversWithTheLoop() {
         FakeRaft raft = new FakeRaft(Statuses.follower().loopAge(STUCK + 1).get());
         LoopHealth loop = new LoopHealth(health(raft, Gates.open(), LIMITS), event -> {
             throw new AssertionError("published " + event);
@@ -150,12 +150,12 @@ class ProbeTableTest {
     }
 
     @Test
-    void whatIsOnlyRememberedIsForgottenOnceSeenAndWhatIsStillSoIsNot() {
+    void disarmClearsPastEventsButNotOngoingConditions() {
         FakeRaft raft = new FakeRaft(Statuses.follower().refusedMessages(3).stalledWrite(1500).get());
         NodeHealth health = health(raft, Gates.open(), LIMITS);
         assertThat(health.alarms()).map(AlarmList::text).containsExactly(
                 "DISK_SLOW: A write has waited for the disk for 1500 ms",
-                "STRANGE_MESSAGES: 3 messages came that a sound peer of this cluster never sends");
+                "STRANGE_MESSAGES: Received 3 messages that a correct peer of this cluster never sends");
         assertThat(health.alarms()).map(Alarm::getRemembered).containsExactly(false, true);
 
         assertThat(health.disarm()).map(Alarm::getCode).containsExactly("STRANGE_MESSAGES");
@@ -165,11 +165,11 @@ class ProbeTableTest {
 
         raft.status(Statuses.follower().refusedMessages(5));
         assertThat(health.alarms()).map(AlarmList::text).containsExactly(
-                "STRANGE_MESSAGES: 2 messages came that a sound peer of this cluster never sends");
+                "STRANGE_MESSAGES: Received 2 messages that a correct peer of this cluster never sends");
     }
 
     @Test
-    void aNodeThatHaltedForTheReasonOfAnotherAlarmIsNotCalledCorrupt() {
+    void aHaltExplainedByAnotherAlarmIsNotReportedAsCorrupt() {
         String why = "Another process runs on a copy of this node's data directory";
         RaftStatus halted = Statuses.follower().damaged(why).get();
         Condition condition = new Condition(halted, Gates.open().state(), new MemberState.Member(), LIMITS);

@@ -24,7 +24,7 @@ class RaftReportTest {
     private static final Map<String, String> URLS = Map.of("kv-0", "http://kv-0.kv-headless:8080");
 
     @Test
-    void theReportOfAFollowerFieldByField() {
+    void aFollowersReportHasEveryField() {
         TreeMap<String, VoteRefusal> refusedBy = new TreeMap<>(Map.of("kv-0", VoteRefusal.LEADER_ALIVE));
         RoundSummary round = new RoundSummary(
                 new RoundId(3, 2), RoundSummary.Phase.PRE_VOTE, 6, RoundSummary.Ending.LOST, 1, 2, refusedBy);
@@ -99,7 +99,7 @@ class RaftReportTest {
     }
 
     @Test
-    void aLeaderKnowsHowFarEachPeerIs() {
+    void aLeaderReportsEachPeersProgress() {
         RaftStatus.Peer behind = new RaftStatus.Peer(
                 Statuses.replica(2), "kv-2:9080", true, 5100, 15, true, 20, "", Statuses.replica(2), 0, 2);
         assertThat(report(Statuses.leader().peers(behind), Gates.open()).toString())
@@ -107,7 +107,7 @@ class RaftReportTest {
     }
 
     @Test
-    void unattachedWithAVoteIsVoted() {
+    void anUnattachedNodeWithAVoteIsReportedAsVoted() {
         Statuses unattached = Statuses.follower().role(RoleName.UNATTACHED).noLeader(-1);
         assertThat(report(unattached, Gates.open())).containsEntry("role", "UNATTACHED");
         assertThat(report(unattached.voted(), Gates.open())).containsEntry("role", "VOTED");
@@ -115,19 +115,19 @@ class RaftReportTest {
     }
 
     @Test
-    void aNodeThatIsNotOpenYetStarts() {
+    void aNodeThatIsNotOpenYetIsReportedAsStarting() {
         assertThat(report(Statuses.follower(), Gates.starting())).containsEntry("role", "STARTING");
     }
 
     @Test
-    void aLeaderThatIsOnlyRememberedIsNotShownAsOne() {
+    void aStaleLeaderIsNotReported() {
         assertThat(report(Statuses.follower().leader(Statuses.replica(0), 5000), Gates.open()))
                 .doesNotContainKey("leader")
                 .containsEntry("noLeader", "kv-0 led last, contact was 5 s ago");
     }
 
     @Test
-    void whatIsNotKnownIsLeftOut() {
+    void unknownValuesAreOmitted() {
         assertThat(report(Statuses.follower().leader(ReplicaKey.NONE, -1), Gates.open())).doesNotContainKeys("leader", "leaderContactMs");
     }
 
@@ -136,7 +136,7 @@ class RaftReportTest {
         Map<String, Object> report =
                 report(Statuses.leader().stalledWrite(1500).refusedMessages(3), Gates.open());
         assertThat(report.toString()).contains("alarms=[DISK_SLOW: A write has waited for the disk for 1500 ms,"
-                + " STRANGE_MESSAGES: 3 messages came that a sound peer of this cluster never sends]");
+                + " STRANGE_MESSAGES: Received 3 messages that a correct peer of this cluster never sends]");
         assertThat(report(Statuses.leader().halted("The disk failed"), Gates.open()).toString())
                 .contains("alarms=[STUCK: The replica has halted: The disk failed]", "noCorruption=ok");
         assertThat(report(Statuses.leader().damaged("Entry 7 is damaged"), Gates.open()).toString())

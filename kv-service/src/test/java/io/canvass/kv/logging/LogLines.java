@@ -9,7 +9,7 @@ import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.AppenderBase;
 import org.slf4j.LoggerFactory;
 
-/** What a logger says while this is open, whatever its level. */
+/** Captures a logger's output at all levels until closed. */
 public final class LogLines implements AutoCloseable {
     private final CopyOnWriteArrayList<Line> lines = new CopyOnWriteArrayList<>();
     private final Logger logger;
@@ -23,7 +23,7 @@ public final class LogLines implements AutoCloseable {
         }
     };
 
-    /** @param requestId empty for a line of no request */
+    /** @param requestId empty outside a request */
     public record Line(String requestId, String thread, String text) {}
 
     private LogLines(Logger logger) {
@@ -35,7 +35,7 @@ public final class LogLines implements AutoCloseable {
         logger.addAppender(appender);
     }
 
-    /** @param name of the logger, most often a class's */
+    /** @param name the logger's name */
     public static LogLines of(String name) {
         return new LogLines((Logger) LoggerFactory.getLogger(name));
     }

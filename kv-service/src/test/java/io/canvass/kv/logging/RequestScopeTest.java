@@ -18,7 +18,7 @@ class RequestScopeTest {
     }
 
     @Test
-    void aScopeLastsUntilItIsClosedAndTheOneBeforeComesBack() {
+    void closingAScopeRestoresThePreviousId() {
         try (RequestScope _ = RequestScope.open("outer")) {
             try (RequestScope _ = RequestScope.open("inner")) {
                 assertThat(MDC.get("http.request.id")).isEqualTo("inner");
@@ -33,7 +33,7 @@ class RequestScopeTest {
     }
 
     @Test
-    void aTaskThatIsCarriedToAnotherThreadIsOfTheRequestOfTheOneThatHandedItOver() throws Exception {
+    void aWrappedTaskKeepsItsRequestIdOnAnotherThread() throws Exception {
         AtomicReference<String> during = new AtomicReference<>("");
         AtomicReference<String> after = new AtomicReference<>("");
         Runnable task;
@@ -50,7 +50,7 @@ class RequestScopeTest {
     }
 
     @Test
-    void aTaskThatFailsLeavesItsThreadAsItWas() {
+    void aFailingTaskRestoresTheThreadsId() {
         Runnable task;
         try (RequestScope _ = RequestScope.open("r-1")) {
             task = RequestScope.carried((Runnable) () -> {
@@ -62,18 +62,18 @@ class RequestScopeTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"a", "01M82AWX0EVZGZQ8H70P09Q05Q", "3f2504e0-4f89-11d3-9a0c-0305e82c3301", "Root=1-67a/b+c:d@e._~"})
-    void anIdOfSafeCharactersIsSound(String id) {
+    void anIdOfSafeCharactersIsValid(String id) {
         assertThat(RequestScope.isSound(id)).isTrue();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "a b", "a\nb", "a\"b", "a\\b", "<a>", "%41", "a,b", "a;b", "{a}", "[a]", "${a}", "\u00e4", "a\u007f", "\u0000"})
-    void anIdOfOthersIsNot(String id) {
+    void anIdWithUnsafeCharactersIsInvalid(String id) {
         assertThat(RequestScope.isSound(id)).isFalse();
     }
 
     @Test
-    void anIdHasABound() {
+    void theLengthOfAnIdIsLimited() {
         assertThat(RequestScope.isSound("x".repeat(128))).isTrue();
         assertThat(RequestScope.isSound("x".repeat(129))).isFalse();
     }

@@ -27,14 +27,14 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** docs/metrics.md, monitoring/alerts.yaml and monitoring/dashboard.json against what real nodes show. */
+/** Checks docs/metrics.md, the alerts and the dashboard against the metrics of real nodes. */
 @Timeout(300)
 class MonitoringTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Path ROOT = root();
-    /** Put there by whoever scrapes, not by the node. */
+    /** Labels that Prometheus adds. */
     private static final Set<String> OF_PROMETHEUS = Set.of("job", "instance", "namespace", "pod", "le");
-    /** In files of ours, not shown by a node without TLS. */
+    /** Documented metrics that exist only with TLS. */
     private static final Set<String> ONLY_WITH_TLS = Set.of("kv_tls_certificate_expiry_days");
 
     private static final Pattern SELECTOR = Pattern.compile("\\b((?:kv|http|jvm|process)_[a-z0-9_]+)(?:\\{([^}]*)})?");
@@ -53,7 +53,7 @@ class MonitoringTest {
         try (TwoNodes nodes = new TwoNodes(directory)) {
             for (int i = 0; i < 2; i++) {
                 int node = i;
-                // A machine that stands still for an election timeout costs them their leader; what they count stays.
+                // A stalled machine can make the nodes lose their leader briefly. Their counters are unaffected.
                 await().atMost(PATIENCE).untilAsserted(() -> {
                     assertThat(nodes.put(node, "/v1/kv/key", "value").statusCode()).isBetween(200, 299);
                     assertThat(nodes.get(node, "/v1/kv/key").statusCode()).isEqualTo(200);
@@ -82,7 +82,7 @@ class MonitoringTest {
     }
 
     @Test
-    void aNodeTellsItsElectionsInWordsAndInParts() {
+    void electionsAreReportedAsTextAndFields() {
         JsonNode last = JsonMapper.shared().readTree(elections).path("elections").path(0);
         String leader = last.path("leader").asString();
         assertThat(last.path("story").asString())
@@ -97,7 +97,7 @@ class MonitoringTest {
     }
 
     @Test
-    void everyOtherFamilyIsOfAKindThatThePageNames() throws Exception {
+    void allOtherMetricsHaveADocumentedPrefix() throws Exception {
         String page = MetricsPage.of(scrape);
         for (String family : scrape.families()) {
             if (!family.startsWith("kv_") && !family.startsWith("http_server_requests_seconds")) {
@@ -115,19 +115,19 @@ class MonitoringTest {
     }
 
     @Test
-    void everyAlertAsksForWhatANodeShows() throws Exception {
+    void alertsUseOnlyExistingMetrics() throws Exception {
         assertThat(rules()).hasSizeGreaterThan(20);
         rules().forEach(rule -> assertShown(String.valueOf(rule.get("expr")), String.valueOf(rule.get("alert"))));
     }
 
     @Test
-    void everyAlertSaysWhatIsWrongHowBadItIsAndWhichSectionHelps() throws Exception {
+    void everyAlertHasASummarySeverityAndRunbook() throws Exception {
         String runbooks = Files.readString(ROOT.resolve("docs/runbooks/alerts.md"));
         for (Map<String, Object> rule : rules()) {
             String alert = String.valueOf(rule.get("alert"));
             Map<?, ?> annotations = (Map<?, ?>) rule.getOrDefault("annotations", Map.of());
             assertThat(annotations.get("summary")).as("summary of %s", alert).asString().isNotBlank();
-            assertThat(annotations.containsKey("runbook_url")).as("%s: a relative link is dead in a pager", alert).isFalse();
+            assertThat(annotations.containsKey("runbook_url")).as("%s: a pager cannot open a relative link", alert).isFalse();
             assertThat(annotations.get("runbook"))
                     .as("runbook of %s", alert)
                     .isEqualTo("docs/runbooks/alerts.md#" + alert.toLowerCase(Locale.ROOT));
@@ -140,7 +140,7 @@ class MonitoringTest {
     }
 
     @Test
-    void everyPanelAsksForWhatANodeShows() throws Exception {
+    void panelsUseOnlyExistingMetrics() throws Exception {
         JsonNode dashboard = JsonMapper.shared().readTree(Files.readString(ROOT.resolve("monitoring/dashboard.json")));
         List<String> expressions = new ArrayList<>();
         for (JsonNode panel : dashboard.path("panels")) {
@@ -152,7 +152,7 @@ class MonitoringTest {
         assertThat(expressions).hasSizeGreaterThan(20);
     }
 
-    /** Every name, every label, and every value that is compared for equality. */
+    /** Checks every metric name, label and exactly matched label value in the expression. */
     private static void assertShown(String expression, String where) {
         Set<String> names = new TreeSet<>();
         Set<String> known = new TreeSet<>(OF_PROMETHEUS);

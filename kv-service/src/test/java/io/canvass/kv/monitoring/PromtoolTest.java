@@ -19,18 +19,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** Prometheus' own tool on our rules, where it is installed: Debian's package {@code prometheus} has it. */
+/** Checks the alert rules with promtool, if it is installed (Debian package {@code prometheus}). */
 @Timeout(120)
 class PromtoolTest {
     private static final Path MONITORING = monitoring();
 
     @Test
-    void promtoolTakesTheRules() throws Exception {
+    void promtoolAcceptsTheRules() throws Exception {
         assertThat(promtool("check", "rules", "alerts.yaml")).contains("SUCCESS: 26 rules found");
     }
 
     @Test
-    void eachRuleFiresOnItsCauseAndNotWhenAllIsWell() throws Exception {
+    void eachRuleFiresOnlyOnItsCause() throws Exception {
         assertThat(promtool("test", "rules", "alerts-test.yaml")).contains("SUCCESS").doesNotContain("FAILED");
     }
 
@@ -39,7 +39,6 @@ class PromtoolTest {
         assertThat(promtool("test", "rules", "alerts-long-test.yaml")).contains("SUCCESS").doesNotContain("FAILED");
     }
 
-    /** The test of the rules notices a rule that never fires. */
     @ParameterizedTest
     @ValueSource(strings = {"kv_raft_damaged == 1", "kv_raft_apply_lag > 10000"})
     void aRuleThatDoesNotFireIsNoticed(String expression, @TempDir Path spoilt) throws Exception {

@@ -8,7 +8,7 @@ import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What {@code /actuator/prometheus} answered: metric families with their series and the labels of these. */
+/** A parsed {@code /actuator/prometheus} response. */
 final class Scrape {
     private static final Pattern SAMPLE = Pattern.compile("([a-zA-Z_:][a-zA-Z0-9_:]*)(?:\\{(.*)})? (\\S+)");
     private static final Pattern LABEL = Pattern.compile("([a-zA-Z_][a-zA-Z0-9_]*)=\"((?:[^\"\\\\]|\\\\.)*)\"");
@@ -19,7 +19,7 @@ final class Scrape {
 
     private Scrape() {}
 
-    /** @throws IllegalArgumentException for a line that is no sample and no comment */
+    /** @throws IllegalArgumentException if a line is neither a sample nor a comment */
     static Scrape of(String... texts) {
         Scrape scrape = new Scrape();
         for (String text : texts) {
@@ -52,7 +52,7 @@ final class Scrape {
         }
     }
 
-    /** Names of families, as their TYPE lines have them. */
+    /** The names in the TYPE lines. */
     Set<String> families() {
         return types.keySet();
     }
@@ -65,12 +65,12 @@ final class Scrape {
         return descriptions.getOrDefault(family, "");
     }
 
-    /** Names of series: with {@code _total}, {@code _bucket} and so on. */
+    /** Series names, including suffixes such as {@code _total} and {@code _bucket}. */
     Set<String> series() {
         return labels.keySet();
     }
 
-    /** Label to the values that were seen. */
+    /** The observed values of each label. */
     Map<String, Set<String>> labelsOf(String series) {
         return labels.getOrDefault(series, Map.of());
     }

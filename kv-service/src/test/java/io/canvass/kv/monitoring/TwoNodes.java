@@ -19,7 +19,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Two real nodes in this process, each with all that production has, that are a cluster. */
+/** A cluster of two complete nodes inside this JVM. */
 final class TwoNodes implements AutoCloseable {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
 
@@ -44,7 +44,7 @@ final class TwoNodes implements AutoCloseable {
         }
         if (contexts.size() < 2) {
             close();
-            throw new IllegalStateException("Not both nodes started", failures.getFirst());
+            throw new IllegalStateException("A node failed to start", failures.getFirst());
         }
         await().atMost(PATIENCE).untilAsserted(() -> {
             for (int node = 0; node < 2; node++) {
@@ -87,7 +87,7 @@ final class TwoNodes implements AutoCloseable {
                 + contexts.get(node).getEnvironment().getRequiredProperty("local.server.port") + path);
     }
 
-    /** As SIGTERM would; the other one is no majority. */
+    /** Stops a node gracefully, which leaves the other without a majority. */
     void stop(int node) {
         contexts.get(node).close();
     }

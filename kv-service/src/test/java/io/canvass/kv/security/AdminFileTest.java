@@ -29,7 +29,7 @@ class AdminFileTest {
     }
 
     @Test
-    void itHoldsATokenOrItsHash() throws IOException {
+    void theFileHoldsATokenOrItsHash() throws IOException {
         AdminFile plain = AdminFile.open(holding(TOKEN + "\n"), nanos::get);
         assertThat(plain.holds(TOKEN)).isTrue();
         assertThat(plain.holds(TOKEN + "x")).isFalse();
@@ -41,7 +41,7 @@ class AdminFileTest {
     }
 
     @Test
-    void whatIsTooShortOrBrokenIsRefused() throws IOException {
+    void aShortOrMalformedTokenIsRefused() throws IOException {
         for (String text : new String[] {"", "short", "sha256:12", "with a blank in the middle of the token", "x".repeat(5000)}) {
             Path file = holding(text);
             assertThatIOException().as(text).isThrownBy(() -> AdminFile.open(file)).withMessageContaining("neither a token");
@@ -52,9 +52,9 @@ class AdminFileTest {
                 .withMessageContaining("cannot be read");
     }
 
-    /** It is removed once an admin has a token of the cluster's own; the next start must not fail for that. */
+    /** Operators remove the file after they create an admin token, and the node must still start. */
     @Test
-    void aFileThatIsMissingAtTheStartIsReadWhenItIsThere() throws IOException {
+    void aFileCreatedAfterStartupIsRead() throws IOException {
         AdminFile file = AdminFile.open(directory.resolve("admin"), nanos::get);
         assertThat(file.isThere()).isFalse();
         assertThat(file.holds(TOKEN)).isFalse();
@@ -64,7 +64,7 @@ class AdminFileTest {
     }
 
     @Test
-    void itIsReadAgainAtMostOnceInASecond() throws IOException {
+    void theFileIsReloadedAtMostOncePerSecond() throws IOException {
         AdminFile file = AdminFile.open(holding(TOKEN), nanos::get);
         holding(OTHER);
         assertThat(file.holds(TOKEN)).isTrue();
@@ -74,7 +74,7 @@ class AdminFileTest {
     }
 
     @Test
-    void aFileThatIsGoneIsNobodys() throws IOException {
+    void aDeletedFileGrantsNoAccess() throws IOException {
         AdminFile file = AdminFile.open(holding(TOKEN), nanos::get);
         Files.delete(directory.resolve("admin"));
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
@@ -86,7 +86,7 @@ class AdminFileTest {
     }
 
     @Test
-    void nobodyIsAdminWithoutAFile() {
+    void noTokenMatchesWithoutAFile() {
         assertThat(AdminFile.none().holds(TOKEN)).isFalse();
     }
 }

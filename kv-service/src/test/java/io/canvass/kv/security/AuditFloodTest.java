@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Refusals come as often as strangers like; the audit and its log do not grow as fast. */
+/** A flood of denied requests must not flood the audit log. */
 class AuditFloodTest {
     private static final int FLOOD = 5000;
 
@@ -29,7 +29,7 @@ class AuditFloodTest {
         logger.setLevel(Level.INFO);
         log.start();
         logger.addAppender(log);
-        // Thousands of lines.
+        // Keep thousands of lines out of the test output.
         logger.setAdditive(false);
     }
 
@@ -52,7 +52,7 @@ class AuditFloodTest {
     }
 
     @Test
-    void whatIsBeyondSoManyASecondIsCountedAndToldAsOne() {
+    void refusalsAboveTheRateLimitAreCombined() {
         for (int i = 0; i < FLOOD; i++) {
             audit.refused(call("10.0.0.1", "/flood/" + i), "No.");
         }
@@ -63,14 +63,14 @@ class AuditFloodTest {
 
         clock.addAndGet(1000);
         assertThat(entries()).hasSize(RefusalFlood.MOST_A_SECOND + 1);
-        assertThat(entries().getLast().detail()).contains("the last of " + beyond + " refusals within a second");
+        assertThat(entries().getLast().detail()).contains("the last of " + beyond + " refusals within one second");
         assertThat(entries().getLast().path()).isEqualTo("/flood/" + (FLOOD - 1));
         assertThat(lines()).isEqualTo(RefusalFlood.MOST_A_SECOND + 1);
         assertThat(audit.dropped()).isEqualTo(beyond);
     }
 
     @Test
-    void afterASecondRefusalsAreToldOneByOneAgain() {
+    void refusalsAreLoggedIndividuallyAgainAfterASecond() {
         for (int second = 0; second < 3; second++) {
             for (int i = 0; i < RefusalFlood.MOST_A_SECOND; i++) {
                 audit.refused(call("10.0.0.1", "/flood"), "No.");
@@ -82,7 +82,7 @@ class AuditFloodTest {
     }
 
     @Test
-    void theFloodOfOneAddressHidesNoRefusalOfAnother() {
+    void aFloodFromOneAddressDoesNotHideOtherAddresses() {
         for (int i = 0; i < FLOOD; i++) {
             audit.refused(call("10.0.0.1", "/flood"), "No.");
         }
@@ -100,9 +100,9 @@ class AuditFloodTest {
         assertThat(entries().stream().filter(entry -> entry.event() == AuditLog.Event.CHANGED)).hasSize(FLOOD);
     }
 
-    /** Of a flood from many addresses, or there would be a way to fill the memory. */
+    /** Otherwise a flood from many addresses could exhaust the memory. */
     @Test
-    void addressesBeyondThoseThatAreToldApartAreCountedTogether() {
+    void addressesBeyondTheTrackingLimitShareOneCounter() {
         for (int i = 0; i < FLOOD; i++) {
             audit.refused(call("10.0." + i / 256 + "." + i % 256, "/flood"), "No.");
         }

@@ -21,12 +21,12 @@ import io.canvass.proto.kv.v1.Txn;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Roles, principals and who may do what, in as few words as can be; knows nothing of how the store judges. */
+/** A minimal model of roles, principals and permissions, independent of the store's implementation. */
 final class AuthModel {
     private final Map<String, List<Grant>> roles = new TreeMap<>();
     private final Map<String, PrincipalPut> principals = new TreeMap<>();
     private final Map<String, Long> since = new HashMap<>();
-    /** The owners of the leases of those that this release made or changed. */
+    /** The lease owner name of each principal created or changed by this release. */
     private final Map<String, String> leaseNames = new HashMap<>();
     private long revision;
 
@@ -91,7 +91,7 @@ final class AuthModel {
                 .anyMatch(grant -> grant.getRight() == right && key.startsWith(grant.getPrefix()));
     }
 
-    /** All keys of a range begin with a prefix if it is of a longer prefix, or ends no later than the last of them. */
+    /** A prefix covers a range if the range is a longer prefix, or ends within the prefix. */
     private boolean onRange(String who, KeyRange range) {
         return grants(who).stream()
                 .filter(grant -> grant.getRight() == Right.RIGHT_WRITE)

@@ -26,15 +26,14 @@ final class ChildStore implements AutoCloseable {
         output = process.inputReader(StandardCharsets.UTF_8);
     }
 
-    /** What the endless log consists of. */
     enum Log {
-        /** Mostly puts, every seventh a deletion; write buffers so small that they fill up again and again. */
+        /** Puts, with a delete as every seventh entry. Small write buffers cause frequent flushes. */
         CHANGES,
-        /** Puts whose precondition fails; write buffers that never fill up. */
+        /** Puts whose precondition fails, so the write buffers never fill up. */
         NOTHING
     }
 
-    /** Enough for the entries of one batch to be more. */
+    /** A replay limit that one batch exceeds. */
     private static final StoreLimits SMALL_REPLAY = new StoreLimits(1 << 20, 64 << 20, 10_000);
 
     private static Entry nothing(long index) {
@@ -74,19 +73,19 @@ final class ChildStore implements AutoCloseable {
         return new ChildStore(process);
     }
 
-    /** Waits for so many more batches and returns the index that the last of them reached. */
+    /** Waits for {@code count} more batches and returns the last applied index. */
     long awaitBatches(int count) throws IOException {
         String line = "";
         for (int i = 0; i < count; i++) {
             line = output.readLine();
             if (line == null) {
-                throw new IOException("The process with the store ended by itself");
+                throw new IOException("The store process exited unexpectedly");
             }
         }
         return Long.parseLong(line);
     }
 
-    /** SIGKILL: nothing is flushed, nothing is closed. Returns when the process is gone. */
+    /** Sends SIGKILL, so nothing is flushed or closed, and waits for the exit. */
     @Override
     public void close() throws IOException {
         process.destroyForcibly();
@@ -94,12 +93,12 @@ final class ChildStore implements AutoCloseable {
             process.waitFor();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IOException("Interrupted while the process with the store was ending", e);
+            throw new IOException("Interrupted while waiting for the store process to exit", e);
         }
         output.close();
     }
 
-    @SuppressWarnings("SystemOut") // It is how the process speaks to its parent.
+    @SuppressWarnings("SystemOut") // The parent reads the standard output.
     public static void main(String[] arguments) {
         Log log = Log.valueOf(arguments[1]);
         StoreLimits limits = log == Log.CHANGES ? TestLog.SMALL : SMALL_REPLAY;

@@ -13,14 +13,14 @@ import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.raft.simulation.InvariantViolation;
 
-/** A watcher in simulated runs: it reads changes in small pages, now from this replica and now from another, each time from where it was. */
+/** A simulated watcher. It reads changes in small pages and switches between replicas. */
 final class FeedReader {
     private static final int PAGE = 2;
 
     private final SplittableRandom random;
     private final TreeMap<Long, List<String>> seen = new TreeMap<>();
     private FeedPosition position = FeedPosition.at(1);
-    /** From where on it has missed nothing. */
+    /** The revision from which it has seen every change. */
     private long since = 1;
     private long through;
 
@@ -37,7 +37,7 @@ final class FeedReader {
                 take(replica, machine.queries().changes(position, PAGE, Long.MAX_VALUE, Previous.WITHOUT));
             }
         } catch (RevisionCompactedException e) {
-            // It was away for too long: it reads everything anew, and goes on from there.
+            // Its position was compacted, so it starts over from the current state.
             since = machine.store().revision() + 1;
             position = FeedPosition.at(since);
             through = since - 1;
@@ -69,7 +69,7 @@ final class FeedReader {
         };
     }
 
-    /** Each revision was told once and as a whole, and none was left out. */
+    /** Checks that every revision was delivered once and completely. */
     void requireInOrder(StoreModel model) {
         for (long revision = since; revision <= through; revision++) {
             List<String> told = seen.getOrDefault(revision, List.of());

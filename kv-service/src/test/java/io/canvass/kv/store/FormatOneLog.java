@@ -8,10 +8,7 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 
-/**
- * The log behind the directory {@code store-format-1.zip}, which the last version of format 1 wrote. Neither is ever
- * changed.
- */
+/** The log that produced {@code store-format-1.zip} with the last version that wrote format 1. Never change either. */
 final class FormatOneLog {
     static final long ENTRIES = 240;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A directory that the last version of format 1 wrote is taken over as it is. */
+/** The store opens format 1 directories without migration. */
 class FormatOneTest {
     @TempDir
     Path directory;
@@ -36,7 +36,7 @@ class FormatOneTest {
     }
 
     @Test
-    void itHasTheStateThatItsLogGivesToday() {
+    void theStateMatchesAReplayOfItsLog() {
         Path today = directory.resolve("today");
         StoreState state;
         try (KvStore store = KvStore.open(today, TestLog.SMALL)) {
@@ -51,7 +51,7 @@ class FormatOneTest {
     }
 
     @Test
-    void itGoesOnAsAStoreOfTodayWould() {
+    void furtherCommandsBehaveAsInANewStore() {
         List<Entry> more = FormatOneLog.entries(FormatOneLog.ENTRIES + 1, FormatOneLog.ENTRIES + 60);
         StoreState state;
         try (KvStore store = KvStore.open(directory.resolve("today"), TestLog.SMALL)) {
@@ -69,7 +69,7 @@ class FormatOneTest {
     }
 
     @Test
-    void aCopyOfItIsInstalled() {
+    void aFormatOneCopyCanBeInstalled() {
         try (KvStore store = KvStore.open(directory.resolve("new"), TestLog.SMALL)) {
             store.install(old.resolve("state-1"));
             assertThat(store.appliedIndex()).isEqualTo(FormatOneLog.ENTRIES);
@@ -80,7 +80,7 @@ class FormatOneTest {
     }
 
     @Test
-    void itStaysAnOlderVersionsUntilACommandNeedsMore() {
+    void theFormatIsKeptUntilACommandNeedsANewerOne() {
         try (KvStore store = KvStore.open(old, TestLog.SMALL)) {
             store.apply(FormatOneLog.entries(FormatOneLog.ENTRIES + 1, FormatOneLog.ENTRIES + 5));
         }

@@ -14,7 +14,7 @@ import net.jqwik.api.constraints.LongRange;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class KeyLayoutTest {
-    /** Short keys of the bytes that escaping could confuse. */
+    /** Short keys made of the bytes that matter for escaping. */
     @Provide
     Arbitrary<byte[]> keys() {
         return Arbitraries.of(0x00, 0x01, 0x02, 0x61, 0xfe, 0xff)
@@ -50,7 +50,7 @@ class KeyLayoutTest {
     }
 
     @Property
-    void theEndOfAPrefixIsTheFirstKeyAfterAllThatBeginWithIt(
+    void aPrefixEndsAtTheFirstKeyWithoutIt(
             @ForAll("keys") byte[] prefix, @ForAll("keys") byte[] key) {
         boolean begins = key.length >= prefix.length
                 && Arrays.equals(prefix, 0, prefix.length, key, 0, prefix.length);
@@ -60,7 +60,7 @@ class KeyLayoutTest {
         assertThat(inside).isEqualTo(begins);
     }
 
-    /** Stored data is for ever: a change here needs a new format. */
+    /** Existing data depends on this layout. A change needs a new format version. */
     @Example
     void theLayoutIsPinned() {
         assertThat(KeyLayout.versionKey(new byte[] {0x61, 0x00, 0x62}, 2))

@@ -76,7 +76,7 @@ class KvStoreCommandsTest {
     }
 
     @Test
-    void aKeyThatWasDeletedAndComesBackIsANewOne() {
+    void aRecreatedKeyStartsAsANewKey() {
         apply(store, put("key", "one"));
         apply(store, put("key", "two"));
         Result deleted = apply(store, delete("key"));
@@ -92,7 +92,7 @@ class KvStoreCommandsTest {
     }
 
     @Test
-    void deletingNothingChangesNothing() {
+    void deletingAMissingKeyChangesNothing() {
         apply(store, put("other", "x"));
         StoreState before = store.state();
 
@@ -107,7 +107,7 @@ class KvStoreCommandsTest {
     }
 
     @Test
-    void thePreviousEntryComesWithItsValueWhereItIsAskedFor() {
+    void thePreviousValueIsReturnedOnRequest() {
         KeyValue one = entry(1, 1, 1).toBuilder().setValue(ByteString.copyFromUtf8("one")).build();
         KeyValue two = entry(1, 2, 2).toBuilder().setValue(ByteString.copyFromUtf8("two")).build();
 
@@ -138,7 +138,7 @@ class KvStoreCommandsTest {
     }
 
     static Stream<Arguments> preconditions() {
-        // The key, where it exists, was created at revision 1 and last written at 2.
+        // If the key exists, it was created at revision 1 and last written at revision 2.
         return Stream.of(
                 Arguments.of("none", Precondition.getDefaultInstance(), true, true),
                 Arguments.of("must exist", mustExist(), true, false),
@@ -155,7 +155,7 @@ class KvStoreCommandsTest {
 
     @ParameterizedTest(name = "{0}: existing {2}, absent {3}")
     @MethodSource("preconditions")
-    void aPreconditionOfAPutIsJudgedAgainstTheKeyAsItStands(
+    void aPutChecksItsPreconditionAgainstTheCurrentKey(
             String name, Precondition precondition, boolean holdsIfExisting, boolean holdsIfAbsent) {
         applyAll(store, List.of(put("key", "one"), put("key", "two")));
         expect(provided(precondition, put("absent", "new")), holdsIfAbsent, Optional.empty());
@@ -164,7 +164,7 @@ class KvStoreCommandsTest {
 
     @ParameterizedTest(name = "{0}: existing {2}, absent {3}")
     @MethodSource("preconditions")
-    void aPreconditionOfADeleteIsJudgedAgainstTheKeyAsItStands(
+    void aDeleteChecksItsPreconditionAgainstTheCurrentKey(
             String name, Precondition precondition, boolean holdsIfExisting, boolean holdsIfAbsent) {
         applyAll(store, List.of(put("key", "one"), put("key", "two")));
         expect(provided(precondition, delete("absent")), holdsIfAbsent, Optional.empty());
@@ -186,7 +186,7 @@ class KvStoreCommandsTest {
     }
 
     @Test
-    void aFailedPreconditionShowsTheCurrentValueOnlyWhereItIsAskedFor() {
+    void aFailedPreconditionReturnsTheCurrentValueOnlyOnRequest() {
         apply(store, put("key", "one"));
 
         Result without = apply(store, provided(mustNotExist(), put("key", "x")));
@@ -197,7 +197,7 @@ class KvStoreCommandsTest {
     }
 
     @Test
-    void entriesOfOtherKindsMoveNothingButTheAppliedIndex() {
+    void nonCommandEntriesOnlyAdvanceTheAppliedIndex() {
         apply(store, put("key", "one"));
         StoreState before = store.state();
 

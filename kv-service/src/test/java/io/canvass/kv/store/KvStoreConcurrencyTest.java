@@ -18,8 +18,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * One writer, several readers. Each batch writes all keys with the number of the batch, or deletes them all, so that
- * the revision tells what each key has to be.
+ * One writer and several readers. Each batch sets all keys to its number or deletes them all, so the revision
+ * determines every key's value.
  */
 class KvStoreConcurrencyTest {
     private static final int KEYS = 20;
@@ -28,7 +28,7 @@ class KvStoreConcurrencyTest {
     private static final int READS = 300;
     private static final int READERS = 2;
 
-    /** A flush now and then, but not after every few batches. */
+    /** Causes occasional flushes. */
     private static final StoreLimits LIMITS = new StoreLimits(1 << 20, 512 << 10, 64 << 20);
 
     @TempDir
@@ -109,13 +109,13 @@ class KvStoreConcurrencyTest {
         String expected = expected(page.revision());
         assertThat(page.items()).hasSize(expected.isEmpty() ? 0 : KEYS);
         assertThat(page.items()).allMatch(item -> item.value().toUtf8().equals(expected));
-        assertThat(store.revision()).as("what was seen stays seen").isGreaterThanOrEqualTo(page.revision());
+        assertThat(store.revision()).as("the revision never decreases").isGreaterThanOrEqualTo(page.revision());
         return page.revision();
     }
 
-    /** What every key holds at a revision; empty if there is none. */
+    /** The value of every key at a revision, or empty if the keys are deleted. */
     private static String expected(long revision) {
-        assertThat(revision % KEYS).as("revision %d is amid a batch", revision).isZero();
+        assertThat(revision % KEYS).as("revision %d is inside a batch", revision).isZero();
         long batch = revision / KEYS;
         return batch % 3 == 0 ? "" : "" + batch;
     }

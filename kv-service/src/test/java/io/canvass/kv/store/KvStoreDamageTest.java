@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Damage of the state is found and told once; from then on nothing is served, not after a restart either. */
+/** Damage is reported once. After that, the store serves nothing, even after a restart. */
 class KvStoreDamageTest {
     private static final long UNBOUNDED = 1L << 40;
     private static final long IN_THE_FIRST_BLOCK = 50;
@@ -34,7 +34,7 @@ class KvStoreDamageTest {
     private Path folder;
 
     @Test
-    void aSoundStateIsVerifiedAndStaysInService() throws InterruptedException {
+    void anIntactStatePassesVerification() throws InterruptedException {
         filled();
         try (KvStore store = KvStore.open(folder)) {
             assertThat(store.scrub(UNBOUNDED, () -> false)).isPositive();
@@ -43,7 +43,7 @@ class KvStoreDamageTest {
     }
 
     @Test
-    void aPassOverAllFilesFindsAFlippedBitThatNobodyReads() {
+    void aScrubFindsAFlippedBitInUnreadData() {
         filled();
         flipBit(largestTable(folder));
         List<String> told = new ArrayList<>();
@@ -71,7 +71,7 @@ class KvStoreDamageTest {
     }
 
     @Test
-    void aCopyIsVerifiedBeforeAnybodyGetsIt() throws IOException {
+    void aCopyIsVerifiedBeforeItIsReturned() throws IOException {
         filled();
         flipBit(largestTable(folder));
         Path copy = Files.createDirectory(folder.resolve("copy"));
@@ -83,7 +83,7 @@ class KvStoreDamageTest {
     }
 
     @Test
-    void whoeverKnowsBetterCanTakeAStateOutOfService() {
+    void aCallerCanMarkTheStateAsDamaged() {
         filled();
         List<String> told = new ArrayList<>();
         try (KvStore store = KvStore.open(folder)) {
@@ -97,7 +97,7 @@ class KvStoreDamageTest {
     }
 
     @Test
-    void hashesAreRememberedLatelyForEachEntryAndEarlierForSome() {
+    void hashesAreKeptForAllRecentEntriesAndSomeOlderOnes() {
         try (KvStore store = KvStore.open(folder)) {
             long last = 3L * StateSamples.STRIDE + 10;
             List<Long> hashes = new ArrayList<>();

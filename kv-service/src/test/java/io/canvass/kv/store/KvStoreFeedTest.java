@@ -72,7 +72,7 @@ class KvStoreFeedTest extends StoreTest {
     }
 
     @Test
-    void aRevisionThatHasNoRoomIsSplitAndProgressWaitsForItsEnd() {
+    void aLargeRevisionSpansPagesAndProgressWaitsForItsEnd() {
         applyAll(store, List.of(put("a", "1"), three(), put("b", "1")));
 
         FeedPage first = page(FeedPosition.at(1), 3, Long.MAX_VALUE);
@@ -85,17 +85,17 @@ class KvStoreFeedTest extends StoreTest {
     }
 
     @Test
-    void bytesBoundAPageToo() {
+    void aPageIsAlsoLimitedInBytes() {
         applyAll(store, List.of(put("a", "12345"), put("b", "12345"), put("c", "1")));
 
         assertThat(words(page(FeedPosition.at(1), 100, 6))).containsExactly("1 a=12345", ".");
         assertThat(words(page(FeedPosition.at(1), 100, 12))).hasSize(4);
-        assertThat(words(page(FeedPosition.at(1), 100, 0))).as("one always comes").hasSize(2);
+        assertThat(words(page(FeedPosition.at(1), 100, 0))).as("a page has at least one change").hasSize(2);
         assertThatIllegalArgumentException().isThrownBy(() -> page(FeedPosition.at(1), 0, 1));
     }
 
     @Test
-    void whatIsCompactedIsToldAtOnceAndWhatIsNotIsWhole() {
+    void compactedRevisionsAreRefusedAndLaterOnesAreComplete() {
         applyAll(store, List.of(put("a", "1"), put("a", "2"), put("a", "3"), compact(2)));
 
         assertThatThrownBy(() -> page(FeedPosition.at(1), 10, 10)).isInstanceOf(RevisionCompactedException.class);
@@ -106,7 +106,7 @@ class KvStoreFeedTest extends StoreTest {
     }
 
     @Test
-    void aResumeAfterARestartOrASnapshotGoesOnWithTheNextRevision() {
+    void aFeedResumesAtTheNextRevisionAfterARestartOrSnapshot() {
         applyAll(store, List.of(put("a", "1"), put("b", "1"), put("c", "1")));
         FeedPage first = page(FeedPosition.at(1), 2, Long.MAX_VALUE);
 

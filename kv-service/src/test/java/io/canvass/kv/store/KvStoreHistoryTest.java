@@ -36,7 +36,7 @@ class KvStoreHistoryTest extends StoreTest {
     }
 
     @Test
-    void aKeyIsReadAsItStoodAtARevision() {
+    void aKeyCanBeReadAtAPastRevision() {
         applyAll(store, List.of(put("a", "1"), put("b", "x"), put("a", "2"), delete("a"), put("a", "3")));
 
         assertThat(LongStream.rangeClosed(0, 5).mapToObj(this::at).toList())
@@ -44,7 +44,7 @@ class KvStoreHistoryTest extends StoreTest {
     }
 
     @Test
-    void aRevisionThatIsNotThereYetOrNoMoreIsToldApart() {
+    void futureAndCompactedRevisionsGiveDifferentErrors() {
         applyAll(store, List.of(put("a", "1"), put("a", "2"), put("a", "3"), compact(2)));
 
         assertThat(at(2)).isEqualTo("2 v2 c1");
@@ -61,7 +61,7 @@ class KvStoreHistoryTest extends StoreTest {
     }
 
     @Test
-    void compactionNeverGoesBackAndNeverAhead() {
+    void theCompactRevisionNeverDecreasesOrExceedsTheRevision() {
         applyAll(store, List.of(put("a", "1"), put("a", "2")));
 
         Refused ahead = refusal(compact(3));
@@ -83,7 +83,7 @@ class KvStoreHistoryTest extends StoreTest {
         assertThat(versions(OptionalLong.empty(), 2)).containsExactly("5=4", "4=3", "more");
         apply(compact(3));
         assertThat(versions(OptionalLong.empty(), 10))
-                .as("a deletion at the end is not there")
+                .as("a deletion at the end is omitted")
                 .containsExactly("5=4", "4=3");
         apply(compact(5));
         assertThat(versions(OptionalLong.empty(), 10)).containsExactly("5=4");
@@ -103,7 +103,7 @@ class KvStoreHistoryTest extends StoreTest {
     }
 
     @Test
-    void whatIsCompactedGoesFromTheDiskAndTheRestStays() {
+    void onlyCompactedHistoryIsRemovedFromDisk() {
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {
             commands.add(i % 7 == 6 ? delete("k" + i % 50) : put("k" + i % 50, "value " + i));
@@ -117,7 +117,7 @@ class KvStoreHistoryTest extends StoreTest {
         StoreFiles.awaitReclaimed(store);
 
         assertThat(compacted).isNotEqualTo(hash);
-        assertThat(store.stateHash()).as("does not know how far removal is").isEqualTo(compacted);
+        assertThat(store.stateHash()).as("independent of the progress of removal").isEqualTo(compacted);
         assertThat(store.range(Bytes.EMPTY, 1000, Long.MAX_VALUE)).isEqualTo(before);
         int later = (int) (store.revision() - 2000);
         store.close();
@@ -127,9 +127,9 @@ class KvStoreHistoryTest extends StoreTest {
         open();
     }
 
-    /** Each time, the walk over a key's versions ends where the one before began. */
+    /** Each pass over a key's versions stops where the previous pass started. */
     @Test
-    void compactingInStepsLeavesWhatCompactingOnceLeaves() {
+    void compactingInStepsEqualsCompactingOnce() {
         List<Command> commands = new ArrayList<>();
         for (int i = 0; i < 3000; i++) {
             commands.add(i % 7 == 6 ? delete("k" + i * 31 % 50) : put("k" + i * 17 % 50, "value " + i));
@@ -139,7 +139,7 @@ class KvStoreHistoryTest extends StoreTest {
         assertThat(historyAfter(1, 700, 701, 1500, 2400, 2500)).isEqualTo(onceCompacted).hasSizeGreaterThan(500);
     }
 
-    /** @return the rows of a copy of the store, but for its notes, after it was compacted up to each of these in turn */
+    /** Compacts a copy of the store to each revision in turn, and returns its rows without the metadata. */
     private List<String> historyAfter(long... revisions) {
         Path copy = directory.resolve("copy-" + revisions.length);
         store.flush();
@@ -154,7 +154,7 @@ class KvStoreHistoryTest extends StoreTest {
     }
 
     @Test
-    void removalGoesOnAfterACrash() {
+    void removalResumesAfterACrash() {
         applyAll(store, LongStream.range(0, 5000).mapToObj(i -> put("k" + i % 7, "v" + i)).toList());
         store.flush();
         apply(compact(4990));
@@ -170,9 +170,9 @@ class KvStoreHistoryTest extends StoreTest {
                 .hasSize(11);
     }
 
-    /** The versions that readers of the newest one look for are those that go. */
+    /** Removal deletes the same versions that concurrent readers are looking for. */
     @Test
-    void readersNeverMissAKeyWhileItsHistoryGoes() throws InterruptedException {
+    void readersNeverMissAKeyWhileItsHistoryIsRemoved() throws InterruptedException {
         applyAll(store, LongStream.range(0, 100).mapToObj(i -> put("a", "v" + i)).toList());
         AtomicBoolean done = new AtomicBoolean();
         List<Throwable> faults = new ArrayList<>();
@@ -195,7 +195,7 @@ class KvStoreHistoryTest extends StoreTest {
     }
 
     @Test
-    void theRevisionAtATimeComesFromTheTimeOfEntriesThatNeverGoesBack() {
+    void theRevisionAtATimeUsesMonotonicLogTime() {
         TestLog.applyLater(store, -1_000, put("a", "0"));
         assertThat(store.queries().timeMillis()).as("before anything needs it").isZero();
         TestLog.applyLater(store, -500, compact(0));
@@ -215,7 +215,7 @@ class KvStoreHistoryTest extends StoreTest {
         assertThat(revisionAt(1_000_000)).hasValue(6);
         apply(compact(6));
         StoreFiles.awaitReclaimed(store);
-        assertThat(revisionAt(29_999)).as("samples of what is compacted go, too").isEmpty();
+        assertThat(revisionAt(29_999)).as("time samples are compacted too").isEmpty();
         assertThat(revisionAt(30_000)).hasValue(6);
     }
 
@@ -224,7 +224,7 @@ class KvStoreHistoryTest extends StoreTest {
     }
 
     @Test
-    void thePolicyLetsGoWhatIsTooOldAndWhatIsTooMuch() {
+    void thePolicyCompactsByAgeAndByCount() {
         CompactionPolicy policy = new CompactionPolicy(60_000, 100, 10);
         StoreState state = new StoreState(1, 1, 500, 300, 0, 0);
 
@@ -232,19 +232,19 @@ class KvStoreHistoryTest extends StoreTest {
         assertThat(policy.target(state, 450)).as("by age").hasValue(450);
         assertThat(policy.target(state, 20)).hasValue(400);
         StoreState compacted = new StoreState(1, 1, 500, 391, 0, 0);
-        assertThat(policy.target(compacted, 0)).as("not worth an entry").isEmpty();
-        assertThat(policy.target(compacted, 392)).as("what is too old goes, however little it is").hasValue(400);
+        assertThat(policy.target(compacted, 0)).as("too little to justify a log entry").isEmpty();
+        assertThat(policy.target(compacted, 392)).as("any amount of expired history is compacted").hasValue(400);
         assertThatIllegalArgumentException().isThrownBy(() -> new CompactionPolicy(0, 1, 1));
     }
 
     @Test
-    void spaceComesBackByItself() {
+    void diskSpaceIsReclaimedAutomatically() {
         String value = "0123456789abcdef".repeat(256);
         for (int round = 0; round < 40; round++) {
             long from = round;
             applyAll(store, LongStream.range(0, 100).mapToObj(i -> put("k" + i, from + value + i)).toList());
         }
-        // As LZ4 leaves little of such values, keys would do as well; the rows are what counts.
+        // These values compress well, so the size depends mostly on the number of rows.
         applyAll(store, LongStream.range(0, 20_000).mapToObj(i -> put("p" + i % 100, random(i))).toList());
         store.flush();
         long full = store.sizeBytes();

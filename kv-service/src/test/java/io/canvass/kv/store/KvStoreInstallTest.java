@@ -23,7 +23,7 @@ class KvStoreInstallTest {
     Path directory;
 
     @Test
-    void aCopyInstalledElsewhereIsTheSameStateAndGoesOn() {
+    void anInstalledCopyHasTheSameStateAndAcceptsWrites() {
         Path copy = directory.resolve("copy");
         try (KvStore source = KvStore.open(directory.resolve("source"), SMALL);
                 KvStore target = KvStore.open(directory.resolve("target"), SMALL)) {
@@ -49,7 +49,7 @@ class KvStoreInstallTest {
     }
 
     @Test
-    void aCopyStaysAsItIsWhenTheStoreItWasInstalledInGoesOn() {
+    void writesAfterAnInstallDoNotChangeTheCopy() {
         Path copy = checkpoint(COPIED);
         List<String> before = StoreFiles.names(copy);
         for (String name : List.of("one", "two")) {
@@ -147,7 +147,7 @@ class KvStoreInstallTest {
     }
 
     @Test
-    void aCopyThatWouldGoBackIsRefused() {
+    void anOlderCopyIsRefused() {
         Path copy = checkpoint(COPIED);
         try (KvStore store = KvStore.open(directory.resolve("store"), SMALL)) {
             store.apply(ChildStore.entries(1, COPIED + 1));

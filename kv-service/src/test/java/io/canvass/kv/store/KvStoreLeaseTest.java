@@ -53,7 +53,7 @@ class KvStoreLeaseTest extends StoreTest {
 
         assertThat(revoked.getLeaseEnded().getRemoved()).isEqualTo(2);
         assertThat(revoked.getLeaseEnded().getMore()).isFalse();
-        assertThat(revoked.getRevision()).as("one for all keys").isEqualTo(4);
+        assertThat(revoked.getRevision()).as("one revision for all keys").isEqualTo(4);
         assertThat(store.keyCount()).isEqualTo(1);
         assertThat(whyRefused(keepAlive(id))).isEqualTo(Refused.Reason.LEASE_NOT_FOUND);
         assertThat(whyRefused(revoke(id))).isEqualTo(Refused.Reason.LEASE_NOT_FOUND);
@@ -85,7 +85,7 @@ class KvStoreLeaseTest extends StoreTest {
     }
 
     @Test
-    void aTtlIsALeaseOfTheKeysOwnAndEndsWithIt() {
+    void aTtlCreatesAnAnonymousLeaseThatEndsWithTheKey() {
         apply(putWithTtl("a", "1", 500));
         long first = leaseOf("a");
         assertThat(lease(first).orElseThrow())
@@ -95,14 +95,14 @@ class KvStoreLeaseTest extends StoreTest {
         apply(putWithTtl("a", "2", 700));
         long second = leaseOf("a");
         assertThat(second).isNotEqualTo(first);
-        assertThat(lease(first)).as("nothing has it any more").isEmpty();
+        assertThat(lease(first)).as("no key uses the lease").isEmpty();
         apply(TestLog.delete("a"));
         assertThat(lease(second)).isEmpty();
         assertThat(store.queries().leases(0, 10).leases()).isEmpty();
     }
 
     @Test
-    void severalOfOneTransactionHaveDifferentIds() {
+    void leasesCreatedInOneTransactionHaveDifferentIds() {
         Txn txn = Txn.newBuilder()
                 .addThen(Operation.newBuilder().setPut(putWithTtl("a", "", 1000).getPut()))
                 .addThen(Operation.newBuilder().setPut(putWithTtl("b", "", 1000).getPut()))
@@ -112,27 +112,30 @@ class KvStoreLeaseTest extends StoreTest {
         assertThat(leaseOf("a")).isNotEqualTo(leaseOf("b"));
         apply(revoke(leaseOf("a")));
         assertThat(value("b")).isEmpty();
-        assertThat(granted()).as("ids go on above").isGreaterThan(leaseOf("b"));
+        assertThat(granted()).as("later ids are higher").isGreaterThan(leaseOf("b"));
     }
 
     @Test
-    void anExpiryTakesWhatWasNotRenewedSince() {
+    void anExpirySkipsLeasesRenewedInTheMeantime() {
         long id = granted();
         apply(putWithLease("a", "1", id));
         apply(keepAlive(id));
 
         Result late = apply(expire(EPOCH, id, 0));
-        assertThat(late.getLeasesExpired().getLeaseList()).as("it was kept alive after it was judged").isEmpty();
+        assertThat(late.getLeasesExpired().getLeaseList()).as("renewed after the leader found it expired").isEmpty();
         assertThat(value("a")).isEqualTo("1");
         Result due = apply(expire(EPOCH, id, 1));
         assertThat(due.getLeasesExpired().getLeaseList()).containsExactly(id);
         assertThat(value("a")).isEqualTo("(none)");
-        assertThat(apply(expire(EPOCH, id, 1)).getLeasesExpired().getLeaseList()).as("twice is once").isEmpty();
+        assertThat(apply(expire(EPOCH, id, 1)).getLeasesExpired().getLeaseList()).as("a repeated expiry has no effect").isEmpty();
     }
 
-    /** etcd's lessor: a deposed leader goes on to revoke by its own clock, and its proposals reach the new one. */
+    /**
+     * Guards against a bug known from etcd: a deposed leader keeps expiring leases, and its proposals reach the new
+     * leader.
+     */
     @Test
-    void whatAnOldLeaderJudgedEndsNothing() {
+    void anExpiryFromAnEarlierEpochIsIgnored() {
         long id = granted();
         apply(putWithLease("a", "1", id));
         long index = store.state().appliedIndex();
@@ -145,7 +148,7 @@ class KvStoreLeaseTest extends StoreTest {
     }
 
     @Test
-    void aLeaseWithMoreThanOneEntryMayDeleteEndsInSlicesAndCannotComeBack() {
+    void aLargeLeaseIsDeletedInSlicesAndCannotBeRenewed() {
         long id = granted();
         int keys = ApplyLimits.MAX_DELETED_KEYS + 5;
         applyAll(store, IntStream.range(0, keys).mapToObj(i -> putWithLease("k" + i, "", id)).toList());
@@ -180,7 +183,7 @@ class KvStoreLeaseTest extends StoreTest {
     }
 
     @Test
-    void leasesAreListedInPagesWithTheIndexTheyAreOf() {
+    void leasesAreListedInPagesWithTheAppliedIndex() {
         List<Long> ids = new ArrayList<>();
         for (int i = 0; i < 5; i++) {
             ids.add(granted());
@@ -198,7 +201,7 @@ class KvStoreLeaseTest extends StoreTest {
     }
 
     @Test
-    void whoObservesIsToldOfEachLease() {
+    void theObserverIsNotifiedOfEveryLease() {
         List<LeaseChange> told = new ArrayList<>();
         List<Long> revisions = new ArrayList<>();
         store.observe(new StoreObserver() {

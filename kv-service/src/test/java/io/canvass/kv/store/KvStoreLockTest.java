@@ -43,7 +43,7 @@ class KvStoreLockTest extends StoreTest {
     }
 
     @Test
-    void aLockHasOneHolderAndTheOthersAreToldWho() {
+    void aLockHasOneHolderAndReportsItToOthers() {
         apply(put("a", ""));
         long token = taken("p");
 
@@ -56,7 +56,7 @@ class KvStoreLockTest extends StoreTest {
     }
 
     @Test
-    void theTokenOfEachHolderIsHigherThanThatOfTheOneBefore() {
+    void fencingTokensIncreaseWithEachHolder() {
         long last = 0;
         for (int i = 0; i < 5; i++) {
             long token = taken("owner " + i);
@@ -68,7 +68,7 @@ class KvStoreLockTest extends StoreTest {
     }
 
     @Test
-    void whoWaitsIsServedInTheOrderOfArrival() {
+    void waitersAreServedInArrivalOrder() {
         long p = taken("p");
         long q = queued("q");
         long r = queued("r");
@@ -80,11 +80,11 @@ class KvStoreLockTest extends StoreTest {
         assertThat(holder()).isEqualTo("r");
         assertThat(apply(release("l", r)).getLockReleased().hasHolder()).isFalse();
         assertThat(holder()).isEqualTo("(nobody)");
-        assertThat(store.queries().leases(0, 10).leases()).as("their leases went with them").isEmpty();
+        assertThat(store.queries().leases(0, 10).leases()).as("their leases were removed too").isEmpty();
     }
 
     @Test
-    void whoStopsToWaitLeavesTheQueueAndNobodyElseDoes() {
+    void aCancelledWaitRemovesOnlyThatWaiter() {
         long p = taken("p");
         long q = queued("q");
         queued("r");
@@ -112,7 +112,7 @@ class KvStoreLockTest extends StoreTest {
     }
 
     @Test
-    void whoDoesNotHoldItCannotReleaseIt() {
+    void onlyTheHolderCanReleaseALock() {
         long p = taken("p");
 
         Refused refused = refusal(release("l", p + 100));
@@ -122,9 +122,12 @@ class KvStoreLockTest extends StoreTest {
         assertThat(refusal(release("l", p)).hasHolder()).isFalse();
     }
 
-    /** etcd's lock: a waiter whose lease was gone believed that it had the lock when the one before it left. */
+    /**
+     * Guards against a bug known from etcd: a waiter with an expired lease assumed that it held the lock when its
+     * predecessor left.
+     */
     @Test
-    void aWaiterWhoseLeaseRanOutIsPassedOverAndLearnsItWhenItChecks() {
+    void aWaiterWithAnExpiredLeaseIsSkippedAndItsCheckFails() {
         long p = taken("p");
         Result waiting = apply(acquire("l", "q", TTL, true));
         queued("r");
@@ -140,7 +143,7 @@ class KvStoreLockTest extends StoreTest {
     }
 
     @Test
-    void aHolderWhoseLeaseRanOutHasLostIt() {
+    void aHolderLosesTheLockWhenItsLeaseExpires() {
         Result first = apply(acquire("l", "p", TTL, false));
         long q = queued("q");
 
@@ -153,7 +156,7 @@ class KvStoreLockTest extends StoreTest {
     }
 
     @Test
-    void aLeaseOfItsOwnMayHoldSeveralLocksAndKeys() {
+    void anExplicitLeaseCanHoldSeveralLocksAndKeys() {
         long lease = apply(grant(TTL)).getLease().getId();
         for (String name : List.of("l", "m")) {
             Command.Builder command = acquire(name, "p", TTL, false).toBuilder();
@@ -195,12 +198,12 @@ class KvStoreLockTest extends StoreTest {
         Refused full = refusal(acquire("l", "one more", TTL, true));
         assertThat(full.getReason()).isEqualTo(Refused.Reason.QUEUE_FULL);
         assertThat(full.getLimit()).isEqualTo(ApplyLimits.MAX_WAITERS);
-        assertThat(apply(acquire("l", "w5", TTL, true)).hasLockQueued()).as("one that waits already").isTrue();
-        assertThat(queue().waiting()).as("as many as were asked for").hasSize(10);
+        assertThat(apply(acquire("l", "w5", TTL, true)).hasLockQueued()).as("an existing waiter").isTrue();
+        assertThat(queue().waiting()).as("the requested number").hasSize(10);
     }
 
     @Test
-    void locksAndElectionsOfOneNameAreApart() {
+    void aLockAndAnElectionWithTheSameNameAreIndependent() {
         taken("p");
         Command.Builder election = acquire("l", "q", TTL, false).toBuilder();
         election.getLockAcquireBuilder().setSpace(LockSpace.ELECTION);
@@ -224,7 +227,7 @@ class KvStoreLockTest extends StoreTest {
     }
 
     @Test
-    void aLockIsNoKeyAndANameMayHoldAnyBytes() {
+    void locksAreSeparateFromKeysAndAllowBinaryNames() {
         Command.Builder command = acquire("", "p", TTL, false).toBuilder();
         command.getLockAcquireBuilder().setName(TestLog.string(TestLog.bytes(0, 1, 0xff)));
         assertThat(apply(command.build()).hasLockTaken()).isTrue();

@@ -22,14 +22,14 @@ import net.jqwik.api.Provide;
 import static io.canvass.kv.store.TestLog.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Random logs against {@link StoreModel}, cut into batches and interrupted by crashes in every way. */
+/** Compares the store with {@link StoreModel} on random logs, with random batching and crashes. */
 class KvStoreModelTest {
     private static final int TRIES = 30;
     private static final List<Bytes> KEYS = List.of(
             Bytes.EMPTY, bytes(0x00), bytes(0x61), bytes(0x61, 0x00), bytes(0x61, 0x00, 0xff),
             bytes(0x61, 0x62), bytes(0xff));
 
-    /** What becomes of a store between two batches. */
+    /** An event between two batches. */
     enum Interruption {
         NONE,
         FLUSH,
@@ -55,7 +55,7 @@ class KvStoreModelTest {
             if (log.size() % 9 == 0) {
                 log.add(TestLog.entry(log.size() + 1L, EntryKind.LEADER_CHANGE, new byte[0]));
             }
-            // Clocks of leaders go back now and then.
+            // Leaders' clocks sometimes go backward.
             long index = log.size() + 1L;
             log.add(TestLog.later(index, index * 3_000 - (index % 5) * 7_000, command));
         }
@@ -73,7 +73,7 @@ class KvStoreModelTest {
     }
 
     @Property(tries = TRIES)
-    void theSameLogGivesTheSameAnswersAndTheSameStateHoweverItIsCutAndInterrupted(
+    void resultsAndStateDoNotDependOnBatchingOrInterruptions(
             @ForAll("logs") List<Entry> log, @ForAll("cuts") List<Batch> cuts) throws IOException {
         inTemporaryDirectory((whole, cut) -> {
             StoreModel model = new StoreModel();
@@ -110,7 +110,7 @@ class KvStoreModelTest {
         return results.stream().map(TestLog::plain).toList();
     }
 
-    /** A store that is fed a log in batches with interruptions in between, each of which it has to survive. */
+    /** Applies a log to a store in batches, with interruptions between them. */
     private static final class Run {
         private final Path directory;
         private final List<Entry> log;

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Ranges in every combination of what can be asked for, against a filter over all keys. */
+/** Compares every combination of range options with a simple filter over all keys. */
 class KvStoreQueryTest {
     private static final int TRIES = 300;
     private static final Bytes SLASH = Bytes.ofUtf8("/");
@@ -43,7 +43,7 @@ class KvStoreQueryTest {
 
     private static Path directory = Path.of("");
     private static Optional<KvStore> opened = Optional.empty();
-    /** By revision: the keys that existed, and the revisions that wrote them. */
+    /** The keys at each revision, with their modification revisions. */
     private static final List<List<StoredValue>> STATES = new ArrayList<>();
 
     @BeforeContainer
@@ -90,7 +90,7 @@ class KvStoreQueryTest {
     }
 
     @Property(tries = TRIES)
-    void pagesTogetherAreWhatAFilterOverAllKeysFinds(
+    void allPagesTogetherMatchAFilterOverAllKeys(
             @ForAll("spans") KeySpan span,
             @ForAll Order order,
             @ForAll Content content,
@@ -137,7 +137,7 @@ class KvStoreQueryTest {
                 continue;
             }
             String key = TestLog.hex(TestLog.string(item.key()));
-            // Two hexadecimal digits a byte: a slash is at an even place.
+            // Each byte is two hex digits, so a slash starts at an even offset.
             int slash = -1;
             for (int at = 2 * span.prefixBytes(); folded && slash < 0 && at < key.length(); at += 2) {
                 slash = key.startsWith("2f", at) ? at : -1;

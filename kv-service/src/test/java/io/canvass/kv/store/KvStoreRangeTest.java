@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
 class KvStoreRangeTest {
-    /** In order: prefixes of each other, zeros and 0xff inside and at the ends. */
+    /** Sorted edge cases: keys that are prefixes of each other, and keys that contain 0x00 or 0xff. */
     private static final List<Bytes> KEYS = List.of(
             bytes(0x00),
             bytes(0x00, 0x00),
@@ -51,7 +51,7 @@ class KvStoreRangeTest {
     void open() {
         store = KvStore.open(directory, TestLog.SMALL);
         for (Bytes key : KEYS.reversed()) {
-            // Twice, so that no key's history can pass for its neighbour's.
+            // Write each key twice, to detect old versions that are mistaken for a neighboring key.
             apply(store, put(string(key), ByteString.copyFromUtf8("old")));
             apply(store, put(string(key), string(key).concat(ByteString.copyFromUtf8("!"))));
         }
@@ -63,7 +63,7 @@ class KvStoreRangeTest {
     }
 
     @Test
-    void theEmptyPrefixNamesAllKeysInTheOrderOfTheirUnsignedBytes() {
+    void theEmptyPrefixReturnsAllKeysInUnsignedByteOrder() {
         KvReader.Page page = all(Bytes.EMPTY);
 
         assertThat(keys(page)).isEqualTo(KEYS);
@@ -82,7 +82,7 @@ class KvStoreRangeTest {
     }
 
     @Test
-    void aPrefixNamesTheKeysThatBeginWithItAlsoWhereItEndsInFf() {
+    void aPrefixEndingInFfMatchesItsKeys() {
         for (Bytes prefix : KEYS) {
             assertThat(keys(all(prefix)))
                     .as("prefix %s", string(prefix))
@@ -94,7 +94,7 @@ class KvStoreRangeTest {
     }
 
     @Test
-    void noMoreThanTheLimitIsReadAndMoreSaysWhetherThereIsMore() {
+    void aPageRespectsTheLimitAndReportsWhetherKeysRemain() {
         for (int limit = 1; limit <= KEYS.size() + 1; limit++) {
             KvReader.Page page = store.range(Bytes.EMPTY, limit, Long.MAX_VALUE);
             assertThat(keys(page)).isEqualTo(KEYS.subList(0, Math.min(limit, KEYS.size())));
@@ -106,7 +106,7 @@ class KvStoreRangeTest {
     }
 
     @Test
-    void noMoreThanTheBytesAreReadButAtLeastOneItem() {
+    void aPageRespectsTheByteLimitButHasAtLeastOneItem() {
         // The first keys count 1 + 2, 2 + 3 and 2 + 3 bytes.
         assertThat(store.range(Bytes.EMPTY, 100, 0).items()).hasSize(1);
         assertThat(store.range(Bytes.EMPTY, 100, 7).items()).hasSize(1);
@@ -118,7 +118,7 @@ class KvStoreRangeTest {
     }
 
     @Test
-    void deletedKeysAreNotNamed() {
+    void deletedKeysAreOmitted() {
         apply(store, delete(string(KEYS.get(6))));
         apply(store, delete(string(KEYS.getLast())));
 
@@ -131,13 +131,13 @@ class KvStoreRangeTest {
     }
 
     @Test
-    void aBoundThatMakesNoSenseIsRefused() {
+    void anInvalidLimitIsRefused() {
         assertThatIllegalArgumentException().isThrownBy(() -> store.range(Bytes.EMPTY, 0, 1));
         assertThatIllegalArgumentException().isThrownBy(() -> store.range(Bytes.EMPTY, 1, -1));
     }
 
     @Test
-    void theSizeCountsWhatIsWritten() {
+    void theSizeIncludesWrittenData() {
         long before = store.sizeBytes();
         apply(store, put(ByteString.copyFromUtf8("large"), ByteString.copyFrom(new byte[1 << 20])));
 

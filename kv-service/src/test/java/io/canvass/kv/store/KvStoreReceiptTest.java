@@ -21,12 +21,12 @@ import static io.canvass.kv.store.TestLog.provided;
 import static io.canvass.kv.store.TestLog.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Idempotency keys (HAZARDS H1). */
+/** Idempotency keys prevent a retried write from being applied twice. */
 class KvStoreReceiptTest extends StoreTest {
     private static final Command ADD = once("k", "digest", add("n", 1));
 
     @Test
-    void theSameRequestAgainGivesTheFirstResultAndDoesNothing() {
+    void aRetryReturnsTheStoredResultAndChangesNothing() {
         Result first = apply(ADD);
         apply(put("other", ""));
         StoreState before = store.state();
@@ -40,7 +40,7 @@ class KvStoreReceiptTest extends StoreTest {
     }
 
     @Test
-    void inOneBatchToo() {
+    void aRetryInTheSameBatchIsDeduplicated() {
         List<Result> results = applyAll(store, List.of(ADD, ADD));
 
         assertThat(results.getLast().getReplayed()).isTrue();
@@ -67,7 +67,7 @@ class KvStoreReceiptTest extends StoreTest {
     }
 
     @Test
-    void itSurvivesARestartAndASnapshot() {
+    void aStoredResultSurvivesARestartAndASnapshot() {
         Result replayed = apply(ADD).toBuilder().setReplayed(true).build();
 
         crashAndRestart();
@@ -78,20 +78,20 @@ class KvStoreReceiptTest extends StoreTest {
     }
 
     @Test
-    void itIsGoodForItsAgeInTheTimeOfEntries() {
+    void aStoredResultExpiresByLogTime() {
         applyLater(store, 0, ADD);
 
         assertThat(applyLater(store, ApplyLimits.RECEIPT_MILLIS, ADD).getReplayed()).isTrue();
-        // A clock that goes back makes nothing young again.
+        // A clock that goes backward does not revive an expired result.
         applyLater(store, ApplyLimits.RECEIPT_MILLIS + 1, put("x", ""));
         Result late = applyLater(store, 0, ADD);
         assertThat(late.getReplayed()).isFalse();
         assertThat(late.getAdded().getValue()).isEqualTo(2);
-        assertThat(applyLater(store, 0, ADD).getReplayed()).as("it stands for the second time now").isTrue();
+        assertThat(applyLater(store, 0, ADD).getReplayed()).as("the second result is now stored").isTrue();
     }
 
     @Test
-    void theirNumberIsBoundedAndTheOldestGoFirst() {
+    void theOldestResultsAreEvictedAtTheCountLimit() {
         int limit = (int) ApplyLimits.MAX_RECEIPTS;
         for (int from = 0; from <= limit; from += 5_000) {
             applyAll(store, IntStream.range(from, Math.min(from + 5_000, limit + 1))
@@ -102,11 +102,11 @@ class KvStoreReceiptTest extends StoreTest {
         assertThat(apply(once("k1", "d", TestLog.compact(0))).getReplayed()).isTrue();
         assertThat(apply(once("k" + limit, "d", TestLog.compact(0))).getReplayed()).isTrue();
         assertThat(apply(once("k0", "d", TestLog.compact(0))).getReplayed()).as("the oldest").isFalse();
-        assertThat(apply(once("k1", "d", TestLog.compact(0))).getReplayed()).as("the next had to go").isFalse();
+        assertThat(apply(once("k1", "d", TestLog.compact(0))).getReplayed()).as("the next oldest was evicted").isFalse();
     }
 
     @Test
-    void theirBytesAreBoundedAndTheNewestStays() {
+    void theNewestResultIsKeptAtTheSizeLimit() {
         String mebibyte = "x".repeat(1 << 20);
         int fit = (int) (ApplyLimits.MAX_RECEIPT_BYTES >> 20);
         apply(put("a", mebibyte));
@@ -148,7 +148,7 @@ class KvStoreReceiptTest extends StoreTest {
     }
 
     @Test
-    void aResultFromBeforeKeysWereSeparateIsFoundByTheSameRequestAlone() {
+    void aLegacySharedResultMatchesOnlyTheSameRequest() {
         Command add = by("one", once("k", "digest", put("a", "1")));
         Command.Builder shared = add.toBuilder();
         shared.getIdempotencyBuilder().clearOfPrincipal();
@@ -159,7 +159,7 @@ class KvStoreReceiptTest extends StoreTest {
     }
 
     @Test
-    void aKeyOfAPrincipalNeedsOne() {
+    void aPrincipalScopedKeyRequiresAPrincipal() {
         Command.Builder nobody = ADD.toBuilder();
         nobody.getIdempotencyBuilder().setOfPrincipal(true);
         assertThat(apply(nobody.build()).getRefused().getReason()).isEqualTo(Refused.Reason.INVALID);

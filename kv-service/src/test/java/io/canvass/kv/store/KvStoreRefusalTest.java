@@ -85,7 +85,7 @@ class KvStoreRefusalTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("commandsThatAreNotKnown")
-    void aCommandThatIsNotKnownStopsApplyAndChangesNothing(String why, byte[] data) {
+    void anUnknownCommandStopsApplyAndChangesNothing(String why, byte[] data) {
         try (KvStore store = KvStore.open(directory, SMALL)) {
             apply(store, put("key", "before"));
             StoreState before = store.state();
@@ -105,7 +105,7 @@ class KvStoreRefusalTest {
     }
 
     @Test
-    void anEntryThatIsNotTheNextOneIsRefused() {
+    void anOutOfOrderEntryIsRefused() {
         try (KvStore store = KvStore.open(directory, SMALL)) {
             store.apply(List.of(entry(1, put("key", "one")), entry(2, put("key", "two"))));
             StoreState before = store.state();
@@ -159,7 +159,7 @@ class KvStoreRefusalTest {
             assertThatThrownBy(() -> KvStore.open(directory, SMALL))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("is in use by another");
-            // The first is none the worse for it.
+            // The first instance still works.
             apply(store, put("key", "value"));
         }
         try (KvStore store = KvStore.open(directory, SMALL)) {
@@ -179,7 +179,7 @@ class KvStoreRefusalTest {
     }
 
     @Test
-    void aStoreWithoutTheFileThatNamesTheActiveStateIsNotGuessedAt() throws IOException {
+    void aStoreWithoutItsActiveStateFileIsRefused() throws IOException {
         KvStore.open(directory, SMALL).close();
         Files.move(directory.resolve("state-1"), directory.resolve("state-2"));
         Files.delete(directory.resolve("ACTIVE"));
@@ -196,7 +196,7 @@ class KvStoreRefusalTest {
     }
 
     @Test
-    void aStoreWhoseCreationWasCutShortIsFinished() throws IOException {
+    void anInterruptedCreationIsCompleted() throws IOException {
         KvStore.open(directory, SMALL).close();
         Files.delete(directory.resolve("ACTIVE"));
         KvStore.open(directory, SMALL).close();
@@ -211,7 +211,7 @@ class KvStoreRefusalTest {
     }
 
     @Test
-    void aClosedStoreSaysSo() {
+    void aClosedStoreRejectsCalls() {
         KvStore store = KvStore.open(directory, SMALL);
         store.close();
         store.close();

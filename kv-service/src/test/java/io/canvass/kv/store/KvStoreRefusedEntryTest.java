@@ -20,7 +20,7 @@ import org.rocksdb.WriteBatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An entry that no replica can apply, because the program wrote rows that contradict each other, stops none of them. */
+/** An entry that fails on every replica because of inconsistent rows does not halt them. */
 class KvStoreRefusedEntryTest {
     private static final int FAULTY_INDEX = 4;
 
@@ -28,7 +28,7 @@ class KvStoreRefusedEntryTest {
     private Path folder;
 
     @Test
-    void allReplicasLeaveTheEntryOutAndGoOn() throws RocksDBException {
+    void allReplicasSkipTheEntryAndContinue() throws RocksDBException {
         try (KvStore whole = faulty("whole");
                 KvStore single = faulty("single")) {
             List<Result> together = whole.apply(log());
@@ -51,7 +51,7 @@ class KvStoreRefusedEntryTest {
     }
 
     @Test
-    void aRestartDoesNotComeBackToTheEntry() throws RocksDBException {
+    void aRestartDoesNotRetryTheEntry() throws RocksDBException {
         KvStore store = faulty("store");
         store.apply(log().subList(0, 3));
         store.closeWithoutFlush();

@@ -14,13 +14,13 @@ class KvStoreRestartTest {
     Path directory;
 
     @Test
-    void whatWasAppliedIsThereAfterACleanClose() {
+    void appliedEntriesSurviveACleanClose() {
         Path home = directory.resolve("store");
         StoreState before;
         try (KvStore store = KvStore.open(home, SMALL)) {
             store.apply(ChildStore.entries(1, 1000));
             before = store.state();
-            assertThat(store.appliedIndex()).as("nothing is promised before it is flushed").isZero();
+            assertThat(store.appliedIndex()).as("nothing is durable before a flush").isZero();
         }
         try (KvStore store = KvStore.open(home, SMALL)) {
             assertThat(store.state()).isEqualTo(before);
@@ -62,7 +62,7 @@ class KvStoreRestartTest {
     }
 
     @Test
-    void aProcessThatIsKilledLeavesOneEarlierStateInAllColumnFamilies() throws Exception {
+    void aKillLeavesAllColumnFamiliesAtTheSameEarlierState() throws Exception {
         Path home = directory.resolve("killed");
         long last = 0;
         for (int round = 0; round < 3; round++) {
@@ -96,7 +96,7 @@ class KvStoreRestartTest {
     @Test
     void entriesThatChangeNothingAreFlushedTooSoThatReplayIsBounded() throws Exception {
         long survived = 0;
-        // The flush is in the background, so that not every crash finds one finished.
+        // Flushes run in the background, so a crash may come before the first one finishes.
         for (int round = 0; survived == 0 && round < 20; round++) {
             try (ChildStore child = ChildStore.start(directory, ChildStore.Log.NOTHING)) {
                 child.awaitBatches(50);

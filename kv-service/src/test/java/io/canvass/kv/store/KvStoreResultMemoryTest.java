@@ -54,7 +54,7 @@ class KvStoreResultMemoryTest extends StoreTest {
         assertThat(parts).containsExactly(2, 2, 1);
     }
 
-    /** They are stored, whoever waits. */
+    /** Idempotency results are built even if no caller is waiting. */
     @Test
     void storedResultsComeInPartsToo() {
         List<Entry> entries = new ArrayList<>();

@@ -50,7 +50,7 @@ class KvStoreTxnLeaseTest extends StoreTest {
 
     @ParameterizedTest(name = "{0}")
     @MethodSource("removals")
-    void anAnonymousLeaseOutlivesItsLastKeyWhereTheSameTransactionPutsAnother(
+    void anAnonymousLeaseSurvivesIfATransactionReplacesItsLastKey(
             String name, LongFunction<Operation> removal) {
         apply(putWithTtl("session", "on", TTL_MILLIS));
         long lease = leaseOf("session");

@@ -60,7 +60,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void allThatATransactionDoesIsOneRevisionAndEachStepSeesThoseBefore() {
+    void aTransactionIsOneRevisionAndSeesItsOwnWrites() {
         applyAll(store, List.of(put("a", "1"), put("tmp/1", "x"), put("tmp/2", "x")));
 
         Result result = apply(
@@ -78,7 +78,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void theOtherListIsDoneIfAComparisonDoesNotHold() {
+    void theElseBranchRunsIfAComparisonFails() {
         Txn.Builder txn = Txn.newBuilder()
                 .addCompare(exists("a", true))
                 .addThen(putting("a", "then"))
@@ -91,7 +91,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void oneThatOnlyReadsRaisesNoRevision() {
+    void aReadOnlyTransactionKeepsTheRevision() {
         apply(put("a", "1"));
 
         assertThat(apply(then(getting("a"), getting("b"))).getRevision()).isEqualTo(1);
@@ -122,7 +122,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void rangesThatOnlyTouchAreApart() {
+    void adjacentRangesDoNotOverlap() {
         applyAll(store, List.of(put("a", "1"), put("b", "1"), put("c", "1")));
 
         Result result = apply(then(deleting(between("a", "b")), deleting(between("b", "c")), putting("c", "2")));
@@ -132,7 +132,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void whatATransactionReadsIsBoundedInDecodedBytes() {
+    void transactionReadsAreLimitedInDecodedBytes() {
         String half = "x".repeat((int) (ApplyLimits.MAX_RESULT_BYTES / 2) - 1);
         applyAll(store, List.of(put("a", half), put("b", half), put("c", "")));
 
@@ -145,7 +145,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void nothingIsDoneIfALaterOperationCannotBe() {
+    void aFailingOperationRollsBackTheTransaction() {
         Operation leased = Operation.newBuilder().setPut(TestLog.putWithLease("b", "1", 77).getPut()).build();
 
         assertThat(whyRefused(then(putting("a", "1"), leased))).isEqualTo(Refused.Reason.LEASE_NOT_FOUND);
@@ -192,7 +192,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void aRangeIsHalfOpenAndAPrefixOfAllOnesHasNoEnd() {
+    void aRangeIsHalfOpenAndAnAllFfPrefixIsUnbounded() {
         ByteString ones = TestLog.string(TestLog.bytes(0xff, 0xff));
         ByteString longer = TestLog.string(TestLog.bytes(0xff, 0xff, 0x01));
         applyAll(store, List.of(
@@ -208,7 +208,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void whatTheSameBatchWroteIsDeletedToo() {
+    void aRangeDeleteIncludesKeysFromTheSameBatch() {
         apply(put("a1", ""));
 
         List<Result> results = applyAll(store, List.of(put("a2", ""), TestLog.delete("a1"), deleteRange(prefix("a"))));
@@ -218,7 +218,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void aCounterCountsAndStaysAKey() {
+    void aCounterIsAnOrdinaryKey() {
         assertThat(apply(add("n", 5)).getAdded().getValue()).isEqualTo(5);
         assertThat(apply(add("n", -7)).getAdded().getValue()).isEqualTo(-2);
         assertThat(value("n")).isEqualTo("-2");
@@ -230,7 +230,7 @@ class KvStoreTxnTest extends StoreTest {
     }
 
     @Test
-    void aCounterIsRefusedRatherThanWrong() {
+    void anInvalidIncrementIsRefused() {
         apply(put("max", Long.toString(Long.MAX_VALUE)));
         apply(put("min", Long.toString(Long.MIN_VALUE)));
         assertThat(refusal(add("max", 1)).getReason()).isEqualTo(Refused.Reason.OUT_OF_RANGE);

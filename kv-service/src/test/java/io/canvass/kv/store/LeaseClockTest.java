@@ -12,7 +12,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** By a clock that the test turns; in milliseconds here. */
+/** Uses a manual clock, in milliseconds. */
 class LeaseClockTest {
     private static final long TTL = 1_000;
     private static final long TIMEOUT = 300;
@@ -54,7 +54,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void aTtlCountsFromTheKeepAliveThatWasReceivedNotFromWhenItWasCommitted() {
+    void aTtlCountsFromTheKeepAlivesArrivalNotItsCommit() {
         lead(4, 0);
         renewed(7, 0, 0);
         clock.received(7, nanos(900));
@@ -65,7 +65,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void aKeepAliveThatIsOnItsWayIsNotRunOver() {
+    void aKeepAliveInFlightPreventsExpiry() {
         lead(4, 0);
         renewed(7, 0, 0);
         clock.received(7, nanos(999));
@@ -78,7 +78,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void aNewLeaderGivesEveryLeaseItsTtlAgainAndOneElectionTimeout() {
+    void aNewLeaderResetsEveryTtlAndAddsAnElectionTimeout() {
         renewed(7, 3, 0);
         clock.load(LeaseInfo.newBuilder().setId(8).setTtlMillis(2 * TTL).build(), nanos(0));
         assertThat(due(5_000)).as("it does not lead").isEmpty();
@@ -94,7 +94,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void whoResignsSaysNothingMore() {
+    void aFormerLeaderExpiresNothing() {
         lead(4, 0);
         renewed(7, 0, 0);
         clock.resign();
@@ -106,20 +106,20 @@ class LeaseClockTest {
     }
 
     @Test
-    void whatIsDueIsSaidAgainOnlyAfterAnElectionTimeoutUntilItIsGone() {
+    void anExpiryIsRetriedAfterEachElectionTimeout() {
         lead(4, 0);
         renewed(7, 0, 0);
 
         assertThat(due(1_000)).containsExactly(7L);
-        assertThat(due(1_000 + TIMEOUT - 1)).as("it is on its way").isEmpty();
-        assertThat(due(1_000 + TIMEOUT)).as("it was lost").containsExactly(7L);
+        assertThat(due(1_000 + TIMEOUT - 1)).as("the expiry is in flight").isEmpty();
+        assertThat(due(1_000 + TIMEOUT)).as("the expiry was lost").containsExactly(7L);
         clock.applied(List.of(new LeaseChange.Ended(7)), nanos(1_400));
         assertThat(due(9_000)).isEmpty();
         assertThat(clock.nextDeadlineNanos()).isEmpty();
     }
 
     @Test
-    void oneThatEndsInSlicesIsDueAtOnceUntilItIsGone() {
+    void aPartlyDeletedLeaseStaysDue() {
         lead(4, 0);
         renewed(7, 0, 0);
         assertThat(due(1_000)).containsExactly(7L);
@@ -132,7 +132,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void oneThatWasEndingWhenTheNodeStartedIsDueWithTheFirstTerm() {
+    void aLeasePartlyDeletedAtStartupIsDueOnElection() {
         clock.load(LeaseInfo.newBuilder().setId(7).setTtlMillis(TTL).setEnding(true).build(), nanos(0));
         lead(4, 100);
 
@@ -150,7 +150,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void theLongestOverdueComeFirstAndTheirNumberIsBounded() {
+    void theMostOverdueLeasesComeFirstInALimitedBatch() {
         lead(4, 0);
         renewed(1, 0, 30);
         renewed(2, 0, 10);
@@ -162,7 +162,7 @@ class LeaseClockTest {
     }
 
     @Test
-    void aCopyOfTheStateBringsItsOwnLeases() {
+    void anInstalledSnapshotReplacesTheLeases() {
         lead(4, 0);
         renewed(7, 0, 0);
         clock.clear();

@@ -46,7 +46,7 @@ final class LeaseModel {
         return leases.containsKey(id) && uses.test(existing(id).getOwner());
     }
 
-    /** As they stand, with how much is attached to each. */
+    /** The current leases, with their attachment counts. */
     List<LeaseInfo> all() {
         return leases.keySet().stream().map(this::info).toList();
     }
@@ -97,7 +97,7 @@ final class LeaseModel {
         return last;
     }
 
-    /** To be asked of a lease from which something was taken. */
+    /** Call this after detaching a key or lock from the lease. */
     void endIfBare(long id) {
         if (id != 0 && leases.containsKey(id) && existing(id).getAnonymous() && info(id).getAttached() == 0) {
             leases.remove(id);

@@ -15,11 +15,11 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.simulation.InvariantViolation;
 
 /**
- * Leases in simulated runs: none ends before its TTL has passed since the last grant or keep-alive that a client was told of, by the
- * clock of the very machine that found it due; and only by an entry of the epoch whose leader did.
+ * Checks that no simulated lease expires early. The TTL counts from the last acknowledged grant or keep-alive, on the
+ * clock of the leader that expires it. The expiry entry must belong to that leader's epoch.
  */
 final class LeasesLast {
-    /** @param invoked when the client asked, by each machine's clock */
+    /** @param invoked the time of the request on each machine's clock */
     private record Kept(long index, long ttlMillis, List<Long> invoked) {}
 
     private record Judged(int replica, long nanos) {}
@@ -30,7 +30,7 @@ final class LeasesLast {
     private final Map<LeaseExpire, Judged> judged = new HashMap<>();
     private final List<Ended> ended = new ArrayList<>();
 
-    /** A leader found these due. */
+    /** Records that a leader found these leases expired. */
     void judged(LeaseExpire expire, long epoch, int replica, long nanos) {
         if (expire.getEpoch() != epoch) {
             throw new InvariantViolation("LeasesLast", "a leader of epoch " + epoch + " speaks for another: " + expire);
@@ -38,7 +38,7 @@ final class LeasesLast {
         judged.putIfAbsent(expire, new Judged(replica, nanos));
     }
 
-    /** @param invoked when the client asked, by each machine's clock */
+    /** @param invoked the time of the request on each machine's clock */
     void answered(long index, Result result, List<Long> invoked) {
         if (result.hasLease() && !result.getReplayed()) {
             LeaseInfo lease = result.getLease();
@@ -47,7 +47,7 @@ final class LeasesLast {
         }
     }
 
-    /** In the log's order. */
+    /** Must be called in log order. */
     void applied(Entry entry, Command command, Result result) {
         if (!command.hasLeaseExpire()) {
             return;

@@ -22,11 +22,11 @@ import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 
 /**
- * Random commands about things that exist at the moment: live leases, tokens in a queue, stored results, principals. Commands that
- * choose them blindly hardly ever meet a live lease in the middle of a transaction. A function of the seed and the model.
+ * Generates random commands that refer to existing leases, lock tokens, stored results and principals. Purely random
+ * commands would rarely hit them. The output depends only on the seed and the model.
  */
 final class LiveCommands {
-    /** Few, so that commands meet. */
+    /** Few keys, so that commands interact. */
     static final List<Bytes> KEYS = keys();
 
     private static final int MAX_OPERATIONS = 7;
@@ -66,7 +66,7 @@ final class LiveCommands {
     }
 
     private Command once(Command plain) {
-        // Now and then the key of an earlier, different command.
+        // Sometimes reuse the idempotency key of a different command.
         long key = isOneIn(10) ? random.nextLong(onceKeys + 1) : onceKeys++;
         Command once = TestLog.once("once-" + key, "digest-" + random.nextInt(3), plain);
         sentOnce.add(once);
@@ -97,7 +97,7 @@ final class LiveCommands {
         } else if (isOneIn(4)) {
             return TestLog.raise(random.nextInt(1, 4));
         }
-        // Each begins to remove history from the disk, so they are rare.
+        // Keep compactions rare, because each starts disk work.
         return isOneIn(4)
                 ? TestLog.compact(random.nextLong(model.compactRevision(), model.revision() + 2))
                 : TestLog.keepAlive(liveLease());
@@ -141,7 +141,7 @@ final class LiveCommands {
         return txn.addAllThen(operations()).addAllOtherwise(operations()).build();
     }
 
-    /** Mostly about different keys, as a transaction must be, and often about one lease. */
+    /** The operations mostly use distinct keys, as transactions require, and often share a lease. */
     private List<Operation> operations() {
         List<Operation> operations = new ArrayList<>();
         List<Bytes> left = new ArrayList<>(KEYS);
@@ -198,7 +198,7 @@ final class LiveCommands {
                 : KeyRange.newBuilder().setStart(key()).setPrefix(true).build();
     }
 
-    /** Of one key and what lies right behind it, so that it seldom meets another operation. */
+    /** A small range that starts at the key, so that it rarely overlaps another operation. */
     private static KeyRange narrow(ByteString key) {
         return KeyRange.newBuilder().setStart(key).setEnd(key.concat(ByteString.copyFrom(new byte[] {1}))).build();
     }
@@ -207,7 +207,7 @@ final class LiveCommands {
         return TestLog.string(pick(KEYS));
     }
 
-    /** Or, now and then, one that has ended. */
+    /** Occasionally returns a lease that has ended. */
     private long liveLease() {
         List<Long> ids = model.leases().ids();
         Optional<Long> live = ids.isEmpty() || isOneIn(30) ? Optional.empty() : Optional.of(pick(ids));

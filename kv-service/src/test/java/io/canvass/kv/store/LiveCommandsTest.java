@@ -19,7 +19,7 @@ class LiveCommandsTest {
     private Path folder;
 
     @Test
-    void commandsAboutLiveThingsGiveTheResultsOfTheModelAndTheSameStateOnAllReplicas() {
+    void randomCommandsMatchTheModelOnAllReplicas() {
         long left = Long.getLong("live.commands", QUICK);
         long seed = Long.getLong("live.seed", 1);
         long startNanos = System.nanoTime();

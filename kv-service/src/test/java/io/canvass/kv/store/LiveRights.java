@@ -33,7 +33,7 @@ final class LiveRights {
         if (principals.isEmpty() || random.nextInt(4) > 0) {
             return command;
         }
-        // Now and then from before the principal was changed.
+        // Sometimes use a revision from before the principal changed.
         long revision = model.auth().revision() - (random.nextInt(10) == 0 ? 3 : 0);
         return command.toBuilder()
                 .setAuthority(Authority.newBuilder().setPrincipal(pick(principals)).setAuthRevision(Math.max(revision, 0)))

@@ -12,11 +12,11 @@ import io.canvass.raft.core.EntryKind;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * One random log on two replicas: one answers callers, the other follows in batches of other sizes, with nobody waiting, and is
- * stopped, killed and replaced by a copy in between.
+ * Applies one random log to two replicas. The first returns results. The second uses other batch sizes, has no waiting
+ * callers, and is restarted, killed or replaced by a copy between batches.
  */
 final class LiveRun {
-    /** Flushed now and then, but not so often that the run waits for the disk. */
+    /** Causes occasional flushes without making the run wait for the disk. */
     private static final StoreLimits LIMITS = new StoreLimits(8 << 20, 4 << 20, 2 << 20);
 
     private static final int MAX_BATCH = 1000;
@@ -91,7 +91,6 @@ final class LiveRun {
         model.forgetCompacted();
     }
 
-    /** Small ones and large ones. */
     private int batchSize() {
         return random.nextInt(random.nextInt(MAX_BATCH) + 1) + 1;
     }

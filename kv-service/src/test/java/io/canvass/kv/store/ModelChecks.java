@@ -19,7 +19,7 @@ import io.canvass.raft.core.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Everything that can be read of a store, compared with a {@link StoreModel}. */
+/** Compares all readable state of a store with a {@link StoreModel}. */
 final class ModelChecks {
     private ModelChecks() {}
 
@@ -87,7 +87,7 @@ final class ModelChecks {
         return Optional.ofNullable(value).map(StoreModel::stored);
     }
 
-    /** In pages of one change each, so that revisions are split. */
+    /** Reads one change per page, so that revisions span pages. */
     private static void assertSameFeed(KvStore store, StoreModel model) {
         long first = Math.max(model.compactRevision(), 1);
         List<List<String>> seen = new ArrayList<>();
@@ -112,7 +112,7 @@ final class ModelChecks {
         }
         List<List<String>> expected = new ArrayList<>();
         for (long revision = first; revision <= model.revision(); revision++) {
-            // A raise of the revision leaves some that nothing was changed by.
+            // A revision bump creates revisions without changes.
             if (!model.changes(revision).isEmpty()) {
                 expected.add(model.changes(revision));
             }

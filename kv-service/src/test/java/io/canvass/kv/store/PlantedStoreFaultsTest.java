@@ -13,8 +13,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * That the judges of {@link ServiceRunsTest} can judge: each small change of the real store in {@code src/test/resources/planted} is
- * caught by the runs that its file names. The form of the files is told in the consensus module's folder of the same name.
+ * Verifies that the checks of {@link ServiceRunsTest} catch each injected fault in {@code src/test/resources/planted}.
+ * raft-module/src/test/resources/planted/README.md describes the file format.
  */
 class PlantedStoreFaultsTest {
     static List<Fault> faults() {
@@ -26,13 +26,13 @@ class PlantedStoreFaultsTest {
     void eachFaultIsCaughtByTheRunsThatItNames(Fault fault) {
         assertThat(fault.found()).isNotEmpty().allSatisfy((check, finding) -> {
             assertThat(finding).as(check + " on " + fault).isPresent();
-            // A promise that broke, and not a compile error or a mishap of the harness.
+            // It must be an invariant violation, not a compile error or a harness failure.
             assertThat(finding.orElseThrow()).as(check).containsPattern("seeds, [A-Z][A-Za-z]+: ");
         });
     }
 
     @Test
-    void theTableListsTheFaultsThatThereAre() throws IOException {
+    void theTableListsEveryFault() throws IOException {
         String text = Files.readString(Path.of("src/test/resources/planted-faults.md"));
         assertThat(faults()).isNotEmpty().allSatisfy(fault -> assertThat(text).contains("| " + fault.title() + " |"));
     }

@@ -22,7 +22,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
-/** Commands of every kind over few keys, leases and locks, so that they meet. */
+/** Generates commands of every kind. They share few keys, leases and locks, so that they interact. */
 final class RandomCommands {
     static final List<String> LOCKS = List.of("a", "b");
 

@@ -18,7 +18,7 @@ import net.jqwik.api.Arbitrary;
 import net.jqwik.api.Combinators;
 import net.jqwik.api.Tuple;
 
-/** Commands about rights, and other commands on behalf of those that have some. */
+/** Generates permission changes, and commands on behalf of principals. */
 final class RandomRights {
     private static final Arbitrary<String> ROLES = Arbitraries.of("r", "s");
     private static final Arbitrary<String> PRINCIPALS = Arbitraries.of("p", "q");
@@ -79,7 +79,7 @@ final class RandomRights {
                 });
     }
 
-    /** Some of the commands come from a principal, which may not exist, or not any more. */
+    /** Attributes some commands to a principal, which may not exist. */
     static Arbitrary<Command> onBehalf(Arbitrary<Command> commands) {
         return Combinators.combine(commands, Arbitraries.of("", "", "p", "q"), Arbitraries.longs().between(0, 12))
                 .as((command, who, revision) -> who.isEmpty()

@@ -11,7 +11,7 @@ import static io.canvass.kv.store.TestLog.delete;
 import static io.canvass.kv.store.TestLog.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The removal of history takes several writes. A deleted key must not come back between two of them, nor after a crash there. */
+/** Removing history takes several writes. A deleted key must not reappear between them, even after a crash. */
 class ReclaimedDeletionsTest extends StoreTest {
     private static final int KEYS = 1500;
 
@@ -20,7 +20,7 @@ class ReclaimedDeletionsTest extends StoreTest {
         List<Command> commands = new ArrayList<>();
         for (int key = 0; key < KEYS; key++) {
             commands.add(put("k" + key, "1"));
-            // An odd number of rows here and there, so that a write ends within a key.
+            // Give some keys an odd number of rows, so that a write ends in the middle of a key.
             if (key % 3 == 0) {
                 commands.add(put("k" + key, "2"));
             }

@@ -16,7 +16,7 @@ import static io.canvass.kv.store.TestLog.delete;
 import static io.canvass.kv.store.TestLog.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Removal in its steps: far behind, and while the compact revision goes on before it. */
+/** Stepwise removal of history, with a large backlog and an advancing compact revision. */
 class ReclaimerTest extends StoreTest {
     private static final int WRITES = 100_000;
     private static final int KEYS = 50;
@@ -61,9 +61,9 @@ class ReclaimerTest extends StoreTest {
         return rows;
     }
 
-    /** It was not so: nothing of a key went before the walk met the newest of its versions, and that one kept moving away. */
+    /** If removal waited for a key's newest version, a frequently written key would never be cleaned up. */
     @Test
-    void eachStepRemovesWhatItPassesAlsoWhereTheCompactRevisionMovesOn() throws RocksDBException {
+    void eachStepMakesProgressWhileTheCompactRevisionAdvances() throws RocksDBException {
         int before = versions();
         for (int steps = 1; steps <= 2; steps++) {
             assertThat(stepTo(70_000 + 10_000L * steps)).as("there is more").isTrue();
@@ -79,15 +79,15 @@ class ReclaimerTest extends StoreTest {
         assertThat(versions()).isBetween(before - 95_000, before - 95_000 + KEYS);
     }
 
-    /** Notes of earlier versions: removal was left off half way, and the older versions of a key may still be there. */
+    /** An earlier release's progress marker does not guarantee that a key's older versions were removed. */
     @Test
-    void whatAnEarlierVersionLeftHalfDoneIsDoneWhole() throws RocksDBException {
+    void aRemovalStartedByAnEarlierReleaseIsCompleted() throws RocksDBException {
         try (WriteBatch notes = new WriteBatch()) {
             leaveHalfDone(notes);
             database.write(notes);
         }
         while (stepTo(95_000)) {
-            // On to the end.
+            // Run all steps.
         }
         assertThat(versions()).isBetween(WRITES - 95_000, WRITES - 95_000 + KEYS);
         assertThat(database.reclaimBase(database.latest())).isEqualTo(95_000);

@@ -16,8 +16,8 @@ import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.proto.kv.v1.Txn;
 
 /**
- * What simulated clients ask for: transactions over two keys, counters, ranges, leases, locks; often with an idempotency key, and
- * often again. Drawn from the request's number and from what clients were told so far.
+ * Generates the simulated clients' commands: two-key transactions, counters, ranges, leases and locks. Many have an
+ * idempotency key and are retried. Each depends on the request number and on earlier results.
  */
 final class ServiceCommands {
     static final int KEYS = 6;
@@ -29,11 +29,11 @@ final class ServiceCommands {
     private static final long LOCK_MILLIS = 1200;
     private static final long WAITED_MILLIS = 400;
 
-    /** Commands with an idempotency key that were asked for lately, answered or not. */
+    /** Recent commands with an idempotency key, whether or not they got a response. */
     private final List<Command> repeatable = new ArrayList<>();
     private final List<Long> leases = new ArrayList<>();
     private final List<Release> tokens = new ArrayList<>();
-    /** By key: the modification revision that somebody was told last. */
+    /** The last modification revision returned for each key. */
     private final Map<String, Long> revisions = new HashMap<>();
 
     private record Release(String lock, long token) {}
@@ -91,7 +91,7 @@ final class ServiceCommands {
         return "k" + random.nextInt(KEYS);
     }
 
-    /** Writes two keys if the first is as it was told; else reads both. */
+    /** Writes both keys if the first is unchanged, otherwise reads both. */
     private Command transfer(String one, String other, String value) {
         Txn.Builder txn = Txn.newBuilder()
                 .addCompare(Compare.newBuilder()
@@ -141,7 +141,7 @@ final class ServiceCommands {
                 waits);
     }
 
-    // ---- what they learn
+    // ---- results
 
     void told(Command command, Result result) {
         if (result.hasLease()) {

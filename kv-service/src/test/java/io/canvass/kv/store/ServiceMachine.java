@@ -21,14 +21,13 @@ import io.canvass.raft.simulation.Machine;
 import io.canvass.raft.simulation.Workload;
 
 /**
- * The whole of the store as the simulator sees it, with the leader's side: {@link KvStore} on a database of its own for each
- * life of a replica, {@link LeaseClock} by that replica's clock, and compaction of history by the leader.
+ * Adapts the whole store to the simulator: a {@link KvStore} with a new database for each start, a {@link LeaseClock}
+ * on the replica's clock, and history compaction on the leader.
  */
 final class ServiceMachine implements Machine {
     /** How often a leader looks for leases that are due. */
     static final long TICK_NANOS = 200_000_000;
 
-    /** T of all simulated runs. */
     static final long ELECTION_TIMEOUT_NANOS = 1_000_000_000;
 
     private static final int DUE_AT_ONCE = 3;
@@ -38,7 +37,7 @@ final class ServiceMachine implements Machine {
     private final KvStore store;
     private final Path copies;
     private final LeaseClock clock = new LeaseClock();
-    /** From when on each lease has its TTL, at the earliest. */
+    /** The earliest time from which each lease's TTL counts. */
     private final Map<Long, Long> begun = new HashMap<>();
     private boolean leading;
     private long leadsSince;
@@ -61,7 +60,7 @@ final class ServiceMachine implements Machine {
         });
     }
 
-    /** @param parent where the databases are made */
+    /** @param parent the directory for the databases */
     static Kind in(Path parent) {
         return new Kind() {
             @Override
@@ -76,12 +75,12 @@ final class ServiceMachine implements Machine {
 
             @Override
             public Bytes write(String key, String value) {
-                throw new UnsupportedOperationException("Its clients do more: " + ServiceWorkload.class);
+                throw new UnsupportedOperationException("Use " + ServiceWorkload.class);
             }
 
             @Override
             public Bytes compareAndSet(String key, Seen expected, String value) {
-                throw new UnsupportedOperationException("Its clients do more: " + ServiceWorkload.class);
+                throw new UnsupportedOperationException("Use " + ServiceWorkload.class);
             }
 
             @Override
@@ -104,7 +103,9 @@ final class ServiceMachine implements Machine {
         return store.queries();
     }
 
-    /** A lease that should have ended by the clock of this leader, long ago, though no faults strike; in words. */
+    /**
+     * Describes a lease that is long overdue on this leader's clock, if any. Meaningful only while no fault is active.
+     */
     Optional<String> overdue(long slackNanos) {
         if (!leading) {
             return Optional.empty();
@@ -139,7 +140,7 @@ final class ServiceMachine implements Machine {
         return apply(entries);
     }
 
-    /** Now and then by way of a real copy of all files, as a snapshot takes it. */
+    /** Sometimes restores through a real file copy, as a snapshot does. */
     @Override
     public void restored(long nowNanos) {
         now = nowNanos;
@@ -177,7 +178,7 @@ final class ServiceMachine implements Machine {
         if (asked.hasLeaseKeepAlive()) {
             long lease = asked.getLeaseKeepAlive().getLease();
             clock.received(lease, nowNanos);
-            // Counts from here, also if its entry is lost with a proposal that nobody took.
+            // The TTL restarts now, even if the proposal is lost.
             begun.computeIfPresent(lease, (id, from) -> Math.max(from, nowNanos));
         }
     }
@@ -204,7 +205,7 @@ final class ServiceMachine implements Machine {
 
     @Override
     public Optional<Seen> get(String key) {
-        throw new UnsupportedOperationException("Its clients do more: " + ServiceWorkload.class);
+        throw new UnsupportedOperationException("Use " + ServiceWorkload.class);
     }
 
     @Override

@@ -8,16 +8,16 @@ import java.util.function.Function;
 
 import io.canvass.raft.simulation.MachineRuns;
 
-/** Runs of {@link ServiceRunsTest}, one after the other, until a promise breaks. */
+/** Runs the simulations of {@link ServiceRunsTest} until an invariant fails. */
 public final class ServiceRuns implements Function<List<String>, List<String>> {
-    /** @param arguments how many seeds, and the first of them if not 1 */
+    /** @param arguments the number of seeds, and optionally the first seed (default 1) */
     public static void main(String[] arguments) {
         List<String> said = new ServiceRuns().apply(List.of(arguments));
         said.forEach(System.out::println);
         System.exit(said.getFirst().equals("caught") ? 1 : 0);
     }
 
-    /** @return caught or missed, and in words which promise broke, or what was run */
+    /** Returns "caught" with the violation, or "missed" with a summary of the runs. */
     @Override
     public List<String> apply(List<String> arguments) {
         long seeds = Long.parseLong(arguments.getFirst());

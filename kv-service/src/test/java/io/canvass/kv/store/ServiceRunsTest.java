@@ -9,9 +9,9 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Transactions, counters, idempotency keys, leases, locks, watches and compaction through elections, crashes, wrong clocks and
- * snapshots: the real store and the leader's real clock in the simulator. {@code -Dsimulation.seeds=N} runs more, {@code
- * -Dsimulation.first=N} others.
+ * Simulates transactions, counters, idempotency keys, leases, locks, watches and compaction on the real store, under
+ * elections, crashes, clock errors and snapshots. {@code -Dsimulation.seeds=N} sets the number of runs, and
+ * {@code -Dsimulation.first=N} the first seed.
  */
 class ServiceRunsTest {
     private static final long SEEDS = 15;
@@ -20,7 +20,7 @@ class ServiceRunsTest {
     Path directory;
 
     @Test
-    void whatClientsAreToldHasOneExplanation() {
+    void allClientResultsAreLinearizable() {
         long first = Long.getLong("simulation.first", 1);
         long seeds = Long.getLong("simulation.seeds", SEEDS);
         long commands = MachineRuns.run(first, seeds, ServiceMachine.in(directory));

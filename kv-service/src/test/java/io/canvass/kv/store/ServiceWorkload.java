@@ -21,19 +21,18 @@ import io.canvass.raft.simulation.Machine;
 import io.canvass.raft.simulation.Workload;
 
 /**
- * Clients of the whole store in the simulator, and their judge. Transactions touch several keys, so the one object that is judged is
- * the store itself. The log's order is the witness: the simulator sees to it that it agrees with real time, and here each result,
- * each read and each feed has to be what {@link StoreModel} makes of that order. Whatever has such a witness is linearizable, so nothing
- * has to be searched for.
+ * Simulated clients of the whole store, and the checks on their results. Transactions span keys, so the store is
+ * checked as one object. The simulator verifies that log order agrees with real time. This class verifies that every
+ * result, read and feed matches {@link StoreModel} in log order. Together, these prove linearizability without a
+ * search.
  */
 final class ServiceWorkload implements Workload {
-    /** A read, and what was answered. */
     private record Read(long applied, List<StoredValue> items) {}
 
     private final World world;
     private final ServiceCommands commands = new ServiceCommands();
     private final Map<Long, List<Long>> asked = new HashMap<>();
-    /** What was applied, by index, on whatever replica it was first. */
+    /** The applied entries by index, from whichever replica applied each first. */
     private final TreeMap<Long, Entry> log = new TreeMap<>();
     private final TreeMap<Long, Result> results = new TreeMap<>();
     private final List<Read> reads = new ArrayList<>();
@@ -54,7 +53,7 @@ final class ServiceWorkload implements Workload {
 
     @Override
     public void read(long request) {
-        // What it reads is all there is.
+        // The read already covers all keys.
     }
 
     @Override
@@ -125,7 +124,7 @@ final class ServiceWorkload implements Workload {
         machines.remove(replica);
     }
 
-    // ---- judging
+    // ---- checks
 
     @Override
     public void requireKept() {
@@ -138,10 +137,10 @@ final class ServiceWorkload implements Workload {
         requireModelled();
     }
 
-    /** What was said when an idempotency key was met for the first time. */
+    /** The first result for an idempotency key. */
     private record First(ByteString digest, Result result) {}
 
-    /** A command with an idempotency key took effect once, however often it was sent; and all were told the same. */
+    /** Checks that each idempotent command took effect once, and that all retries got the same result. */
     private void requireAtMostOnce() {
         Map<ByteString, First> first = new HashMap<>();
         Map<ByteString, Long> sums = new HashMap<>();
@@ -176,7 +175,7 @@ final class ServiceWorkload implements Workload {
                 : result.getRefused().getReason() == Refused.Reason.IDEMPOTENCY_KEY_REUSED;
     }
 
-    /** Everything that anybody was told is what the log makes of it. */
+    /** Checks every result against a replay of the log on the model. */
     private void requireModelled() {
         StoreModel model = new StoreModel();
         Map<Long, List<Read>> readsAt = new HashMap<>();

@@ -38,7 +38,7 @@ class StateCopiesTest {
     }
 
     @Test
-    void aCopySaysHowFarItIsAndIsSound() {
+    void aCopyReportsItsPositionAndPassesVerification() {
         Path copy = copyOfAFewKeys();
         StoreState state = StateCopies.state(copy);
         assertThat(state.revision()).isEqualTo(4);
@@ -62,11 +62,11 @@ class StateCopiesTest {
                 .hasMessageContaining("exists already");
     }
 
-    /** Rows that no store writes, each in a copy whose tables are sound. */
+    /** Each copy has valid checksums, but contains a row that the store would never write. */
     @ParameterizedTest
     @ValueSource(strings = {"a key without its value", "a key of the future", "a key too few", "half a row", "a"
             + " change of the future"})
-    void whatDoesNotFitTogetherIsFound(String damage) throws Exception {
+    void inconsistentRowsAreDetected(String damage) throws Exception {
         Path copy = copyOfAFewKeys();
         try (Tuning tuning = new Tuning(SMALL);
                 Database database = Database.open(copy, tuning);
@@ -95,7 +95,7 @@ class StateCopiesTest {
     }
 
     @Test
-    void aDirectoryThatIsNoCopyOrAStoreInUseIsRefused() throws Exception {
+    void anUnrelatedDirectoryOrAnOpenStoreIsRefused() throws Exception {
         Path empty = Files.createDirectory(directory.resolve("empty"));
         assertThatThrownBy(() -> StateCopies.check(empty)).isInstanceOf(StoreException.class);
         assertThatThrownBy(() -> StateCopies.look(directory.resolve("absent"))).hasMessageContaining("no state store");
@@ -107,7 +107,7 @@ class StateCopiesTest {
     }
 
     @Test
-    void aRaiseMovesTheRevisionAndNothingElse() {
+    void aRevisionBumpChangesOnlyTheRevision() {
         try (KvStore store = KvStore.open(directory.resolve("store"), SMALL)) {
             TestLog.applyAll(store, List.of(TestLog.put("a", "1"), TestLog.put("b", "2")));
             long hash = store.stateHash();
@@ -125,7 +125,7 @@ class StateCopiesTest {
     }
 
     @Test
-    void aRaiseOutOfBoundsIsNoCommand() {
+    void aRevisionBumpOutOfRangeIsRefused() {
         for (long by : new long[] {0, -1, Commands.MAX_REVISION_RAISE + 1}) {
             assertThatThrownBy(() -> Commands.parse(Bytes.wrap(raise(by).toByteArray())))
                     .isInstanceOf(IllegalArgumentException.class);

@@ -15,11 +15,11 @@ import org.rocksdb.RocksIterator;
 
 import static org.awaitility.Awaitility.await;
 
-/** Looks at what stands on the disk, and copies it as a crash would leave it. */
+/** Inspects a store's files, and copies them as a crash would leave them. */
 final class StoreFiles {
     private StoreFiles() {}
 
-    /** Waits until what is compacted is gone from the disk: only then have two stores the same rows. */
+    /** Waits until compacted history is removed from disk. Only then can the rows of two stores be compared. */
     static void awaitReclaimed(KvStore store) {
         await("compacted history is removed")
                 .atMost(Duration.ofSeconds(30))
@@ -68,7 +68,7 @@ final class StoreFiles {
         return target;
     }
 
-    /** Names relative to the directory, but for RocksDB's own logs, which even a look leaves behind. */
+    /** Relative file names, without RocksDB's info logs, which even a read-only open creates. */
     static List<String> names(Path directory) {
         return walk(directory).stream()
                 .filter(path -> !path.getFileName().toString().startsWith("LOG"))

@@ -23,7 +23,7 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.simulation.Machine;
 
-/** The store as the simulator sees it: the real commands, on a database of its own for each life of a replica. */
+/** Adapts the real store to the simulator, with a new database for each start of a replica. */
 final class StoreMachine implements Machine {
     private final KvStore store;
 
@@ -31,7 +31,7 @@ final class StoreMachine implements Machine {
         this.store = store;
     }
 
-    /** @param parent where the databases are made */
+    /** @param parent the directory for the databases */
     static Kind in(Path parent) {
         return new Kind() {
             @Override
@@ -55,7 +55,7 @@ final class StoreMachine implements Machine {
         };
     }
 
-    /** The same write in as many ways as there are; each value is written once only. */
+    /** Expresses a write as one of several equivalent commands. Each value is unique. */
     private static Command writing(String key, String value) {
         Command put = TestLog.put(key, value);
         Command inTransaction = Command.newBuilder()
@@ -107,7 +107,7 @@ final class StoreMachine implements Machine {
 
     private static Answer answer(Result result) {
         if (result.hasRefused()) {
-            throw new AssertionError("No command of this is refused: " + result);
+            throw new AssertionError("Unexpected refusal: " + result);
         }
         if (result.hasPreconditionFailed()) {
             PreconditionFailed failed = result.getPreconditionFailed();

@@ -38,8 +38,8 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.RaftConfig;
 
 /**
- * What the store has to do, as plainly as it can be said: sorted maps in memory, and a copy of all keys for each
- * revision. Refusals carry no detail.
+ * A simple reference model of the store: sorted maps in memory, with a copy of all keys for each revision. Refusals
+ * have no detail text.
  */
 final class StoreModel {
     static final Comparator<ByteString> ORDER =
@@ -48,14 +48,14 @@ final class StoreModel {
     private static final TreeMap<ByteString, KeyValue> NONE = new TreeMap<>(ORDER);
 
     private final TreeMap<ByteString, KeyValue> items = new TreeMap<>(ORDER);
-    /** By revision: the keys as they were after it, and what it changed. */
+    /** For each revision, the resulting keys and the changes. */
     private final List<TreeMap<ByteString, KeyValue>> states = new ArrayList<>();
 
     private final List<List<String>> changes = new ArrayList<>();
     private final Map<ByteString, Receipt> receipts = new HashMap<>();
     private final LeaseModel leases = new LeaseModel(this);
     private final AuthModel auth = new AuthModel();
-    /** Leases from which the command took a key: an anonymous one ends with the command that leaves it bare. */
+    /** Leases that lost a key in this command. An anonymous lease ends if it is empty when the command finishes. */
     private final Set<Long> loosened = new HashSet<>();
     private List<String> open = new ArrayList<>();
     private long compactRevision;
@@ -86,7 +86,7 @@ final class StoreModel {
         return auth;
     }
 
-    /** The changes of one revision, as words. */
+    /** The changes of one revision, as text. */
     List<String> changes(long revision) {
         return changes.get((int) revision);
     }
@@ -114,7 +114,7 @@ final class StoreModel {
 
     Result apply(Entry entry) {
         Command command = Commands.parse(entry.data());
-        // Time begins with the first command that a store of format 1 has no rows for.
+        // Log time is tracked from the first command that needs a format newer than 1.
         hasTime = hasTime || Commands.requiredVersion(command) >= RaftConfig.TRANSACTIONS_VERSION;
         timeMillis = hasTime ? Math.max(timeMillis, entry.timestampMillis()) : 0;
         Optional<Refused> problem = Validity.problem(command);
@@ -181,7 +181,7 @@ final class StoreModel {
         return Result.newBuilder();
     }
 
-    /** The revision of changes that the command makes that is being applied. */
+    /** The revision of the current command's changes. */
     long next() {
         return states.size();
     }
@@ -287,7 +287,7 @@ final class StoreModel {
         return Result.newBuilder().setCompacted(Compacted.newBuilder().setCompactRevision(compactRevision));
     }
 
-    /** For a long run that asks for nothing that was compacted. */
+    /** Saves memory in long runs that never read compacted history. */
     void forgetCompacted() {
         for (; forgotten < compactRevision; forgotten++) {
             states.set((int) forgotten, NONE);
@@ -357,7 +357,7 @@ final class StoreModel {
         KeyValue item = items.getOrDefault(compare.getKey(), KeyValue.getDefaultInstance());
         boolean exists = items.containsKey(compare.getKey());
         int order = switch (compare.getTargetCase()) {
-            // What does not exist is neither equal nor less nor greater.
+            // A missing key is neither equal to, less than nor greater than any value.
             case VALUE -> exists ? Integer.signum(ORDER.compare(item.getValue(), compare.getValue())) : 2;
             case VERSION -> Long.compare(item.getVersion(), compare.getVersion());
             case MOD_REVISION -> Long.compare(item.getModRevision(), compare.getModRevision());

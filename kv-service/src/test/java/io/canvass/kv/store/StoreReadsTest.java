@@ -17,7 +17,7 @@ class StoreReadsTest {
     private final StoreReads reads = new StoreReads();
 
     @Test
-    void aReadBeyondTheLimitIsRefusedAndOthersEndAsUsual() throws InterruptedException {
+    void aReadOverTheLimitIsRefusedWithoutAffectingOthers() throws InterruptedException {
         CountDownLatch disk = new CountDownLatch(1);
         CountDownLatch begun = new CountDownLatch(StoreReads.MAX_READS);
         try (ExecutorService requests = Executors.newVirtualThreadPerTaskExecutor()) {

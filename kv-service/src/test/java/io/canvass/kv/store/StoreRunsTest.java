@@ -9,8 +9,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The store in the simulator: the real commands through elections, crashes and lost disks, its hash compared between replicas, what
- * clients were told judged. {@code -Dsimulation.seeds=N} runs more, {@code -Dsimulation.first=N} others.
+ * Simulates the real store under elections, crashes and lost disks, and checks state hashes and client results.
+ * {@code -Dsimulation.seeds=N} sets the number of runs, and {@code -Dsimulation.first=N} the first seed.
  */
 class StoreRunsTest {
     private static final long SEEDS = 15;
@@ -19,7 +19,7 @@ class StoreRunsTest {
     Path directory;
 
     @Test
-    void replicasAgreeAndClientsAreToldTheTruth() {
+    void replicasAgreeAndClientsGetCorrectResults() {
         long first = Long.getLong("simulation.first", 1);
         long seeds = Long.getLong("simulation.seeds", SEEDS);
         long commands = MachineRuns.run(first, seeds, StoreMachine.in(directory));

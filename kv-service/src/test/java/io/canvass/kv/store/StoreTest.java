@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A store for one test, and short words for what tests do with it. */
+/** Provides a fresh store for each test, and helper methods. */
 abstract class StoreTest {
     @TempDir
     Path directory;
@@ -34,14 +34,14 @@ abstract class StoreTest {
         return TestLog.apply(store, command);
     }
 
-    /** What a process leaves that is killed right after everything was flushed. */
+    /** Simulates a kill immediately after a flush. */
     void crashAndRestart() {
         store.flush();
         store.closeWithoutFlush();
         open();
     }
 
-    /** Replaces the state by a copy of itself, as a follower does that was far behind. */
+    /** Installs a copy of the store's own state, like a follower that receives a snapshot. */
     void installItsOwnCopy() {
         Path copy = directory.resolve("copy-" + store.state().appliedIndex());
         store.checkpoint(copy);
@@ -54,7 +54,7 @@ abstract class StoreTest {
         assertThat(result.hasRefused()).as("%s", result).isTrue();
         assertThat(result.getRefused().getDetail()).isNotBlank();
         assertThat(store.state())
-                .as("a refused command changes nothing but how far the store is")
+                .as("a refused command changes only the applied position")
                 .isEqualTo(new StoreState(
                         before.appliedIndex() + 1, before.appliedEpoch() == 0 ? TestLog.EPOCH : before.appliedEpoch(),
                         before.revision(), before.compactRevision(), before.keyCount(), before.stateHash()));
@@ -65,7 +65,7 @@ abstract class StoreTest {
         return refusal(command).getReason();
     }
 
-    /** The value of a key, or what says that there is none. */
+    /** The key's value, or a placeholder if it is missing. */
     String value(String key) {
         return store.get(Bytes.ofUtf8(key)).value().map(found -> found.value().toUtf8()).orElse("(none)");
     }

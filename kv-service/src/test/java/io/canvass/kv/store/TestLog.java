@@ -29,12 +29,12 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 
-/** Makes commands, and the entries that carry them; feeds a store with its next entries. */
+/** Builds commands and log entries, and applies them to a store. */
 final class TestLog {
     static final long EPOCH = 3;
     static final long TIMESTAMP_MILLIS = 1_700_000_000_000L;
 
-    /** Small enough that a few thousand entries are flushed in between. */
+    /** Small enough that a few thousand entries cause a flush. */
     static final StoreLimits SMALL = new StoreLimits(1 << 20, 64 << 10, 1 << 20);
 
     private TestLog() {}
@@ -43,7 +43,7 @@ final class TestLog {
         return entry(index, EntryKind.COMMAND, command.toByteArray());
     }
 
-    /** An entry that the leader made so many milliseconds after the others. */
+    /** An entry whose timestamp is {@code millis} later than the default. */
     static Entry later(long index, long millis, Command command) {
         return new Entry(
                 index, EPOCH, EntryKind.COMMAND, TIMESTAMP_MILLIS + millis, Bytes.wrap(command.toByteArray()));
@@ -66,7 +66,7 @@ final class TestLog {
         return store.apply(List.of(entry(store.state().appliedIndex() + 1, command))).getFirst();
     }
 
-    /** Applies one command as the next entry, made so many milliseconds after the others. */
+    /** Like {@link #apply}, with a timestamp that is {@code millis} later. */
     static Result applyLater(KvStore store, long millis, Command command) {
         return store.apply(List.of(later(store.state().appliedIndex() + 1, millis, command))).getFirst();
     }
@@ -220,7 +220,7 @@ final class TestLog {
         return Revisions.newBuilder().addAllModRevision(List.of(revisions)).build();
     }
 
-    /** Keys made of such numbers sort in the order that counts: 00 before 01 before ff. */
+    /** Takes unsigned byte values. */
     static Bytes bytes(int... bytes) {
         byte[] array = new byte[bytes.length];
         for (int i = 0; i < bytes.length; i++) {
@@ -237,7 +237,7 @@ final class TestLog {
         return HexFormat.of().formatHex(bytes.toByteArray());
     }
 
-    /** Without the sentences for people: what is compared with a model. */
+    /** Strips the detail texts, for comparison with a model. */
     static Result plain(Result result) {
         return result.hasRefused()
                 ? result.toBuilder()

@@ -12,16 +12,16 @@ import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.simulation.InvariantViolation;
 
 /**
- * Locks in simulated runs: tokens of a lock rise strictly from holder to holder, and a resource that takes no lower token than it has
- * seen never takes those of two owners as one. Only answers are looked at, not how the store keeps its queues.
+ * Checks simulated locks: fencing tokens strictly increase from holder to holder, and two owners never share one. It
+ * inspects only results, not the store's queues.
  */
 final class TokensRise {
     private final Map<ByteString, Ticket> holders = new HashMap<>();
-    /** What a resource remembers: by lock, the highest token shown to it, and whose it was. */
+    /** For each lock, the highest token that the resource has seen, and its owner. */
     private final Map<ByteString, Ticket> shown = new HashMap<>();
     private final Set<String> gone = new HashSet<>();
 
-    /** In the log's order. */
+    /** Must be called in log order. */
     void applied(Command command, Result result) {
         if (result.getReplayed()) {
             return;
@@ -69,7 +69,7 @@ final class TokensRise {
         }
     }
 
-    /** A client believes that it holds the lock, and shows its token to the resource at once. */
+    /** A client that acquires the lock immediately presents its token to the resource. */
     void told(Command command, Result result) {
         if (!result.hasLockTaken()) {
             return;

@@ -15,7 +15,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What replaces the certificate of a running node, for its peers and for clients. */
+/** Certificate reloads on a running node, for peers and for clients. */
 @ExtendWith(OutputCaptureExtension.class)
 class CheckedBundlesTest {
     private static final Duration OVER = Duration.ofHours(-1);
@@ -41,39 +41,39 @@ class CheckedBundlesTest {
     }
 
     @Test
-    void aValidOneIsTaken() {
+    void aValidCertificateIsAccepted() {
         assertThat(isTaken(bundle(ours.issue("kv-1"), ours), bundle(ours.issue("kv-1"), ours))).isTrue();
     }
 
     @Test
-    void oneThatIsOverDoesNotReplaceAValidOne(CapturedOutput output) {
+    void anExpiredCertificateDoesNotReplaceAValidOne(CapturedOutput output) {
         SslBundle over = bundle(ours.issue(OVER, "kv-1"), ours);
         assertThat(isTaken(bundle(ours.issue("kv-1"), ours), over)).isFalse();
-        assertThat(output).contains("The bundle http was changed, and its certificate (CN=node) ended ")
-                .contains("The bundle peers was changed, and its certificate (CN=node) ended ");
+        assertThat(output).contains("The bundle http was changed, but its certificate (CN=node) expired at ")
+                .contains("The bundle peers was changed, but its certificate (CN=node) expired at ");
     }
 
     @Test
-    void anyTakesThePlaceOfOneThatIsOver() {
+    void anyCertificateReplacesAnExpiredOne() {
         SslBundle over = bundle(ours.issue(OVER, "kv-1"), ours);
         assertThat(isTaken(over, bundle(ours.issue(OVER, "kv-1"), ours))).isTrue();
     }
 
     @Test
-    void oneThatItsOwnTrustStoreDoesNotKnowIsNotTaken(CapturedOutput output) {
+    void anUntrustedCertificateIsRefused(CapturedOutput output) {
         assertThat(isTaken(bundle(ours.issue("kv-1"), ours), bundle(foreign.issue("kv-1"), ours))).isFalse();
-        assertThat(output).contains("The bundle peers was changed, and its certificate (CN=node, issued by CN=foreign) is of no CA");
+        assertThat(output).contains("The bundle peers was changed, but its certificate (CN=node, issued by CN=foreign) is not signed by a CA");
     }
 
-    /** As when the authority itself is replaced. */
+    /** This happens during a CA rotation. */
     @Test
-    void oneThatComesWithItsAuthorityIsTaken() {
+    void aCertificateReloadedWithItsCaIsAccepted() {
         assertThat(isTaken(bundle(ours.issue("kv-1"), ours), bundle(foreign.issue("kv-1"), foreign))).isTrue();
     }
 
-    /** Nothing says which authorities clients trust. */
+    /** The node cannot know which CAs its clients trust. */
     @Test
-    void withoutATrustStoreOrWithThatOfClientsTheAuthorityIsFree() {
+    void anyIssuerIsAcceptedIfTheTrustStoreIsAbsentOrOnlyForClients() {
         assertThat(isTaken(bundle(ours.issue("kv-1"), null), bundle(foreign.issue("kv-1"), null))).isTrue();
         TestAuthority clients = new TestAuthority("clients");
         assertThat(isTaken(bundle(ours.issue("kv-1"), clients), bundle(foreign.issue("kv-1"), clients))).isTrue();

@@ -52,43 +52,43 @@ class PeerBundleTest {
     private void assertRefused(String... words) {
         assertThatThrownBy(this::open)
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessageContainingAll("kv.peer.tls.bundle is \"peers\"", "the node was not started")
+                .hasMessageContainingAll("kv.peer.tls.bundle is \"peers\"", "The node was not started")
                 .hasMessageContainingAll(words);
     }
 
     @Test
-    void aBundleWithTheNodesCertificateAndItsPeersAuthorityWillDo() {
+    void aBundleWithTheNodesCertificateAndThePeerCaIsAccepted() {
         bundles.registerBundle("peers", bundle(authority.issue("kv-1")));
         assertThat(open()).isNotNull();
     }
 
     @Test
-    void aBundleThatIsNotThereIsRefused() {
+    void aMissingBundleIsRefused() {
         assertRefused("there is no such bundle");
     }
 
     @Test
     void theCertificateOfAnotherNodeIsRefused() {
         bundles.registerBundle("peers", bundle(authority.issue("kv-2")));
-        assertRefused("names kv-2 by the form dns:{id}", "this node is kv-1");
+        assertRefused("names kv-2 under the pattern dns:{id}", "this node is kv-1");
     }
 
     @Test
     void aKeyOfAnotherCertificateIsRefused() {
         bundles.registerBundle("peers", bundle(authority.issue("kv-1").certificatePem(), authority.issue("kv-1").keyPem(), authority));
-        assertRefused("its private key is not the one of its certificate");
+        assertRefused("its private key does not match its certificate");
     }
 
-    /** Otherwise whoever has a certificate of any public CA would be a peer. */
+    /** Otherwise a certificate from any public CA would be accepted as a peer. */
     @Test
-    void aBundleThatSaysNotWhomToTrustIsRefused() {
+    void aBundleWithoutATrustStoreIsRefused() {
         Issued own = authority.issue("kv-1");
         bundles.registerBundle("peers", bundle(own.certificatePem(), own.keyPem()));
         assertRefused("it has no trust store");
     }
 
     @Test
-    void aFormThatIsNoneIsRefused() {
+    void anInvalidIdentityPatternIsRefused() {
         bundles.registerBundle("peers", bundle(authority.issue("kv-1")));
         assertThatThrownBy(() -> open("cn:{id}"))
                 .isInstanceOf(InvalidSettingException.class)
@@ -96,17 +96,17 @@ class PeerBundleTest {
     }
 
     @Test
-    void aReloadThatWillNotDoChangesNothingAndSaysSo(CapturedOutput output) {
+    void anInvalidReloadIsLoggedAndIgnored(CapturedOutput output) {
         bundles.registerBundle("peers", bundle(authority.issue("kv-1")));
         open();
         bundles.updateBundle("peers", bundle(authority.issue("kv-2")));
-        assertThat(output).contains("The bundle peers was changed, and its certificate (CN=node) names kv-2", "goes on with what it was");
+        assertThat(output).contains("The bundle peers was changed, but its certificate (CN=node) names kv-2", "stays in use");
         bundles.updateBundle("peers", bundle(authority.issue("kv-1")));
-        assertThat(output.toString()).containsOnlyOnce("was changed, and");
+        assertThat(output.toString()).containsOnlyOnce("was changed, but");
     }
 
     @Test
-    void whatIsLeftIsMeasuredAndSaidAtThirtyAndSevenDaysOnceEach(CapturedOutput output) {
+    void expiryIsMeasuredAndLoggedOnceAtThirtyAndSevenDays(CapturedOutput output) {
         bundles.registerBundle("peers", bundle(authority.issue(LONG, "kv-1")));
         Instant begun = Instant.now();
         Clock[] now = {Clock.fixed(begun, ZoneOffset.UTC)};
@@ -116,7 +116,7 @@ class PeerBundleTest {
             watch.bindTo(registry);
             assertThat(registry.get("kv.tls.certificate.expiry").tag("bundle", "peers").gauge().value()).isCloseTo(90, within(0.1));
             watch.look();
-            assertThat(output.toString()).doesNotContain("The certificate of the bundle");
+            assertThat(output.toString()).doesNotContain("The certificate in bundle");
 
             now[0] = Clock.fixed(begun.plus(Duration.ofDays(61)), ZoneOffset.UTC);
             watch.look();
@@ -128,7 +128,7 @@ class PeerBundleTest {
             assertThat(output.toString()).containsOnlyOnce("in 4 days");
             now[0] = Clock.fixed(begun.plus(Duration.ofDays(91)), ZoneOffset.UTC);
             watch.look();
-            assertThat(output.toString()).containsOnlyOnce("new connections with it fail");
+            assertThat(output.toString()).containsOnlyOnce("new connections fail");
             assertThat(watch.daysLeft("peers")).isCloseTo(-1, within(0.1));
 
             bundles.updateBundle("peers", bundle(authority.issue(LONG.multipliedBy(3), "kv-1")));
@@ -136,7 +136,6 @@ class PeerBundleTest {
         }
     }
 
-    /** Shows whatever the test set last. */
     private static final class TestClock extends Clock {
         private final Clock[] now;
 

@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What is given to show to nodes: where it is no good, nobody is asked, and nothing of a secret is printed. */
+/** With invalid credential options, kvctl sends no request and prints no secret. */
 class AccessTest {
     private static final String SECRET = "cvt_ci.dnZw1IjDVLfzd3iMw29VGePTwA5Mle_VsJe-7RCcV8A";
 
@@ -51,39 +51,39 @@ class AccessTest {
     }
 
     private void assertWrongUsage(String words) {
-        assertThat(err.toString()).contains(words, "Nothing was asked.").doesNotContain(SECRET).doesNotContain("\tat ");
+        assertThat(err.toString()).contains(words, "No request was sent.").doesNotContain(SECRET).doesNotContain("\tat ");
         assertThat(out.toString()).isEmpty();
         assertThat(node.asked()).isEmpty();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"", "\n", SECRET + "\n" + SECRET, SECRET + " " + SECRET, SECRET + "\u00e4"})
-    void aFileThatDoesNotHoldOneTokenIsWrongUsage(String text) throws IOException {
+    void aMalformedTokenFileIsAUsageError(String text) throws IOException {
         assertThat(run("--token-file", file(text))).isEqualTo(ExitStatus.USAGE);
-        assertWrongUsage("does not hold a token in its only line");
+        assertWrongUsage("must contain one token on a single line");
     }
 
     @Test
-    void aFileThatIsNotThereIsWrongUsage() {
+    void aMissingFileIsAUsageError() {
         assertThat(run("--token-file", folder.resolve("none").toString())).isEqualTo(ExitStatus.USAGE);
         assertWrongUsage("cannot be read");
     }
 
     @Test
-    void anAuthorityThatIsNoCertificateIsWrongUsage() throws IOException {
+    void anInvalidCaFileIsAUsageError() throws IOException {
         assertThat(run("--ca", file(SECRET))).isEqualTo(ExitStatus.USAGE);
-        assertWrongUsage("must be PEM files");
+        assertWrongUsage("must be valid PEM files");
     }
 
     @Test
-    void aCertificateWithoutItsKeyIsWrongUsage() throws IOException {
+    void aCertificateWithoutItsKeyIsAUsageError() throws IOException {
         assertThat(run("--cert", file("x"))).isEqualTo(ExitStatus.USAGE);
-        assertWrongUsage("--cert and --key go together");
+        assertWrongUsage("--cert and --key must be used together");
     }
 
-    /** The list of processes shows it to every user of the machine. */
+    /** Other users could read the token in the process list. */
     @Test
-    void aTokenIsNoOption() {
+    void aTokenCannotBePassedAsAnOption() {
         assertThat(run("--token", SECRET)).isEqualTo(ExitStatus.USAGE);
         assertThat(node.asked()).isEmpty();
         assertThat(out.toString()).isEmpty();

@@ -16,7 +16,7 @@ import org.yaml.snakeyaml.Yaml;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the Helm chart runs, and tells people to run, are commands. */
+/** The kvctl commands in the Helm chart and its documentation are valid. */
 class ChartCommandsTest {
     private static final Path REPOSITORY = Path.of("..");
     private static final Pattern COMMAND = Pattern.compile("kvctl ((?:[a-z][a-z-]*)(?: [a-z][a-z-]*)?)");
@@ -33,10 +33,10 @@ class ChartCommandsTest {
         return Kvctl.run(new PrintWriter(out, true), new PrintWriter(err, true), words.toArray(String[]::new));
     }
 
-    /** Wrong usage would be another status than that nobody answers. */
+    /** A usage error would give a different exit status than an unreachable node. */
     @ParameterizedTest
     @ValueSource(strings = {"three-nodes", "everything"})
-    void jobAndTestRunCommandsThatAsk(String rendering) throws IOException {
+    void theJobAndTestPodRunValidCommands(String rendering) throws IOException {
         String text = Files.readString(REPOSITORY.resolve("chart-tests/src/test/resources/golden/" + rendering + ".yaml"));
         List<List<String>> commands = ARGUMENTS.matcher(text).results().map(match -> words(match.group(2))).toList();
         assertThat(commands).extracting(List::getFirst).containsExactlyInAnyOrder("preflight", "status");
@@ -54,9 +54,9 @@ class ChartCommandsTest {
         return words;
     }
 
-    /** With the options that are written there; --help then asks for nothing. */
+    /** Parses the documented options with --help, so that no request is sent. */
     @Test
-    void whatIsTypedForContainersExists() throws IOException {
+    void documentedContainerCommandsAreValid() throws IOException {
         String page = Files.readString(REPOSITORY.resolve("docs/runbooks/containers.md")).replace(" \\\n>", "");
         List<String> commands = IN_CONTAINERS.matcher(page).results().map(match -> match.group(1)).toList();
         assertThat(commands).hasSizeGreaterThan(8)
@@ -73,7 +73,7 @@ class ChartCommandsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"docs/helm.md", "helm/canvass/README.md", "helm/canvass/templates/NOTES.txt"})
-    void whatIsWrittenExists(String page) throws IOException {
+    void documentedCommandsExist(String page) throws IOException {
         for (String command : COMMAND.matcher(Files.readString(REPOSITORY.resolve(page))).results().map(match -> match.group(1)).toList()) {
             List<String> words = new ArrayList<>(List.of(command.split(" ")));
             words.add("--help");

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What kvctl asks of a node, and how it ends. */
+/** The requests, output and exit statuses of kvctl's cluster commands. */
 class ClusterCommandsTest {
     private static final String CLUSTER = """
             {"clusterId":"0c2f","source":{"id":"kv-2","leads":true},"leader":{"id":"kv-2"},"epoch":7,"commitIndex":51,
@@ -57,14 +57,14 @@ class ClusterCommandsTest {
         "alarms | GET /v1/alarms", "alarms --disarm | DELETE /v1/alarms",
         "safe-to-stop kv-2 | GET /v1/cluster/members/kv-2/safe-to-stop"
     })
-    void aCommandIsOneRequest(String command, String request) {
+    void eachCommandSendsOneRequest(String command, String request) {
         assertThat(run(command.split(" "))).as(err.toString()).isEqualTo(ExitStatus.DONE);
         assertThat(node.asked()).containsExactly(request);
         assertThat(err.toString()).isEmpty();
     }
 
     @Test
-    void theStatusIsATableAndWhatIsWrongIsSaid() {
+    void statusPrintsATableAndAnyProblems() {
         node.answers(200, CLUSTER);
         assertThat(run("status")).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString().lines()).containsExactly(
@@ -76,41 +76,41 @@ class ClusterCommandsTest {
                 "kv-2  LEADER    -        kv-2:9080  yes        0 ms     0    7d1a       http://kv-2:8080",
                 "kv-4  OBSERVER  manual   kv-4:9080  yes        12 ms    3    7d1b       -",
                 "kv-1 is not connected: Connection refused",
-                "kv-4 has come with another directory, 7d1c: it lost its disk, or another node bears its name.");
+                "kv-4 connected with a different directory, 7d1c: it lost its disk, or another node uses its ID.");
     }
 
     @Test
-    void withoutALeaderTheStatusSaysWhoseItIsAndScriptsAreTold() {
+    void statusWithoutALeaderNamesItsSourceAndFails() {
         node.answers(200, CLUSTER.replace("{\"id\":\"kv-2\",\"leads\":true}", "{\"id\":\"kv-1\",\"leads\":false}")
                 .replace("\"leader\":{\"id\":\"kv-2\"}", "\"leader\":null").replace("\"committed\":true", "\"committed\":false"));
         assertThat(run("status")).isEqualTo(ExitStatus.UNAVAILABLE);
-        assertThat(out.toString()).contains("nobody that is known", "the configuration at index 40 is not committed yet",
-                "This is what kv-1 sees, which does not lead");
+        assertThat(out.toString()).contains("none known", "the configuration at index 40 is not committed yet",
+                "This is the view of kv-1, which is not the leader");
     }
 
     @Test
-    void whatTheNodeAnsweredIsPrintedAsItIsWhereThatIsWanted() {
+    void theJsonOptionPrintsTheRawResponse() {
         node.answers(200, CLUSTER);
         assertThat(run("status", "--json")).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).isEqualTo(CLUSTER);
     }
 
     @Test
-    void whatWasDoneIsSaid() {
+    void aSuccessfulChangeIsReported() {
         node.answers(201, "{\"change\":\"add\",\"index\":42}");
         run("member", "add", "kv-4", "kv-4:9080");
         run("member", "add", "kv-4", "kv-4:9080", "--dry-run");
         node.answers(200, "{\"leader\":{\"id\":\"kv-2\"},\"epoch\":8}");
         run("leader", "transfer", "kv-2");
         assertThat(out.toString().lines()).containsExactly(
-                "kv-4 is an observer, by the entry at index 42.", "It could be done. Nothing was changed.", "kv-2 leads epoch 8.");
+                "kv-4 is an observer (log index 42).", "The dry run succeeded. Nothing was changed.", "kv-2 leads epoch 8.");
     }
 
     @ParameterizedTest
     @CsvSource({
         "409, not-applied, 1", "404, not-applied, 1", "400, not-applied, 1", "503, not-applied, 3", "504, unknown, 4", "500, unknown, 4"
     })
-    void aRefusalIsTheNodesSentenceAndAStatusForScripts(int status, String outcome, int exit) {
+    void aRefusalPrintsTheNodesMessageAndSetsTheExitStatus(int status, String outcome, int exit) {
         node.answers(status, "{\"detail\":\"Not now.\",\"outcome\":\"" + outcome + "\"}");
         assertThat(run("member", "remove", "kv-4")).isEqualTo(exit);
         assertThat(err.toString().strip()).isEqualTo("kvctl: Not now.");
@@ -118,7 +118,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void yesAndNoAreStatusesAndSentences() {
+    void safeToStopPrintsItsAnswerAndSetsTheExitStatus() {
         node.answers(200, "{\"id\":\"kv-2\",\"safe\":true,\"reason\":\"Two are left.\"}");
         assertThat(run("safe-to-stop", "kv-2")).isEqualTo(ExitStatus.DONE);
         node.answers(409, "{\"type\":\"/problems/not-safe-to-stop\",\"detail\":\"One is left.\"}");
@@ -129,7 +129,7 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void alarmsAreLinesAndAStatusForScripts() {
+    void alarmsArePrintedAndSetTheExitStatus() {
         node.answers(200, "{\"alarms\":[],\"silent\":[]}");
         assertThat(run("alarms")).isEqualTo(ExitStatus.DONE);
         node.answers(200, "{\"alarms\":[{\"node\":\"kv-2\",\"code\":\"DISK_LOW\",\"detail\":\"It is full.\"}],"
@@ -141,16 +141,16 @@ class ClusterCommandsTest {
         assertThat(out.toString().lines()).containsExactly(
                 "No alarms.",
                 "kv-2 DISK_LOW: It is full.",
-                "kv-3 did not say: It did not answer in time.",
+                "kv-3 did not respond: It did not answer in time.",
                 "Forgotten: kv-1 STRANGE_MESSAGES: 3 came.",
                 "No alarms.");
     }
 
     @Test
-    void whoeverIsNotThereIsToldFromWhoWentAway() {
+    void anUnreachableNodeAndALostResponseHaveDifferentExitStatuses() {
         node.hangsUp();
         assertThat(run("member", "remove", "kv-4")).isEqualTo(ExitStatus.UNKNOWN);
-        assertThat(err.toString()).contains("It may have been done");
+        assertThat(err.toString()).contains("The change may have been applied");
         assertThat(run("status")).isEqualTo(ExitStatus.UNAVAILABLE);
         node.close();
         assertThat(run("member", "remove", "kv-4")).isEqualTo(ExitStatus.UNAVAILABLE);
@@ -158,10 +158,10 @@ class ClusterCommandsTest {
     }
 
     @Test
-    void anotherServiceIsNoCluster() {
+    void aResponseFromAnotherServiceIsAnError() {
         node.answers(404, "<html>");
         assertThat(run("member", "list")).isEqualTo(ExitStatus.REFUSED);
-        assertThat(err.toString()).contains("answered 404, which is not what Canvass answers");
+        assertThat(err.toString()).contains("status 404, but not a Canvass response");
     }
 
     @ParameterizedTest
@@ -169,14 +169,14 @@ class ClusterCommandsTest {
         "member", "member add kv-4", "member add kv-4 a b", "member remove", "member update kv-4", "member explode", "leader",
         "safe-to-stop", "status now", "status --timeout 0", "status --timeout x", "status --color"
     })
-    void aWrongCommandLineIsTwoAndAsksNobody(String command) {
+    void aUsageErrorExitsWithTwoAndSendsNoRequest(String command) {
         assertThat(run(command.split(" "))).isEqualTo(ExitStatus.USAGE);
         assertThat(err.toString()).isNotBlank();
         assertThat(node.asked()).isEmpty();
     }
 
     @Test
-    void aUrlMustBeOne() {
+    void anInvalidUrlIsRefused() {
         assertThat(Kvctl.run(new PrintWriter(out, true), new PrintWriter(err, true), "status", "--url", "kv-1")).isEqualTo(ExitStatus.USAGE);
         assertThat(err.toString()).contains("'kv-1' is not the URL of a node");
     }

@@ -10,7 +10,7 @@ import java.util.List;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-/** A node that answers what it was told to answer, and remembers what it was asked. */
+/** A fake node that returns canned responses and records requests. */
 final class FakeCluster implements AutoCloseable {
     private final HttpServer server;
     private final List<String> asked = new ArrayList<>();
@@ -33,13 +33,13 @@ final class FakeCluster implements AutoCloseable {
         return this;
     }
 
-    /** Breaks the connection once it was asked. */
+    /** Closes the connection after it receives a request. */
     synchronized FakeCluster hangsUp() {
         status = 0;
         return this;
     }
 
-    /** Method, path with its query, and body. */
+    /** Each request's method, path, query and body. */
     synchronized List<String> asked() {
         return List.copyOf(asked);
     }

@@ -24,7 +24,6 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What {@code kvctl heal} sets aside, and when it leaves all as it is. */
 class HealCommandTest {
     private static final long BEGIN = 20;
     private static final LogBase NOTED = new LogBase(
@@ -38,12 +37,12 @@ class HealCommandTest {
     private final StringWriter err = new StringWriter();
 
     @Test
-    void whereTheLogBeginsLaterTheStateIsSetAsideAndAPeersIsAskedFor() throws IOException {
+    void withACompactedLogTheStateIsFetchedFromAPeer() throws IOException {
         NodeOnDisk node = node(BEGIN);
         Files.writeString(node.state().resolve("DAMAGED"), "It is wrong.");
         assertThat(heal(node)).as("%s", err).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains(
-                "The log of kv-2 is sound: after index 20 up to 40, epoch 4.",
+                "The log of kv-2 is intact: after index 20 up to 40, epoch 4.",
                 node.state() + " was moved to " + aside(node),
                 "it fetches the state from a peer");
         assertThat(aside(node).resolve("DAMAGED")).hasContent("It is wrong.");
@@ -54,7 +53,7 @@ class HealCommandTest {
     }
 
     @Test
-    void whereTheLogHoldsAllNobodyIsAskedAndTheStateIsBuiltFromIt() throws IOException {
+    void withACompleteLogTheStateIsRebuiltLocally() throws IOException {
         NodeOnDisk node = node(0);
         long hash = hash(node);
         Files.writeString(node.state().resolve("DAMAGED"), "It is wrong.");
@@ -74,13 +73,13 @@ class HealCommandTest {
         NodeOnDisk node = node(BEGIN);
         List<String> before = node.names();
         assertThat(heal(node, "--dry-run")).isEqualTo(ExitStatus.DONE);
-        assertThat(out.toString()).contains("is sound", "Nothing was changed", "would be moved to");
+        assertThat(out.toString()).contains("is intact", "Nothing was changed", "would be moved to");
         assertThat(node.names()).isEqualTo(before);
     }
 
-    /** Its sentence says what to do; and the state that a start makes in vain is no obstacle. */
+    /** The empty state that the failed start creates must not block the next heal. */
     @Test
-    void aCrashAfterTheStateWasMovedLeavesANodeThatSaysWhatToType() throws IOException {
+    void aStartAfterAnInterruptedHealNamesTheCommandToRun() throws IOException {
         NodeOnDisk node = node(BEGIN);
         Files.move(node.state(), node.data().resolve("state.damaged-20260102T030405Z"));
         String command = "kvctl heal --data-dir " + node.data() + " ";
@@ -90,9 +89,9 @@ class HealCommandTest {
         assertThat(node.names()).contains("HEAL").doesNotContain("state");
     }
 
-    /** No start came in between, so that there is no state at all. */
+    /** The node was not started in between, so there is no state directory. */
     @Test
-    void aCrashAfterTheStateWasMovedIsMadeGoodBySayingItAgain() throws IOException {
+    void anInterruptedHealCanBeRepeated() throws IOException {
         NodeOnDisk node = node(BEGIN);
         Files.move(node.state(), node.data().resolve("state.damaged-20260102T030405Z"));
         assertThat(heal(node)).as("%s", err).isEqualTo(ExitStatus.DONE);
@@ -100,7 +99,7 @@ class HealCommandTest {
     }
 
     @Test
-    void itCanBeSaidTwice() {
+    void healCanRunTwice() {
         NodeOnDisk node = node(BEGIN);
         assertThat(heal(node)).isEqualTo(ExitStatus.DONE);
         List<String> before = node.names();
@@ -110,7 +109,7 @@ class HealCommandTest {
     }
 
     @Test
-    void aNodeThatRunsKeepsItsState() {
+    void aRunningNodeKeepsItsState() {
         NodeOnDisk node = node(BEGIN);
         List<String> before = node.names();
         try (RaftStore _ = node.open()) {
@@ -119,22 +118,22 @@ class HealCommandTest {
     }
 
     @Test
-    void aDamagedLogIsNotMended() throws IOException {
+    void aDamagedLogIsNotRepaired() throws IOException {
         NodeOnDisk node = node(BEGIN);
         List<String> before = node.names();
         flipAByteIn(largestLog(node.raft()));
-        assertRefused(node, before, "The Raft directory " + node.raft(), "mends a state and not a log");
+        assertRefused(node, before, "The Raft directory " + node.raft(), "repairs the state, not the log");
     }
 
     @Test
-    void whereASnapshotWasAboutToBeInstalledItIsNotSureWhichStateTheLogGoesWith() {
+    void healRefusesAfterAnInterruptedSnapshotInstall() {
         NodeOnDisk node = node(BEGIN);
         note(node, BEGIN);
-        assertRefused(node, node.names(), "A snapshot was about to be installed", "docs/runbooks/lost-disk.md");
+        assertRefused(node, node.names(), "A snapshot installation", "healthy majority", "kvctl member replace");
     }
 
     @Test
-    void aLogThatHoldsAllGoesWithNoStateAtAllWhateverWasAboutToBeInstalled() {
+    void aCompleteLogAllowsHealDespiteAnInterruptedInstall() {
         NodeOnDisk node = node(0);
         note(node, 0);
         assertThat(heal(node)).as("%s", err).isEqualTo(ExitStatus.DONE);
@@ -142,7 +141,7 @@ class HealCommandTest {
     }
 
     @Test
-    void aDirectoryWithoutANodeIsASentenceAndNothingIsMade() {
+    void aDirectoryWithoutANodeIsRefusedAndUnchanged() {
         NodeOnDisk none = new NodeOnDisk(folder.resolve("none"));
         assertThat(heal(none)).isEqualTo(ExitStatus.REFUSED);
         assertThat(err.toString()).contains("no such directory").doesNotContain("Exception");
@@ -172,7 +171,7 @@ class HealCommandTest {
                 .orElseThrow());
     }
 
-    /** As a start does it; the last index of the log. */
+    /** Runs startup recovery and returns the last log index. */
     private static long recover(NodeOnDisk node) {
         try (RaftStore log = node.open();
                 KvStore store = KvStore.open(node.state())) {

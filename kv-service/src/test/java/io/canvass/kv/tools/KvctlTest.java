@@ -15,7 +15,7 @@ class KvctlTest {
     private final StringWriter err = new StringWriter();
 
     @Test
-    void whatBeginsWithAWordIsForTheToolsAndWhatBeginsWithASettingIsForANode() {
+    void aLeadingWordSelectsKvctlAndALeadingOptionStartsANode() {
         assertThat(Kvctl.isMeant("kvctl", "status")).isTrue();
         assertThat(Kvctl.isMeant("status")).isTrue();
         assertThat(Kvctl.isMeant("--help")).isTrue();
@@ -24,7 +24,7 @@ class KvctlTest {
     }
 
     @Test
-    void aWordThatNoToolHasIsWrongUsageAndStartsNothing() {
+    void anUnknownCommandIsAUsageErrorAndStartsNoNode() {
         assertThat(Kvctl.isMeant("statu")).isTrue();
         assertThat(run("statu")).isEqualTo(ExitStatus.USAGE);
         assertThat(err.toString()).contains("'statu'", "kvctl status");
@@ -32,7 +32,7 @@ class KvctlTest {
     }
 
     @Test
-    void theNameOfTheToolMayStandBeforeItsCommandAndHelpSaysHowItEnds() {
+    void theKvctlPrefixIsAcceptedAndHelpListsExitStatuses() {
         assertThat(run("kvctl", "--help")).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("Usage: kvctl").contains("Exit status:");
         assertThat(err.toString()).isEmpty();
@@ -59,7 +59,7 @@ class KvctlTest {
     }
 
     @Test
-    void nothingButTheNameIsWrongUsage() {
+    void aMissingCommandIsAUsageError() {
         assertThat(run("kvctl")).isEqualTo(ExitStatus.USAGE);
     }
 

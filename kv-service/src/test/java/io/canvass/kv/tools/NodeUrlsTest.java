@@ -19,19 +19,19 @@ class NodeUrlsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"//kv_1:8080", "ftp://kv_1", "http:///v1", "http://a@kv_1", "http://kv_1:http", "http://kv-1/?a"})
-    void whatIsNoNodesUrlIsRefused(String url) {
+    void anInvalidUrlIsRefused(String url) {
         assertThatThrownBy(() -> NodeUrls.require(URI.create(url))).isInstanceOf(ToolException.class);
     }
 
     @Test
-    void usualUrlsStayAsTheyAre() {
+    void ordinaryUrlsAreUnchanged() {
         URI url = URI.create("https://kv-1.example.net:8080/v1/cluster?x=1");
         assertThat(NodeUrls.forClient(url)).isSameAs(url);
     }
 
-    /** No name server has a label of 64 characters, so that none is asked. */
+    /** A 64-character label is invalid in DNS, so no query is sent. */
     @Test
-    void aNameThatCannotBeResolvedIsNamed() {
+    void anUnresolvableNameIsReported() {
         assertThatThrownBy(() -> NodeUrls.forClient(URI.create("http://_" + "x".repeat(63) + ".invalid:8080/")))
                 .hasMessageContaining("cannot be resolved");
     }

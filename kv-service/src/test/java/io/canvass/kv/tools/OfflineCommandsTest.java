@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What an operator reads of {@code kvctl snapshot verify}, {@code restore} and {@code recover}. */
+/** The output of {@code kvctl snapshot verify}, {@code restore} and {@code recover}. */
 class OfflineCommandsTest {
     @TempDir
     Path temporary;
@@ -37,31 +37,31 @@ class OfflineCommandsTest {
     }
 
     @Test
-    void aSoundSnapshotSaysWhatItHolds() {
+    void verifyDescribesAValidSnapshot() {
         assertThat(run("snapshot", "verify", file)).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString())
-                .contains("is sound", "revision 5, 5 keys, log up to"
+                .contains("is valid", "revision 5, 5 keys, log up to"
                         + " 5@3", Copies.CLUSTER.toString(), Copies.NOW.toString());
         assertThat(err.toString()).isEmpty();
     }
 
     @Test
-    void aBrokenSnapshotOrNoneIsASentenceAndNothingIsMade() throws Exception {
+    void aBrokenOrMissingSnapshotIsReportedAndCreatesNothing() throws Exception {
         byte[] bytes = Files.readAllBytes(file);
         bytes[bytes.length - 1] ^= 1;
         Files.write(file, bytes);
         Path dataDir = temporary.resolve("data");
         assertThat(run("snapshot", "verify", file)).isEqualTo(ExitStatus.REFUSED);
-        assertThat(err.toString()).startsWith("kvctl: This is no sound snapshot: ").doesNotContain("Exception");
+        assertThat(err.toString()).startsWith("kvctl: The snapshot is invalid: ").doesNotContain("Exception");
         assertThat(run("restore", file, "--data-dir", dataDir, "--node-id", "n1")).isEqualTo(ExitStatus.REFUSED);
-        assertThat(err.toString()).contains("no sound snapshot");
+        assertThat(err.toString()).contains("snapshot is invalid");
         assertThat(dataDir).doesNotExist();
         assertThat(run("snapshot", "verify", temporary.resolve("none"))).isEqualTo(ExitStatus.REFUSED);
         assertThat(err.toString()).contains("There is no file");
     }
 
     @Test
-    void aSnapshotIsSavedFromTheUrlOfANodeOnly() {
+    void saveRequiresAValidNodeUrl() {
         Path saved = temporary.resolve("saved");
         assertThat(run("snapshot", "save", saved, "--url", "localhost:8080")).isEqualTo(ExitStatus.USAGE);
         assertThat(err.toString()).contains("'localhost:8080' is not the URL of a node").doesNotContain("Exception");
@@ -69,7 +69,7 @@ class OfflineCommandsTest {
     }
 
     @Test
-    void aRestoreSaysWhatItMadeAndASecondOneIsRefused() {
+    void restoreReportsItsResultAndRefusesToRunTwice() {
         Path dataDir = temporary.resolve("data");
         Object[] restore = {
             "restore", file, "--data-dir", dataDir, "--node-id", "n1", "--voters", "n1@127.0.0.1:7001,n2@127.0.0.1:7002"
@@ -85,7 +85,7 @@ class OfflineCommandsTest {
     }
 
     @Test
-    void aRecoveryOnlyShowsWhatItWouldDoUntilTheLossIsAccepted() {
+    void recoverIsADryRunUntilDataLossIsAccepted() {
         Path dataDir = temporary.resolve("data");
         String voters = "n1@127.0.0.1:7001,n2@127.0.0.1:7002";
         run("restore", file, "--data-dir", dataDir, "--node-id", "n1", "--voters", voters);
@@ -96,12 +96,12 @@ class OfflineCommandsTest {
                 "applied     index 5 in epoch 3, as stored: revision 5, 5 keys",
                 "WARNING",
                 "Lost: every write after index 6 of epoch 4",
-                "Made good: entries 6 to 6",
+                "Committed: entries 6 to 6",
                 "Abandoned: n2@127.0.0.1:7002",
                 "Nothing was changed");
         String shown = out.toString();
         run("recover", "--data-dir", dataDir);
-        assertThat(out.toString()).as("the second look").isEqualTo(shown);
+        assertThat(out.toString()).as("the second dry run").isEqualTo(shown);
 
         assertThat(run("recover", "--data-dir", dataDir, "--i-accept-data-loss")).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("Done: n1 is the only voter of the new cluster", "in epoch 5");
@@ -110,7 +110,7 @@ class OfflineCommandsTest {
     }
 
     @Test
-    void aDirectoryWithoutANodeIsASentence() {
+    void aDirectoryWithoutANodeIsReported() {
         assertThat(run("recover", "--data-dir", temporary.resolve("none"))).isEqualTo(ExitStatus.REFUSED);
         assertThat(err.toString()).contains("no Raft store").doesNotContain("Exception");
     }

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Against one server that speaks for all nodes. */
+/** Uses one fake server for all nodes. */
 class PreflightTest {
     private static final String HEALTH = "/actuator/health/cluster/raft";
 
@@ -101,7 +101,7 @@ class PreflightTest {
     }
 
     @Test
-    void aSoundClusterPassesAndAMissingSnapshotIsOnlyAWarning() {
+    void aHealthyClusterPassesAndAMissingSnapshotIsOnlyAWarning() {
         assertThat(preflight()).as(out + "" + err).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains(
                 "OK        leader     n1 in epoch 4",
@@ -123,21 +123,21 @@ class PreflightTest {
     }
 
     @Test
-    void aMemberThatDoesNotAnswerAnAlarmOrAVersionTooFarFails() {
+    void anUnreachableMemberAnAlarmOrAVersionGapFails() {
         answers.remove("/n3" + HEALTH);
         answers.put("/n2" + HEALTH, health(2, "UP", "\"the disk hangs\",\"DISK_LOW\""));
         answers.put("/n1/v1/version", "{\"version\":\"1.2.0\"}");
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
         assertThat(out.toString()).contains(
                 "FAILED    n3         missing", "FAILED    n2         alarms: the disk hangs; DISK_LOW",
-                "FAILED    n1         runs 1.2.0, more than one minor from 1.4.0");
+                "FAILED    n1         runs 1.2.0, more than one minor version from 1.4.0");
         answers.put("/n1/v1/version", "{\"version\":\"0.4.0\"}");
         preflight();
-        assertThat(out.toString()).contains("FAILED    n1         runs 0.4.0, another major version than 1.4.0");
+        assertThat(out.toString()).contains("FAILED    n1         runs 0.4.0, a different major version from 1.4.0");
     }
 
     @Test
-    void aMemberThatIsOutOfServiceFailsAndSaysWhyNot() {
+    void aMemberOutOfServiceFailsWithAReason() {
         answers.put("/n3" + HEALTH, health(3, "OUT_OF_SERVICE", ""));
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
         assertThat(out.toString()).contains("FAILED    n3         its health is OUT_OF_SERVICE: The node decides nothing; Not yet");
@@ -151,37 +151,37 @@ class PreflightTest {
     void aUrlThatLeadsToAnotherNodeFails() {
         answers.put("/n3" + HEALTH, health(2, "UP", ""));
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
-        assertThat(out.toString()).contains("FAILED    n3         at its URL " + url(3) + " there is n2, not n3")
+        assertThat(out.toString()).contains("FAILED    n3         its URL " + url(3) + " leads to n2, not n3")
                 .doesNotContain("n3         runs");
     }
 
     @Test
-    void aLeaderThatDoesNotAnswerAnyMoreFails() {
+    void anUnreachableLeaderFails() {
         answers.remove("/n1/v1/cluster");
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
         assertThat(out.toString()).contains("FAILED    leader     " + url(1) + "/v1/cluster answered 404", "Do not begin the rollout.");
     }
 
     @Test
-    void aChangeOfMembersUnderWayFails() {
+    void aMembershipChangeInProgressFails() {
         answers.put("/n1/v1/cluster", cluster(0, "true").replace("\"committed\":true", "\"committed\":false"));
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
-        assertThat(out.toString()).contains("FAILED    leader     n1; a change of members is under way");
+        assertThat(out.toString()).contains("FAILED    leader     n1; a membership change is in progress");
     }
 
     @Test
-    void aSnapshotIsLookedAtAndNeverMoreThanAWarning() throws Exception {
+    void snapshotProblemsAreOnlyWarnings() throws Exception {
         Path file = Files.write(folder.resolve("snapshot"), Copies.snapshot(folder, 2));
         assertThat(snapshot(file, "87600")).startsWith("OK        snapshot   made " + Copies.NOW);
-        assertThat(snapshot(file, "24")).matches("WARNING   snapshot   \\d+ hours old; at most 24 is recent");
+        assertThat(snapshot(file, "24")).matches("WARNING   snapshot   \\d+ hours old; the limit is 24");
         assertThat(snapshot(folder.resolve("none"), "24")).isEqualTo("WARNING   snapshot   there is no file " + folder.resolve("none"));
         assertThat(snapshot(Files.write(folder.resolve("cut"), Copies.announcing(10)), "87600"))
-                .matches("WARNING   snapshot   it is broken: it has \\d+ bytes, not the \\d+ that it says");
+                .matches("WARNING   snapshot   it is broken: it has \\d+ bytes, but its header declares \\d+");
         assertThat(snapshot(Files.writeString(folder.resolve("text"), "text"), "24"))
                 .startsWith("WARNING   snapshot   it is broken: it does not begin");
         answers.replaceAll((_, answer) -> answer.replace("-000000000007", "-000000000008"));
         assertThat(snapshot(file, "87600"))
-                .isEqualTo("WARNING   snapshot   it is one of cluster " + Copies.CLUSTER + ", not of this one");
+                .isEqualTo("WARNING   snapshot   it belongs to a different cluster, " + Copies.CLUSTER);
     }
 
     private String snapshot(Path file, String hours) {
@@ -191,19 +191,19 @@ class PreflightTest {
     }
 
     @Test
-    void aSnapshotThatIsYetToBeMadeHasNoAge() throws Exception {
+    void aSnapshotDatedInTheFutureHasNoAge() throws Exception {
         Path file = Files.write(folder.resolve("snapshot"), Copies.snapshot(folder, 2));
         Clock behind = Clock.fixed(Copies.NOW.minus(Duration.ofHours(1)), ZoneOffset.UTC);
         Preflight.Limits limits = new Preflight.Limits(3, "", "1.3.0", 1000, file, Duration.ofHours(24));
         try (NodeStates nodes = new NodeStates(Access.plain())) {
             assertThat(new Preflight(nodes, limits, behind).run(URI.create(url(1))).getLast())
                     .satisfies(check -> assertThat(check.verdict()).isEqualTo(Preflight.Verdict.WARNING))
-                    .satisfies(check -> assertThat(check.detail()).contains("yet to come by the clock here"));
+                    .satisfies(check -> assertThat(check.detail()).contains("in the future"));
         }
     }
 
     @Test
-    void fewerReplicasThanMembersFailAndNoLeaderFails() {
+    void tooFewReplicasOrAMissingLeaderFails() {
         assertThat(preflight("--max-lag", "0")).as("n2 is 3 behind").isEqualTo(ExitStatus.REFUSED);
         answers.put("/n2/v1/cluster", "{\"clusterId\":\"x\",\"leader\":null,\"members\":[{},{},{},{}]}");
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
@@ -211,52 +211,52 @@ class PreflightTest {
                 + " members");
     }
 
-    /** A StatefulSet deletes its last pods, and knows nothing of members: n-0 and n-1 were removed, and n-3 and n-4 would go. */
+    /** A StatefulSet deletes its highest ordinals. Here n-0 and n-1 were removed, but n-3 and n-4 would be deleted. */
     @Test
-    void aMemberWhosePodWouldGoFailsThoughTheNumberIsRight() {
+    void deletingAMembersPodFailsEvenIfTheReplicaCountMatches() {
         answers.replaceAll((_, answer) -> answer.replaceAll("(\"id\"|\"nodeId\"):\"n1\"", "$1:\"n-2\"")
                 .replaceAll("(\"id\"|\"nodeId\"):\"n2\"", "$1:\"n-3\"")
                 .replaceAll("(\"id\"|\"nodeId\"):\"n3\"", "$1:\"n-14\""));
-        assertThat(preflight()).as("nodes that are no pods: " + out).isEqualTo(ExitStatus.DONE);
+        assertThat(preflight()).as("nodes outside Kubernetes: " + out).isEqualTo(ExitStatus.DONE);
         assertThat(preflight("--pods", "other")).as("others' pods").isEqualTo(ExitStatus.DONE);
         assertThat(preflight("--pods", "n")).isEqualTo(ExitStatus.REFUSED);
-        assertThat(out.toString()).contains("FAILED    replicas   3 for 3 members; a pod that goes is still a member. First run:"
+        assertThat(out.toString()).contains("FAILED    replicas   3 for 3 members; a pod that would be deleted is still a member. First run:"
                 + " kvctl member remove n-14, then kvctl member remove n-3");
     }
 
-    /** cert-manager makes the certificate in the same upgrade: there is none when the preflight runs. */
+    /** cert-manager creates the certificate during the upgrade, after the preflight has run. */
     @Test
-    void theRolloutThatTurnsOnTlsAsksTheNodesWithoutIt() throws IOException {
+    void theRolloutThatEnablesTlsIsCheckedOverHttp() throws IOException {
         Path ca = folder.resolve("ca.crt");
         String[] tls = {
             "--url", "https://127.0.0.1:1", "--url-before-tls", url(2), "--ca", ca.toString(), "--replicas", "3", "--version", "1.4.0"
         };
         assertThat(run(tls)).as("%s", err).isEqualTo(ExitStatus.DONE);
         Files.writeString(ca, new TestAuthority("nodes").pem());
-        assertThat(run(tls)).as("it has one: no request goes out in plain text").isEqualTo(ExitStatus.UNAVAILABLE);
+        assertThat(run(tls)).as("with a CA file, no plaintext request is sent").isEqualTo(ExitStatus.UNAVAILABLE);
         assertThat(err.toString()).contains("https://127.0.0.1:1");
     }
 
     @Test
-    void nobodyWhoAnswersIsAStatusOfItsOwn() {
+    void anUnreachableClusterHasItsOwnExitStatus() {
         answers.remove("/n2/v1/cluster");
         assertThat(preflight()).isEqualTo(ExitStatus.UNAVAILABLE);
         assertThat(err.toString()).contains("answered 404");
         answers.put("/n2/v1/cluster", "{\"detail\":\"The node starts\"}");
         assertThat(preflight()).isEqualTo(ExitStatus.UNAVAILABLE);
-        assertThat(err.toString()).contains("does not say who the members are: The node starts. Name another node.");
+        assertThat(err.toString()).contains("did not return the member list: The node starts. Try another node.");
         assertThat(run("--url", "http://127.0.0.1:1", "--replicas", "3", "--version", "1.4.0")).isEqualTo(ExitStatus.UNAVAILABLE);
-        assertThat(err.toString()).contains("nobody listens there").doesNotContain("Exception");
+        assertThat(err.toString()).contains("connection refused").doesNotContain("Exception");
         assertThat(out.toString()).isEmpty();
     }
 
     @Test
-    void whatCannotBeMeantIsWrongUsage() {
+    void invalidOptionsAreUsageErrors() {
         assertThat(run("--url", url(1), "--replicas", "3", "--version", "new")).isEqualTo(ExitStatus.USAGE);
         assertThat(run("--url", "localhost:8080", "--replicas", "3", "--version", "1.4.0")).isEqualTo(ExitStatus.USAGE);
         assertThat(run("--url", url(1), "--replicas", "0", "--version", "1.4.0")).isEqualTo(ExitStatus.USAGE);
         assertThat(preflight("--max-snapshot-age", "9999999999999999")).isEqualTo(ExitStatus.USAGE);
-        assertThat(err.toString()).contains("is not the URL of a node", "--max-snapshot-age is 1 to 87600").doesNotContain("Exception");
+        assertThat(err.toString()).contains("is not the URL of a node", "--max-snapshot-age must be from 1 to 87600").doesNotContain("Exception");
         assertThat(out.toString()).isEmpty();
     }
 

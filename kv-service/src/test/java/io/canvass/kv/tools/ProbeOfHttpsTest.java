@@ -16,7 +16,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A node with HTTPS is as healthy as one without, whatever it asks of its clients. */
+/** The health check works over HTTPS with any client authentication setting. */
 @ExtendWith(OutputCaptureExtension.class)
 class ProbeOfHttpsTest {
     @TempDir
@@ -24,7 +24,7 @@ class ProbeOfHttpsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
-    void anAuthorityOfOnesOwnAndAnotherNameInTheCertificateAreNoIllness(String scheme, CapturedOutput output) throws IOException {
+    void aPrivateCaAndADifferentHostNameAreAccepted(String scheme, CapturedOutput output) throws IOException {
         TestServer server = start("want");
         try {
             assertThat(Probe.ask(scheme + "://127.0.0.1:" + server.port() + "/livez")).isTrue();
@@ -36,11 +36,11 @@ class ProbeOfHttpsTest {
     }
 
     @Test
-    void aNodeThatAnswersOnlyClientsWithACertificateIsNotCalledIllForThat(CapturedOutput output) throws IOException {
+    void aNodeThatRequiresClientCertificatesCountsAsHealthy(CapturedOutput output) throws IOException {
         TestServer server = start("need");
         try {
             assertThat(Probe.ask("http://127.0.0.1:" + server.port() + "/livez")).isTrue();
-            assertThat(output).contains("runs. Whether it is ready is not known");
+            assertThat(output).contains("is running, but its readiness is unknown");
         } finally {
             server.stop();
         }

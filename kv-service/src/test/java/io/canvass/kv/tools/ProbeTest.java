@@ -24,11 +24,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 class ProbeTest {
     @ParameterizedTest
     @CsvSource({"200, true", "204, true", "302, false", "404, false", "503, false"})
-    void onlyASuccessIsGoodHealth(int status, boolean good, CapturedOutput output) throws IOException {
+    void onlyASuccessStatusIsHealthy(int status, boolean good, CapturedOutput output) throws IOException {
         byte[] body = "{\"status\":\"SAID\"}".getBytes(StandardCharsets.UTF_8);
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         server.createContext("/readyz", exchange -> {
-            // Followed, it would be a success.
+            // The probe would succeed if it followed this redirect.
             exchange.getResponseHeaders().set("Location", "/");
             exchange.sendResponseHeaders(status, status == 204 ? -1 : body.length);
             if (status != 204) {
@@ -50,23 +50,23 @@ class ProbeTest {
     }
 
     @Test
-    void nobodyThereIsBadHealth(CapturedOutput output) throws IOException {
+    void anUnreachableNodeIsUnhealthy(CapturedOutput output) throws IOException {
         int port;
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
         assertThat(Probe.ask("http://127.0.0.1:" + port + "/readyz")).isFalse();
-        assertThat(output).contains("gives no answer: java.net.ConnectException");
+        assertThat(output).contains("did not respond: java.net.ConnectException");
     }
 
     @Test
-    void whatIsNoUrlIsBadHealthAndNoStackTrace(CapturedOutput output) {
+    void anInvalidUrlFailsWithoutAStackTrace(CapturedOutput output) {
         assertThat(Probe.ask("readyz")).isFalse();
-        assertThat(output).contains("readyz gives no answer: ").doesNotContain("\tat ");
+        assertThat(output).contains("readyz did not respond: ").doesNotContain("\tat ");
     }
 
     @Test
-    void withoutAUrlItAsksThisNodeWhereTheServiceIsToldToListen(@TempDir Path folder) throws IOException {
+    void theDefaultUrlFollowsTheNodesSettings(@TempDir Path folder) throws IOException {
         assertThat(Probe.ownReadiness(Map.of())).isEqualTo("http://127.0.0.1:8080/readyz");
         assertThat(Probe.ownReadiness(Map.of("SERVER_PORT", "8090"))).isEqualTo("http://127.0.0.1:8090/readyz");
         assertThat(Probe.ownReadiness(Map.of("SERVER_ADDRESS", "0.0.0.0"))).isEqualTo("http://127.0.0.1:8080/readyz");

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Only a node that was removed, and that does not run, gives up what it has. */
+/** Rejoin wipes only a node that was removed and is stopped. */
 class RejoinCommandTest {
     @TempDir
     private Path folder;
@@ -28,7 +28,7 @@ class RejoinCommandTest {
     private final StringWriter err = new StringWriter();
 
     @Test
-    void aRemovedNodesDirectoryIsMadeEmpty() throws IOException {
+    void aRemovedNodesDirectoryIsWiped() throws IOException {
         open().close();
         Files.createDirectories(folder.resolve("state"));
         Files.writeString(folder.resolve("state/file"), "x");
@@ -41,33 +41,33 @@ class RejoinCommandTest {
     }
 
     @Test
-    void aMemberKeepsWhatItHas() throws IOException {
+    void aMemberKeepsItsData() throws IOException {
         open().close();
         assertThat(run("--wipe")).isEqualTo(ExitStatus.REFUSED);
-        assertThat(err.toString()).contains("does not say that its node was removed", "Nothing was deleted");
+        assertThat(err.toString()).contains("does not belong to a removed node", "Nothing was deleted");
         assertThat(RocksRaftStore.isFormatted(folder.resolve("raft"))).isTrue();
     }
 
     @Test
-    void aNodeThatRunsKeepsWhatItHas() throws IOException {
+    void aRunningNodeKeepsItsData() throws IOException {
         Files.writeString(folder.resolve("REMOVED"), "at=…");
         try (RaftStore _ = open()) {
             assertThat(run("--wipe")).isEqualTo(ExitStatus.REFUSED);
-            assertThat(err.toString()).contains("A node runs on");
+            assertThat(err.toString()).contains("A running node uses");
         }
         assertThat(RocksRaftStore.isFormatted(folder.resolve("raft"))).isTrue();
         assertThat(folder.resolve("REMOVED")).exists();
     }
 
     @Test
-    void itMustBeSaidThatAllIsDeleted() throws IOException {
+    void theWipeOptionIsRequired() throws IOException {
         Files.writeString(folder.resolve("REMOVED"), "at=…");
         assertThat(run()).isEqualTo(ExitStatus.USAGE);
         assertThat(folder.resolve("REMOVED")).exists();
     }
 
     @Test
-    void aDirectoryThatIsNotThereIsTold() {
+    void aMissingDirectoryIsReported() {
         folder = folder.resolve("nowhere");
         assertThat(run("--wipe")).isEqualTo(ExitStatus.REFUSED);
         assertThat(err.toString()).contains("There is no directory");

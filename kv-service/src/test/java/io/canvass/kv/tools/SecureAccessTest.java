@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code kvctl} before a node that speaks TLS by a CA of its own, and asks who comes. */
+/** Runs {@code kvctl} against a node with a private CA and authentication. */
 class SecureAccessTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("ours");
 
@@ -69,7 +69,7 @@ class SecureAccessTest {
     }
 
     @Test
-    void withTheAuthorityAndATokenFromAFileItIsAnswered() throws IOException {
+    void theCaAndATokenFileGiveAccess() throws IOException {
         int exit = status("--ca", file("ca", AUTHORITY.pem()), "--token-file", file("token", monitor + "\n"));
         assertThat(exit).as(err.toString()).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("\"clusterId\"");
@@ -77,41 +77,41 @@ class SecureAccessTest {
     }
 
     @Test
-    void withACertificateInPlaceOfATokenItIsWhoTheCertificateSays() throws IOException {
+    void aClientCertificateAuthenticatesWithoutAToken() throws IOException {
         Issued own = AUTHORITY.issue("ops.example.net");
         int exit = status("--ca", file("ca", AUTHORITY.pem()), "--cert", file("own.crt", own.certificatePem()),
                 "--key", file("own.key", own.keyPem()));
         assertThat(exit).isEqualTo(ExitStatus.REFUSED);
-        assertThat(err.toString()).contains("The client certificate names no principal of this cluster.");
+        assertThat(err.toString()).contains("The client certificate matches no principal of this cluster.");
     }
 
     @Test
-    void anAuthorityThatIsNotTheNodesIsSaidAndTheTokenIsNotSent() throws IOException {
+    void aWrongCaIsReportedAndTheTokenIsNotSent() throws IOException {
         int exit = status("--ca", file("other", new TestAuthority("others").pem()), "--token-file", file("token", monitor));
         assertThat(exit).isEqualTo(ExitStatus.UNAVAILABLE);
         assertThat(err.toString())
-                .contains("No secure connection to https://localhost:", "Nothing was done.", "--ca names the CA");
+                .contains("No secure connection to https://localhost:", "Nothing was done.", "CA with --ca");
         assertSecretsAreNotPrinted();
     }
 
     @Test
-    void withoutAnAuthorityThoseOfJavaCountWhichDoNotKnowTheNode() {
+    void theDefaultTrustStoreRejectsAPrivateCa() {
         assertThat(status()).isEqualTo(ExitStatus.UNAVAILABLE);
-        assertThat(err.toString()).contains("No secure connection to", "--ca names the CA");
+        assertThat(err.toString()).contains("No secure connection to", "CA with --ca");
     }
 
     @Test
-    void withoutATokenOrWithAWrongOneItIsToldWhatToShow() throws IOException {
+    void aMissingOrWrongTokenPrintsTheCredentialOptions() throws IOException {
         String ca = file("ca", AUTHORITY.pem());
         assertThat(status("--ca", ca)).isEqualTo(ExitStatus.REFUSED);
-        assertThat(err.toString()).contains("asks who you are", "Nothing was done.");
+        assertThat(err.toString()).contains("Authentication is required", "Nothing was done.");
         assertThat(status("--ca", ca, "--token-file", file("wrong", monitor + "x"))).isEqualTo(ExitStatus.REFUSED);
         assertThat(err.toString()).contains("The token is not known on this node").contains("--token-file");
         assertSecretsAreNotPrinted();
     }
 
     @Test
-    void aTokenThatMayNotIsToldWhichRightItLacks() throws IOException {
+    void aDeniedRequestNamesTheMissingPermission() throws IOException {
         int exit = status("--ca", file("ca", AUTHORITY.pem()), "--token-file", file("token", reader));
         assertThat(exit).isEqualTo(ExitStatus.REFUSED);
         assertThat(err.toString()).contains("lacks the right 'monitor'", "Nothing was done.");

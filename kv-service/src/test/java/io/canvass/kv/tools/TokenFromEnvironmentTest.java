@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** {@code kvctl} as a process of its own, with a token in its environment: a node is shown it, and nobody else. */
+/** Runs {@code kvctl} as a separate process with a token in its environment. */
 class TokenFromEnvironmentTest {
     private static final String TOKEN = "cvt_ci.dnZw1IjDVLfzd3iMw29VGePTwA5Mle_VsJe-7RCcV8A";
     private static final String OF_THE_FILE = "cvt_ops.aGVsbG8gd29ybGQgaGVsbG8gd29ybGQgaGVsbG8gd29ybGQ";
@@ -33,7 +33,7 @@ class TokenFromEnvironmentTest {
     private final List<String> shown = new CopyOnWriteArrayList<>();
     private HttpServer node;
 
-    /** One that lets nobody in. */
+    /** Starts a server that rejects every request. */
     @BeforeEach
     void start() throws IOException {
         node = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
@@ -74,7 +74,7 @@ class TokenFromEnvironmentTest {
     }
 
     @Test
-    void theNodeIsShownItAndItIsNotPrinted() throws Exception {
+    void theTokenIsSentButNotPrinted() throws Exception {
         Run run = kvctl(Map.of("KVCTL_TOKEN", TOKEN));
         assertThat(shown).isNotEmpty().containsOnly("Bearer " + TOKEN);
         assertThat(run.exit()).isNotZero();
@@ -82,7 +82,7 @@ class TokenFromEnvironmentTest {
     }
 
     @Test
-    void aFileThatIsNamedIsTakenBeforeIt() throws Exception {
+    void aTokenFileTakesPrecedence() throws Exception {
         Path file = Files.writeString(folder.resolve("token"), OF_THE_FILE);
         Run run = kvctl(Map.of("KVCTL_TOKEN", TOKEN), "--token-file", file.toString());
         assertThat(shown).isNotEmpty().containsOnly("Bearer " + OF_THE_FILE);
@@ -90,10 +90,10 @@ class TokenFromEnvironmentTest {
     }
 
     @Test
-    void oneThatIsNoneIsWrongUsageAndNobodyIsAsked() throws Exception {
+    void aMalformedTokenIsAUsageErrorAndIsNotSent() throws Exception {
         Run run = kvctl(Map.of("KVCTL_TOKEN", TOKEN + " " + TOKEN));
         assertThat(run.exit()).isEqualTo(ExitStatus.USAGE);
-        assertThat(run.printed()).contains("KVCTL_TOKEN does not hold a token in its only line").doesNotContain(TOKEN);
+        assertThat(run.printed()).contains("KVCTL_TOKEN must contain one token on a single line").doesNotContain(TOKEN);
         assertThat(shown).isEmpty();
     }
 }

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 class TracingSwitchTest {
     @Test
-    void asItShipsThereIsNoTracerAtAll() {
+    void thereIsNoTracerByDefault() {
         try (ConfigurableApplicationContext context = start("--management.opentelemetry.tracing.export.otlp.endpoint=http://127.0.0.1:1/")) {
             assertThat(context.getBeansOfType(Tracer.class)).isEmpty();
             Spans spans = context.getBean(Spans.class);
@@ -23,7 +23,7 @@ class TracingSwitchTest {
     }
 
     @Test
-    void switchedOnASpanGoesOnWithTheTraceOfWhoeverAsked() {
+    void whenEnabledASpanContinuesTheCallersTrace() {
         try (ConfigurableApplicationContext context = start("--management.tracing.export.enabled=true")) {
             Spans spans = context.getBean(Spans.class);
             String asked = "00-0af7651916cd43dd8448eb211c80319c-b7ad6b7169203331-01";
@@ -43,7 +43,7 @@ class TracingSwitchTest {
 
     private static ConfigurableApplicationContext start(String... settings) {
         return new SpringApplicationBuilder(App.class).web(WebApplicationType.NONE)
-                // The groups of application.yaml are made of beans that are not here.
+                // The health groups in application.yaml refer to beans that this context lacks.
                 .properties("management.endpoint.health.validate-group-membership=false")
                 .run(settings);
     }
