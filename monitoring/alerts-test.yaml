@@ -173,7 +173,7 @@ tests:
       - alertname: CanvassNoMetrics
         eval_time: 100m
         exp_alerts: *lost
-  - name: CanvassNoMetrics, of two clusters with one job the one in another namespace is lost
+  - name: CanvassNoMetrics, a cluster is lost while another namespace has the same job
     interval: 1m
     input_series:
       - series: "kv_raft_leader_known{namespace=\"shop\", job=\"canvass\", instance=\"a:8080\"}"

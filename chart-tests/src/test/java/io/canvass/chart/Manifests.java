@@ -58,7 +58,7 @@ record Manifests(List<HasMetadata> all) {
             Map.entry("monitoring.coreos.com/v1/PrometheusRule", PrometheusRule.class));
 
     private static final JsonMapper STRICT = JsonMapper.builder()
-            .annotationIntrospector(new NothingBesideTheFields())
+            .annotationIntrospector(new RejectUnknownFields())
             .enable(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES)
             .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
             .withCoercionConfig(LogicalType.Textual, config -> config.setCoercion(CoercionInputShape.Integer, CoercionAction.Fail)
@@ -69,7 +69,7 @@ record Manifests(List<HasMetadata> all) {
     private static final Map<String, Manifests> DECODED = new ConcurrentHashMap<>();
 
     /** By default, the models collect unknown fields in a map. */
-    private static final class NothingBesideTheFields extends JacksonAnnotationIntrospector {
+    private static final class RejectUnknownFields extends JacksonAnnotationIntrospector {
         private static final long serialVersionUID = 1;
 
         @Override

@@ -19,10 +19,10 @@ public class CanvassApplication {
     private static final String PORT_FILE = "PORTFILE";
 
     public static void main(String[] args) {
-        if (Kvctl.isMeant(args)) {
+        if (Kvctl.isCommand(args)) {
             System.exit(Kvctl.run(args));
         }
-        believeNamesBriefly();
+        shortenDnsCaching();
         SpringApplication application = new SpringApplication(CanvassApplication.class);
         application.setBannerMode(Banner.Mode.OFF);
         // StartLine logs a shorter summary.
@@ -36,7 +36,7 @@ public class CanvassApplication {
     }
 
     /** A peer that moves keeps its name but gets a new address, which the next reconnect must find. */
-    private static void believeNamesBriefly() {
+    private static void shortenDnsCaching() {
         Security.setProperty("networkaddress.cache.ttl", NAME_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", NAME_SECONDS);
     }

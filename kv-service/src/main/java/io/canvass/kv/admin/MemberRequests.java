@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.config.MemberForms;
+import io.canvass.kv.config.MemberSyntax;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.Excerpt;
@@ -46,7 +46,7 @@ final class MemberRequests {
         body.required(ID);
         body.required(ADDRESS);
         AddMember.Builder add = AddMember.newBuilder();
-        body.text(ID, ID_FORM, MemberForms::isNodeId).ifPresent(add::setId);
+        body.text(ID, ID_FORM, MemberSyntax::isNodeId).ifPresent(add::setId);
         address(body).ifPresent(add::setAddress);
         url(body).ifPresent(add::setUrl);
         directory(body).ifPresent(add::setDirectoryId);
@@ -85,7 +85,7 @@ final class MemberRequests {
         AdminRequest.Builder asked = asked(request, List.of(DRY_RUN));
         JsonBody body = JsonBody.read(request, List.of(TO));
         TransferLeadership.Builder transfer = TransferLeadership.newBuilder();
-        body.text(TO, ID_FORM, MemberForms::isNodeId).ifPresent(transfer::setTo);
+        body.text(TO, ID_FORM, MemberSyntax::isNodeId).ifPresent(transfer::setTo);
         return asked.setTransfer(transfer).build();
     }
 
@@ -115,7 +115,7 @@ final class MemberRequests {
         if (RawPath.of(request).indexOf(';') >= 0) {
             throw QueryParameters.invalid("The path holds a raw ';', which has no meaning here.");
         }
-        if (!MemberForms.isNodeId(id)) {
+        if (!MemberSyntax.isNodeId(id)) {
             throw Problem.of(ProblemType.MEMBER_NOT_FOUND, "'" + Excerpt.of(id) + "' is not the id of a node. Nothing was"
                     + " done. GET /v1/cluster/members lists the members.").asException();
         }
@@ -139,14 +139,14 @@ final class MemberRequests {
     }
 
     private static Optional<String> address(JsonBody body) {
-        return body.text(ADDRESS, "host:port, where other members reach its peer port", MemberForms::isAddress);
+        return body.text(ADDRESS, "host:port, where other members reach its peer port", MemberSyntax::isAddress);
     }
 
     /** An empty text takes the URL away. */
     private static Optional<String> url(JsonBody body) {
         return body.text(URL, "the base URL of its HTTP API, such as http://kv-4.example.net:8080",
-                        text -> text.isEmpty() || MemberForms.baseUrl(text).isPresent())
-                .map(text -> MemberForms.baseUrl(text).orElse(""));
+                        text -> text.isEmpty() || MemberSyntax.baseUrl(text).isPresent())
+                .map(text -> MemberSyntax.baseUrl(text).orElse(""));
     }
 
     private static Optional<ByteString> directory(JsonBody body) {

@@ -43,10 +43,10 @@ public record ClusterPlan(
     }
 
     /** @throws InvalidSettingException if the settings do not describe a valid cluster */
-    public static ClusterPlan of(KvProperties properties, OwnHttp http) {
+    public static ClusterPlan of(KvProperties properties, HttpAddress http) {
         List<String> items = properties.cluster().voters();
         ClusterPlan plan = items.isEmpty() ? soleVoter(properties, http) : listed(properties, parse(items), http);
-        http.requireApartFromPeers(plan.bindHost(), plan.bindPort());
+        http.requireDistinctFromPeerPort(plan.bindHost(), plan.bindPort());
         return plan;
     }
 
@@ -58,7 +58,7 @@ public record ClusterPlan(
      */
     public static Configuration voters(String nodeId, List<String> items) {
         List<String> listed =
-                items.isEmpty() ? List.of(nodeId + "@" + Whereabouts.LOOPBACK + ":" + Whereabouts.DEFAULT_PEER_PORT) : items;
+                items.isEmpty() ? List.of(nodeId + "@" + PeerAddresses.LOOPBACK + ":" + PeerAddresses.DEFAULT_PEER_PORT) : items;
         Map<String, Voter> voters = new TreeMap<>(parse(listed));
         if (!voters.containsKey(nodeId)) {
             throw refused(listed, "the node id " + nodeId + " is not in the list", "add it, or name another node");
@@ -113,7 +113,7 @@ public record ClusterPlan(
                 nodeId,
                 bootstrap,
                 clusterIdIsExplicit ? Optional.of(clusterId) : Optional.empty(),
-                Whereabouts.isThisMachineOnly(bindHost)
+                PeerAddresses.isThisMachineOnly(bindHost)
                         ? BootstrapSettings.Reach.THIS_MACHINE
                         : BootstrapSettings.Reach.OTHER_MACHINES,
                 cluster.confirmNew(),
@@ -125,9 +125,9 @@ public record ClusterPlan(
         return httpUrls.getOrDefault(nodeId, "");
     }
 
-    private static ClusterPlan soleVoter(KvProperties properties, OwnHttp http) {
+    private static ClusterPlan soleVoter(KvProperties properties, HttpAddress http) {
         String id = properties.node().id();
-        Whereabouts where = Whereabouts.alone(properties, http);
+        PeerAddresses where = PeerAddresses.alone(properties, http);
         UUID explicit = properties.cluster().id();
         return new ClusterPlan(
                 id,
@@ -140,7 +140,7 @@ public record ClusterPlan(
                 where.address());
     }
 
-    private static ClusterPlan listed(KvProperties properties, Map<String, Voter> voters, OwnHttp http) {
+    private static ClusterPlan listed(KvProperties properties, Map<String, Voter> voters, HttpAddress http) {
         String id = properties.node().id();
         List<Member> members = new ArrayList<>();
         Map<String, String> urls = new LinkedHashMap<>();
@@ -151,9 +151,9 @@ public record ClusterPlan(
                     voter.httpUrl().map(Object::toString).orElseGet(() -> http.at(voter.host())));
         }
         Voter self = voters.get(id);
-        Whereabouts where = self == null
-                ? Whereabouts.joining(properties, voters.values(), http)
-                : Whereabouts.listed(properties, self, urls.getOrDefault(id, ""));
+        PeerAddresses where = self == null
+                ? PeerAddresses.joining(properties, voters.values(), http)
+                : PeerAddresses.listed(properties, self, urls.getOrDefault(id, ""));
         where.requireReachableBy(voters.values(), self != null);
         urls.put(id, where.url());
         UUID explicit = properties.cluster().id();

@@ -30,13 +30,13 @@ public class ConfigConfiguration {
             @Value("${server.port:8080}") int httpPort,
             Environment environment,
             Exposure exposure) {
-        Relations.requireBundleForMode(properties.peer().tls(), environment.getProperty("kv.peer.tls.mode", ""));
-        String scheme = speaksTls(environment) ? "https" : "http";
-        return ClusterPlan.of(properties, new OwnHttp(scheme, environment.getProperty("server.address", ""), httpPort));
+        SettingConstraints.requireBundleForMode(properties.peer().tls(), environment.getProperty("kv.peer.tls.mode", ""));
+        String scheme = usesTls(environment) ? "https" : "http";
+        return ClusterPlan.of(properties, new HttpAddress(scheme, environment.getProperty("server.address", ""), httpPort));
     }
 
     /** Follows Spring Boot's rule: any of these settings enables TLS, unless it is explicitly disabled. */
-    private static boolean speaksTls(Environment environment) {
+    private static boolean usesTls(Environment environment) {
         boolean configured = Stream.of("bundle", "key-store", "certificate")
                 .anyMatch(name -> !environment.getProperty("server.ssl." + name, "").isEmpty());
         return configured && environment.getProperty("server.ssl.enabled", Boolean.class, true);

@@ -41,7 +41,7 @@ public record Exposure(boolean authentication, List<String> listensBeyond) {
     }
 
     /** Whether other machines have full access without authentication. */
-    public boolean isOpenToStrangers() {
+    public boolean allowsAnonymousRemoteAccess() {
         return !authentication && !listensBeyond.isEmpty();
     }
 

@@ -87,17 +87,17 @@ public record KvProperties(
 
     public KvProperties {
         requirePreconditionPrefixes = List.copyOf(requirePreconditionPrefixes);
-        Relations.requireAtMost(
+        SettingConstraints.requireAtMost(
                 "kv.request.max-size", request.maxSize(), "kv.raft.max-uncommitted-size", raft.maxUncommittedSize());
-        Relations.requireFitsMessage("kv.request.max-size", request.maxSize(), peer.maxMessageSize());
-        Relations.requireAtMost(
+        SettingConstraints.requireFitsMessage("kv.request.max-size", request.maxSize(), peer.maxMessageSize());
+        SettingConstraints.requireAtMost(
                 "kv.request.max-size", request.maxSize(), "kv.forward.max-in-flight-size", forward.maxInFlightSize());
-        Relations.requireAtMost(
+        SettingConstraints.requireAtMost(
                 "kv.value.max-size", value.maxSize(), "kv.raft.max-uncommitted-size", raft.maxUncommittedSize());
-        Relations.requireLeaseFits(read.lease(), raft.electionTimeout());
-        Relations.requireFitsMessage("kv.value.max-size", value.maxSize(), peer.maxMessageSize());
-        Relations.requireFitsMessage("kv.raft.max-append-size", raft.maxAppendSize(), peer.maxMessageSize());
-        Relations.requireAtMost(
+        SettingConstraints.requireLeaseFits(read.lease(), raft.electionTimeout());
+        SettingConstraints.requireFitsMessage("kv.value.max-size", value.maxSize(), peer.maxMessageSize());
+        SettingConstraints.requireFitsMessage("kv.raft.max-append-size", raft.maxAppendSize(), peer.maxMessageSize());
+        SettingConstraints.requireAtMost(
                 "kv.value.max-size", value.maxSize(), "kv.forward.max-in-flight-size", forward.maxInFlightSize());
     }
 
@@ -276,7 +276,7 @@ public record KvProperties(
         private static final String ELECTION_RANGE = "must be from 50ms to 60s";
 
         public Raft {
-            Relations.requireHeartbeatFits(heartbeatInterval, electionTimeout);
+            SettingConstraints.requireHeartbeatFits(heartbeatInterval, electionTimeout);
         }
     }
 
@@ -298,8 +298,8 @@ public record KvProperties(
             @DataSizeBetween(min = "1KB", max = "1TB") @DefaultValue("1GB") DataSize holdSize,
             @Min(value = 0, message = "must be at least 0") @DefaultValue("10000000") long holdEntries) {
         public Log {
-            Relations.requireAtLeast("kv.raft.log.hold-size", holdSize, "kv.raft.log.keep-size", keepSize);
-            Relations.requireAtLeast("kv.raft.log.hold-entries", holdEntries, "kv.raft.log.keep-entries", keepEntries);
+            SettingConstraints.requireAtLeast("kv.raft.log.hold-size", holdSize, "kv.raft.log.keep-size", keepSize);
+            SettingConstraints.requireAtLeast("kv.raft.log.hold-entries", holdEntries, "kv.raft.log.keep-entries", keepEntries);
         }
     }
 
@@ -461,7 +461,7 @@ public record KvProperties(
                     @DefaultValue("10m")
                     Duration maxWait) {
         public Watch {
-            Relations.requireAtMost(
+            SettingConstraints.requireAtMost(
                     "kv.watch.buffer-size", bufferSize, "kv.watch.max-buffered-size", maxBufferedSize);
         }
     }

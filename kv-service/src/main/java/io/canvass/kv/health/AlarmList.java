@@ -20,15 +20,15 @@ final class AlarmList {
      * @param seenMessages the number of rejected messages that an operator has acknowledged
      * @param others further alarms, each as "CODE: detail" ({@link io.canvass.kv.replica.Alarms})
      */
-    static List<Alarm> of(Condition condition, long seenMessages, List<String> others) {
-        RaftStatus status = condition.status();
+    static List<Alarm> of(NodeStatus nodeStatus, long seenMessages, List<String> others) {
+        RaftStatus status = nodeStatus.status();
         List<Alarm> alarms = new ArrayList<>();
         // If another alarm explains the halt, there is no damaged data to repair.
-        condition.damage()
+        nodeStatus.damage()
                 .filter(what -> others.stream().noneMatch(other -> other.endsWith(MARK + what)))
                 .ifPresent(what -> alarms.add(alarm("CORRUPT", what)));
-        condition.stuck().ifPresent(what -> alarms.add(alarm("STUCK", what)));
-        if (condition.stuck().isEmpty() && status.stalledWriteMillis() > condition.limits().electionTimeoutMillis()) {
+        nodeStatus.stuck().ifPresent(what -> alarms.add(alarm("STUCK", what)));
+        if (nodeStatus.stuck().isEmpty() && status.stalledWriteMillis() > nodeStatus.limits().electionTimeoutMillis()) {
             alarms.add(alarm("DISK_SLOW", "A write has waited for the disk for " + Ages.text(status.stalledWriteMillis())));
         }
         strangeMessages(status, seenMessages).ifPresent(alarms::add);

@@ -128,9 +128,9 @@ public class HealthConfiguration {
     HealthIndicator securityHealthIndicator(Exposure exposure) {
         Health.Builder health = Health.up()
                 .withDetail("authentication", exposure.authentication() ? "on" : "off");
-        Health told = exposure.isOpenToStrangers()
+        Health result = exposure.allowsAnonymousRemoteAccess()
                 ? health.withDetail("warning", "Anyone who can reach this node has full access (kv.security.insecure=true).").build()
                 : health.build();
-        return () -> told;
+        return () -> result;
     }
 }

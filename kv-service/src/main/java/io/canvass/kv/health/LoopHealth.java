@@ -34,7 +34,7 @@ final class LoopHealth implements HealthIndicator, SmartInitializingSingleton {
 
     @Override
     public Health health() {
-        RaftStatus status = node.condition().status();
+        RaftStatus status = node.nodeStatus().status();
         boolean halted = status.halted().isPresent() && !status.damaged();
         if (halted && published.compareAndSet(false, true)) {
             AvailabilityChangeEvent.publish(publisher, this, LivenessState.BROKEN);

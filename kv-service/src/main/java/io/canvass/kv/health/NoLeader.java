@@ -12,23 +12,23 @@ import io.canvass.raft.runtime.RaftStatus;
 final class NoLeader {
     private NoLeader() {}
 
-    static String explain(Condition condition) {
+    static String explain(NodeStatus nodeStatus) {
         List<String> parts = new ArrayList<>();
-        parts.add(campaign(condition));
-        condition.status().preVote().lastRound()
-                .filter(last -> explainsNow(last, condition))
+        parts.add(campaign(nodeStatus));
+        nodeStatus.status().preVote().lastRound()
+                .filter(last -> explainsNow(last, nodeStatus))
                 .ifPresent(last -> last.round().refusedBy()
                         .forEach((node, reason) -> parts.add(node + " refused: " + ElectionStory.describe(reason))));
-        for (RaftStatus.Peer peer : condition.status().peers()) {
+        for (RaftStatus.Peer peer : nodeStatus.status().peers()) {
             if (peer.voter()) {
-                reach(peer, condition.limits(), parts);
+                reach(peer, nodeStatus.limits(), parts);
             }
         }
         return String.join("; ", parts);
     }
 
-    private static String campaign(Condition condition) {
-        RaftStatus status = condition.status();
+    private static String campaign(NodeStatus nodeStatus) {
+        RaftStatus status = nodeStatus.status();
         if (!status.voter()) {
             return "this node is not a voter and is waiting for a leader";
         }
@@ -36,14 +36,14 @@ final class NoLeader {
             return status.leader().nodeId() + " was the last leader, " + heard(status.leaderContactAgeMillis());
         }
         return status.preVote().lastRound()
-                .filter(last -> explainsNow(last, condition))
+                .filter(last -> explainsNow(last, nodeStatus))
                 .map(last -> ElectionStory.describe(last.round()))
                 .orElse("no voting round has ended since the leader was lost, "
                         + heard(status.leaderContactAgeMillis()));
     }
 
-    private static boolean explainsNow(RaftStatus.LastRound last, Condition condition) {
-        return last.ageMillis() <= condition.limits().roundMillis();
+    private static boolean explainsNow(RaftStatus.LastRound last, NodeStatus nodeStatus) {
+        return last.ageMillis() <= nodeStatus.limits().roundMillis();
     }
 
     private static String heard(long contactMillis) {

@@ -47,35 +47,35 @@ final class NodeHealth implements NodeAlarms {
         this.others = List.copyOf(others);
     }
 
-    Condition condition() {
-        return new Condition(raft.status(), gate.state(), members.state(), limits);
+    NodeStatus nodeStatus() {
+        return new NodeStatus(raft.status(), gate.state(), members.state(), limits);
     }
 
     List<Election> elections() {
         return raft.elections();
     }
 
-    Map<String, Object> report(Condition condition) {
+    Map<String, Object> report(NodeStatus nodeStatus) {
         // Read the compact revision first. Both can rise between the reads, and it must not exceed the revision.
         long compactRevision = store.compactRevision();
-        List<String> alarms = alarms(condition).stream().map(AlarmList::text).toList();
-        return RaftReport.of(condition, urls, store.revision(), compactRevision, alarms);
+        List<String> alarms = alarms(nodeStatus).stream().map(AlarmList::text).toList();
+        return RaftReport.of(nodeStatus, urls, store.revision(), compactRevision, alarms);
     }
 
     @Override
     public List<Alarm> alarms() {
-        return alarms(condition());
+        return alarms(nodeStatus());
     }
 
     @Override
     public Optional<String> notReady() {
-        Condition condition = condition();
-        return condition.stuck().or(condition::outOfService);
+        NodeStatus nodeStatus = nodeStatus();
+        return nodeStatus.stuck().or(nodeStatus::outOfService);
     }
 
-    List<Alarm> alarms(Condition condition) {
+    List<Alarm> alarms(NodeStatus nodeStatus) {
         List<String> more = others.stream().flatMap(each -> each.current().stream()).toList();
-        List<Alarm> alarms = AlarmList.of(condition, seenMessages.get(), more);
+        List<Alarm> alarms = AlarmList.of(nodeStatus, seenMessages.get(), more);
         alarms.addAll(remembered());
         return alarms;
     }
@@ -99,37 +99,37 @@ final class NodeHealth implements NodeAlarms {
 
     /** Whether this node sees a working cluster. */
     Health cluster() {
-        Condition condition = condition();
-        return Health.status(clusterStatus(condition)).withDetails(report(condition)).build();
+        NodeStatus nodeStatus = nodeStatus();
+        return Health.status(clusterStatus(nodeStatus)).withDetails(report(nodeStatus)).build();
     }
 
-    private static Status clusterStatus(Condition condition) {
-        boolean out = condition.stuck().isPresent() || condition.removed().isPresent() || condition.damage().isPresent();
-        if (out || !condition.hasFreshLeader()) {
+    private static Status clusterStatus(NodeStatus nodeStatus) {
+        boolean out = nodeStatus.stuck().isPresent() || nodeStatus.removed().isPresent() || nodeStatus.damage().isPresent();
+        if (out || !nodeStatus.hasFreshLeader()) {
             return Status.DOWN;
         }
-        return condition.outOfService().isPresent() ? Status.OUT_OF_SERVICE : Status.UP;
+        return nodeStatus.outOfService().isPresent() ? Status.OUT_OF_SERVICE : Status.UP;
     }
 
     /** Whether this node should receive client requests. */
     Health readiness() {
-        Condition condition = condition();
-        if (condition.stuck().isPresent()) {
-            return answer(Status.DOWN, condition.stuck());
+        NodeStatus nodeStatus = nodeStatus();
+        if (nodeStatus.stuck().isPresent()) {
+            return answer(Status.DOWN, nodeStatus.stuck());
         }
-        Optional<String> reason = condition.outOfService().or(() -> leaderMissing(condition));
+        Optional<String> reason = nodeStatus.outOfService().or(() -> leaderMissing(nodeStatus));
         return answer(reason.isPresent() ? Status.OUT_OF_SERVICE : Status.UP, reason);
     }
 
     /** DOWN only if a restart would help. Does not depend on a quorum, a leader or disk space. */
     Health liveness() {
-        Optional<String> stuck = condition().stuck();
+        Optional<String> stuck = nodeStatus().stuck();
         return answer(stuck.isPresent() ? Status.DOWN : Status.UP, stuck);
     }
 
-    private static Optional<String> leaderMissing(Condition condition) {
-        boolean missing = condition.limits().readinessRequiresLeader() && !condition.hasFreshLeader() && !condition.isElecting();
-        return missing ? Optional.of(NoLeader.explain(condition)) : Optional.empty();
+    private static Optional<String> leaderMissing(NodeStatus nodeStatus) {
+        boolean missing = nodeStatus.limits().readinessRequiresLeader() && !nodeStatus.hasFreshLeader() && !nodeStatus.isElecting();
+        return missing ? Optional.of(NoLeader.explain(nodeStatus)) : Optional.empty();
     }
 
     private static Health answer(Status status, Optional<String> reason) {

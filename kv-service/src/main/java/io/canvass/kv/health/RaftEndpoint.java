@@ -31,24 +31,24 @@ public class RaftEndpoint {
 
     @ReadOperation
     public Map<String, Object> report() {
-        return node.report(node.condition());
+        return node.report(node.nodeStatus());
     }
 
     @ReadOperation
     public Map<String, Object> view(@Selector View view) {
-        Condition condition = node.condition();
+        NodeStatus nodeStatus = node.nodeStatus();
         return switch (view) {
-            case STATUS -> status(condition);
+            case STATUS -> status(nodeStatus);
             case ELECTIONS -> Map.of("elections", node.elections().reversed().stream().map(ElectionReport::of).toList());
-            case REPLICATION -> Map.of("replicas", replicas(condition));
+            case REPLICATION -> Map.of("replicas", replicas(nodeStatus));
         };
     }
 
-    private static Map<String, Object> status(Condition condition) {
-        RaftStatus status = condition.status();
+    private static Map<String, Object> status(NodeStatus nodeStatus) {
+        RaftStatus status = nodeStatus.status();
         Map<String, Object> view = new LinkedHashMap<>();
         view.put("clusterId", status.clusterId().toString());
-        view.put("leaderId", condition.hasFreshLeader() ? status.leader().nodeId() : "");
+        view.put("leaderId", nodeStatus.hasFreshLeader() ? status.leader().nodeId() : "");
         view.put("epoch", status.epoch());
         view.put("commitIndex", status.log().commitIndex());
         if (status.leads()) {
@@ -76,8 +76,8 @@ public class RaftEndpoint {
         return members;
     }
 
-    private static List<Map<String, Object>> replicas(Condition condition) {
-        RaftStatus status = condition.status();
+    private static List<Map<String, Object>> replicas(NodeStatus nodeStatus) {
+        RaftStatus status = nodeStatus.status();
         List<Map<String, Object>> rows = new ArrayList<>();
         Map<String, Object> self = row(status, status.self(), status.voter());
         self.put("lastIndex", status.log().lastIndex());

@@ -86,7 +86,7 @@ final class RaftMeters implements MeterBinder {
         gauge(registry, "kv.raft.apply.lag", "Entries committed but not yet applied on this node", r -> RaftReport.applyLag(r.status().log()));
         gauge(registry, "kv.raft.voters.reachable", "Voters heard from within an election timeout, including this node",
                 r -> r.status().quorum().reachable());
-        Gauge.builder("kv.raft.leader.known", node, n -> n.condition().hasFreshLeader() ? 1 : 0)
+        Gauge.builder("kv.raft.leader.known", node, n -> n.nodeStatus().hasFreshLeader() ? 1 : 0)
                 .description("1 if this node heard from the leader (or, as leader, from a quorum) within an election timeout")
                 .register(registry);
         TimeGauge.builder("kv.raft.leader.contact", raft, TimeUnit.MILLISECONDS, RaftMeters::contactMillis)
@@ -104,7 +104,7 @@ final class RaftMeters implements MeterBinder {
 
     private void bindRoles(MeterRegistry registry) {
         for (String role : ROLES) {
-            Gauge.builder("kv.raft.role", node, n -> RaftReport.role(n.condition()).equals(role) ? 1 : 0)
+            Gauge.builder("kv.raft.role", node, n -> RaftReport.role(n.nodeStatus()).equals(role) ? 1 : 0)
                     .tag("role", lower(role))
                     .description("1 for the replica's current role")
                     .register(registry);

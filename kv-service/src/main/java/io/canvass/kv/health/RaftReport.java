@@ -23,19 +23,19 @@ final class RaftReport {
      * @param alarms each as "CODE: detail"
      */
     static Map<String, Object> of(
-            Condition condition, Map<String, String> urls, long revision, long compactRevision, List<String> alarms) {
-        RaftStatus status = condition.status();
+            NodeStatus nodeStatus, Map<String, String> urls, long revision, long compactRevision, List<String> alarms) {
+        RaftStatus status = nodeStatus.status();
         Map<String, Object> report = new LinkedHashMap<>();
         report.put("nodeId", status.self().nodeId());
         report.put("clusterId", status.clusterId().toString());
         report.put("directoryId", status.self().directoryId().toString());
-        report.put("role", role(condition));
+        report.put("role", role(nodeStatus));
         report.put("voter", status.voter());
         report.put("epoch", status.epoch());
-        if (condition.hasFreshLeader()) {
+        if (nodeStatus.hasFreshLeader()) {
             report.put("leader", leader(status, urls));
         } else {
-            report.put("noLeader", NoLeader.explain(condition));
+            report.put("noLeader", NoLeader.explain(nodeStatus));
         }
         if (status.leaderContactAgeMillis() >= 0) {
             report.put("leaderContactMs", status.leaderContactAgeMillis());
@@ -47,19 +47,19 @@ final class RaftReport {
         report.put("revision", revision);
         report.put("compactRevision", compactRevision);
         report.put("alarms", alarms);
-        report.put("checks", checks(condition));
+        report.put("checks", checks(nodeStatus));
         return report;
     }
 
     /** The role shown to operators: a KRaft role name or a lifecycle state. */
-    static String role(Condition condition) {
-        if (condition.gate() == NodeGate.State.STARTING) {
+    static String role(NodeStatus nodeStatus) {
+        if (nodeStatus.gate() == NodeGate.State.STARTING) {
             return "STARTING";
         }
-        if (condition.removed().isPresent()) {
+        if (nodeStatus.removed().isPresent()) {
             return "REMOVED";
         }
-        RaftStatus status = condition.status();
+        RaftStatus status = nodeStatus.status();
         boolean voted = status.role() == RoleName.UNATTACHED && status.hasVoted();
         return voted ? "VOTED" : status.role().name();
     }
@@ -75,7 +75,7 @@ final class RaftReport {
         String url = status.configuration().members().stream()
                 .filter(member -> member.key().nodeId().equals(id))
                 .map(Configuration.Member::url)
-                .filter(told -> !told.isEmpty())
+                .filter(result -> !result.isEmpty())
                 .findFirst()
                 .orElse(urls.getOrDefault(id, ""));
         if (!url.isEmpty()) {
@@ -156,14 +156,14 @@ final class RaftReport {
         return report;
     }
 
-    private static Map<String, String> checks(Condition condition) {
-        RaftStatus status = condition.status();
+    private static Map<String, String> checks(NodeStatus nodeStatus) {
+        RaftStatus status = nodeStatus.status();
         Map<String, String> checks = new LinkedHashMap<>();
-        checks.put("hasLeader", condition.hasFreshLeader() ? OK : NoLeader.explain(condition));
-        checks.put("caughtUp", status.caughtUp() ? OK : condition.behind());
+        checks.put("hasLeader", nodeStatus.hasFreshLeader() ? OK : NoLeader.explain(nodeStatus));
+        checks.put("caughtUp", status.caughtUp() ? OK : nodeStatus.behind());
         checks.put("votingMember", status.voter() ? OK : "The node replicates the log but does not vote");
-        checks.put("notRemoved", condition.removed().orElse(OK));
-        checks.put("noCorruption", condition.damage().orElse(OK));
+        checks.put("notRemoved", nodeStatus.removed().orElse(OK));
+        checks.put("noCorruption", nodeStatus.damage().orElse(OK));
         return checks;
     }
 }

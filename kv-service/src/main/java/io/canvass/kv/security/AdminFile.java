@@ -66,7 +66,7 @@ public final class AdminFile {
     }
 
     /** Whether the file held a token when it was last read. */
-    public synchronized boolean isThere() {
+    public synchronized boolean isPresent() {
         return hash.isPresent();
     }
 

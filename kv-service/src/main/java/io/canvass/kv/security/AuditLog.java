@@ -26,7 +26,7 @@ public final class AuditLog {
     private final boolean writesToo;
     private final LongSupplier clockMillis;
     private final Deque<Entry> newest = new ArrayDeque<>();
-    private final RefusalFlood flood = new RefusalFlood();
+    private final RefusalThrottle flood = new RefusalThrottle();
     private long sequence;
     private long dropped;
 
@@ -88,7 +88,7 @@ public final class AuditLog {
         return writesToo;
     }
 
-    /** Denials above the rate limit of {@link RefusalFlood} are combined into one entry. */
+    /** Denials above the rate limit of {@link RefusalThrottle} are combined into one entry. */
     void refused(Call call, String detail) {
         List<Entry> told;
         synchronized (this) {
@@ -119,7 +119,7 @@ public final class AuditLog {
 
     private List<Entry> floodThatIsOver() {
         List<Entry> entries = new ArrayList<>();
-        for (RefusalFlood.Dropped flooded : flood.over(clockMillis.getAsLong())) {
+        for (RefusalThrottle.Dropped flooded : flood.over(clockMillis.getAsLong())) {
             entries.add(keep(Event.REFUSED, flooded.last(), 0, "This is the last of " + flooded.count()
                     + " refusals within one second that were not logged individually."));
         }

@@ -137,7 +137,7 @@ public final class Security {
         return switch (caller) {
             case Caller.Anybody _ -> !on;
             case Caller.Nobody _ -> false;
-            case Caller.FileAdmin _ -> file.isThere();
+            case Caller.FileAdmin _ -> file.isPresent();
             case Caller.Known known -> {
                 AuthState state = auth.get();
                 yield principal(state, known).filter(principal -> state.grants(principal, need)).isPresent();
@@ -168,7 +168,7 @@ public final class Security {
         boolean known = switch (call.caller()) {
             case Caller.Anybody _ -> !on;
             case Caller.Nobody _ -> false;
-            case Caller.FileAdmin _ -> file.isThere();
+            case Caller.FileAdmin _ -> file.isPresent();
             case Caller.Known caller -> principal(auth.get(), caller).isPresent();
         };
         if (!known) {
@@ -238,7 +238,7 @@ public final class Security {
 
     /** Whether all requests will be rejected, because there is no principal and no admin token file. */
     public boolean isLockedOut() {
-        return on && auth.get().principals().isEmpty() && !file.isThere();
+        return on && auth.get().principals().isEmpty() && !file.isPresent();
     }
 
     public boolean isAdmin() {

@@ -67,7 +67,7 @@ class SecurityConfiguration {
     record Warnings(Exposure exposure, Security security) {
         @EventListener(ApplicationReadyEvent.class)
         void warn() {
-            if (exposure.isOpenToStrangers()) {
+            if (exposure.allowsAnonymousRemoteAccess()) {
                 LOG.warn("Anyone who can reach this node has full access: it listens on {} without authentication"
                         + " (kv.security.insecure=true).", String.join(" and ", exposure.listensBeyond()));
             } else if (!exposure.authentication()) {

@@ -46,7 +46,7 @@ final class CertificateWatch implements MeterBinder, AutoCloseable {
             learn(name, bundles.getBundle(name));
             bundles.addBundleUpdateHandler(name, next -> {
                 learn(name, next);
-                look();
+                checkExpiry();
             });
         }
     }
@@ -60,11 +60,11 @@ final class CertificateWatch implements MeterBinder, AutoCloseable {
     }
 
     void start() {
-        var _ = executor.scheduleWithFixedDelay(this::look, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = executor.scheduleWithFixedDelay(this::checkExpiry, 0, INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     /** Warns once per certificate and threshold. */
-    void look() {
+    void checkExpiry() {
         ends.forEach((name, end) -> {
             Duration left = Duration.between(clock.instant(), end);
             if (left.compareTo(SOON) > 0) {

@@ -51,7 +51,7 @@ final class CheckedBundles extends DefaultSslBundleRegistry {
         try {
             // Check that the trust store is readable too.
             next.getStores().getTrustStore();
-            return Replacement.problem(getBundle(name), next, Instant.now());
+            return CertificateReplacement.problem(getBundle(name), next, Instant.now());
         } catch (RuntimeException e) {
             if (!shownToClients) {
                 // PeerBundle reports this problem.

@@ -23,7 +23,7 @@ final class ClusterClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int UNAUTHENTICATED = 401;
     /** The node's message mentions an HTTP header, but kvctl users need the options. */
-    private static final String SHOW_A_TOKEN =
+    private static final String CREDENTIALS_HINT =
             " Pass a token with --token-file or KVCTL_TOKEN, or a certificate with --cert and --key.";
     private static final JsonMapper JSON = JsonMapper.shared();
 
@@ -44,7 +44,7 @@ final class ClusterClient implements AutoCloseable {
                 .build();
     }
 
-    /** @param status 2xx, except in the result of {@link ClusterClient#look} */
+    /** @param status 2xx, except in the result of {@link ClusterClient#getAnyStatus} */
     record Answer(int status, String text, JsonNode json) {}
 
     /** @throws ToolException if the request fails */
@@ -53,7 +53,7 @@ final class ClusterClient implements AutoCloseable {
     }
 
     /** Like {@link #get}, but also returns error responses. */
-    Answer look(String path) {
+    Answer getAnyStatus(String path) {
         return send(request(path).GET(), ExitStatus.UNAVAILABLE);
     }
 
@@ -129,7 +129,7 @@ final class ClusterClient implements AutoCloseable {
         if (detail.isEmpty()) {
             return new ToolException(exit, "The server returned status " + answer.status() + ", but not a Canvass response.");
         }
-        return new ToolException(exit, answer.status() == UNAUTHENTICATED ? detail + SHOW_A_TOKEN : detail);
+        return new ToolException(exit, answer.status() == UNAUTHENTICATED ? detail + CREDENTIALS_HINT : detail);
     }
 
     private static JsonNode parsed(String text) {

@@ -55,7 +55,7 @@ public final class Kvctl {
      * Whether the jar's arguments are a kvctl command. A node's arguments all start with {@code --}. Unknown words also
      * go to kvctl, so that a typo does not start a node.
      */
-    public static boolean isMeant(String... args) {
+    public static boolean isCommand(String... args) {
         return args.length > 0 && (!args[0].startsWith("-") || ASKS_FOR_HELP.contains(args[0]));
     }
 

@@ -79,12 +79,12 @@ final class Preflight {
 
     /** @throws IOException if the node does not return the members; the message is part of a sentence */
     private JsonNode cluster(String url) throws IOException, InterruptedException {
-        JsonNode told = nodes.get(url, CLUSTER);
-        if (!told.path("members").isArray() || told.path("members").isEmpty()) {
-            String detail = told.path("detail").asString("");
+        JsonNode cluster = nodes.get(url, CLUSTER);
+        if (!cluster.path("members").isArray() || cluster.path("members").isEmpty()) {
+            String detail = cluster.path("detail").asString("");
             throw new IOException(url + " did not return the member list" + (detail.isEmpty() ? "" : ": " + detail));
         }
-        return told;
+        return cluster;
     }
 
     private JsonNode asked(URI url) throws InterruptedException {
@@ -96,16 +96,16 @@ final class Preflight {
     }
 
     /** Only the leader knows each member's lag. If it does not respond, the remaining checks still run. */
-    private JsonNode ofLeader(JsonNode told) throws InterruptedException {
-        String url = told.path("leader").path("url").asString("");
-        if (told.path("source").path("leads").asBoolean(false) || url.isEmpty()) {
-            return told;
+    private JsonNode ofLeader(JsonNode cluster) throws InterruptedException {
+        String url = cluster.path("leader").path("url").asString("");
+        if (cluster.path("source").path("leads").asBoolean(false) || url.isEmpty()) {
+            return cluster;
         }
         try {
             return cluster(url);
         } catch (IOException e) {
             add(Verdict.FAILED, "leader", String.valueOf(e.getMessage()));
-            return told;
+            return cluster;
         }
     }
 
@@ -122,7 +122,7 @@ final class Preflight {
 
     private void replicas(JsonNode cluster) {
         int members = cluster.path("members").size();
-        List<String> leaving = membersWhosePodsGo(cluster.path("members"));
+        List<String> leaving = membersWithDeletedPods(cluster.path("members"));
         String counts = limits.replicas() + " for " + members + " members";
         if (!leaving.isEmpty()) {
             add(Verdict.FAILED, "replicas", counts + "; a pod that would be deleted is still a member. First run:"
@@ -138,7 +138,7 @@ final class Preflight {
      * Returns the members that scaling would delete, highest ordinal first. A StatefulSet ignores membership: with
      * three replicas and the members kv-2, kv-3 and kv-4, only kv-2 would remain.
      */
-    private List<String> membersWhosePodsGo(JsonNode members) {
+    private List<String> membersWithDeletedPods(JsonNode members) {
         if (limits.pods().isEmpty()) {
             return List.of();
         }

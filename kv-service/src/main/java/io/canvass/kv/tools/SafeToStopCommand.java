@@ -28,7 +28,7 @@ final class SafeToStopCommand implements Callable<Integer> {
     @Override
     public Integer call() {
         try (ClusterClient client = cluster.client()) {
-            ClusterClient.Answer answer = client.look("/v1/cluster/members/" + ClusterClient.segment(id) + "/safe-to-stop");
+            ClusterClient.Answer answer = client.getAnyStatus("/v1/cluster/members/" + ClusterClient.segment(id) + "/safe-to-stop");
             boolean no = answer.json().path("type").asString("").equals(NO);
             if (!no && answer.status() != 200) {
                 throw ClusterClient.failure(answer);

@@ -42,7 +42,7 @@ class AddressesTest {
     /** Clients send addresses too, when they add a member. */
     @Test
     void aLongAddressDoesNotOverflowTheStack() {
-        assertThat(MemberForms.isAddress(":".repeat(50_000))).isFalse();
-        assertThat(MemberForms.isAddress("a.".repeat(25_000) + ":1")).isFalse();
+        assertThat(MemberSyntax.isAddress(":".repeat(50_000))).isFalse();
+        assertThat(MemberSyntax.isAddress("a.".repeat(25_000) + ":1")).isFalse();
     }
 }

@@ -25,14 +25,14 @@ class ExposureTest {
                 .withMessageStartingWith("server.address is \"" + address + "\", but other machines would have full access")
                 .withMessageContaining("kv.security.insecure=true")
                 .withMessageContaining("The node was not started");
-        assertThat(Exposure.of(settings(false, true), at(address)).isOpenToStrangers()).isTrue();
-        assertThat(Exposure.of(settings(true, false), at(address)).isOpenToStrangers()).isFalse();
+        assertThat(Exposure.of(settings(false, true), at(address)).allowsAnonymousRemoteAccess()).isTrue();
+        assertThat(Exposure.of(settings(true, false), at(address)).allowsAnonymousRemoteAccess()).isFalse();
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"127.0.0.1", "127.0.0.2", "::1", "localhost"})
     void loopbackNeedsNoAuthentication(String address) {
-        assertThat(Exposure.of(settings(false, false), at(address)).isOpenToStrangers()).isFalse();
+        assertThat(Exposure.of(settings(false, false), at(address)).allowsAnonymousRemoteAccess()).isFalse();
     }
 
     @Test
@@ -42,8 +42,8 @@ class ExposureTest {
                 .isThrownBy(() -> Exposure.of(settings(false, false), apart))
                 .withMessageStartingWith("management.server.address is");
         assertThat(Exposure.of(settings(false, false), apart.withProperty("management.server.address", "127.0.0.1"))
-                .isOpenToStrangers()).isFalse();
+                .allowsAnonymousRemoteAccess()).isFalse();
         assertThat(Exposure.of(settings(false, false), at("127.0.0.1").withProperty("management.server.port", "-1"))
-                .isOpenToStrangers()).isFalse();
+                .allowsAnonymousRemoteAccess()).isFalse();
     }
 }

@@ -123,7 +123,7 @@ class SettingsCheckTest {
                 .run(context -> assertThat(context).hasNotFailed()
                         .getBean(ClusterPlan.class)
                         .extracting(ClusterPlan::bindPort)
-                        .isEqualTo(Whereabouts.DEFAULT_PEER_PORT));
+                        .isEqualTo(PeerAddresses.DEFAULT_PEER_PORT));
     }
 
     static Stream<String> everySetting() {

@@ -53,7 +53,7 @@ final class CountingWriter implements Writer {
             Http.Reply reply = keys.read(key);
             long found = Long.parseLong(reply.body());
             if (found != value && !(nextMayBeThere && found == value + 1)) {
-                all.add(key + " was counted up to " + value + " and stands at " + found);
+                all.add(key + " was counted up to " + value + " but is " + found);
             }
             if (reply.version() != found + 1) {
                 all.add(key + " was written " + (found + 1) + " times and has version " + reply.version());

@@ -31,7 +31,7 @@ final class CreatingWriter implements Writer {
                 }
                 case PRECONDITION_FAILED -> {
                     if (!mayBeThere) {
-                        violations.add(key + " was refused as existing, though no attempt may have been applied");
+                        violations.add(key + " was refused as existing, though no attempt can have been applied");
                     }
                     acknowledged.add(number);
                     return true;
@@ -53,7 +53,7 @@ final class CreatingWriter implements Writer {
             String key = Keys.name(name, number);
             Keys.Entry entry = found.get(key);
             if (entry == null) {
-                all.add(key + " was acknowledged and is lost");
+                all.add(key + " was acknowledged but is missing");
             } else if (entry.version() != 1 || !entry.value().equals(value(number))) {
                 all.add(key + " was written once and is " + entry);
             }

@@ -22,7 +22,7 @@ final class Ext4Disks implements LocalCluster.Surroundings {
     private static final String IMAGE = "disk.img";
     private static final String OPTIONS = "loop,errors=remount-ro";
     /** The fsck exit statuses for "clean" and "repaired". */
-    private static final Set<Integer> MENDED = Set.of(0, 1);
+    private static final Set<Integer> FSCK_SUCCESS = Set.of(0, 1);
 
     private final int megabytes;
 
@@ -38,7 +38,7 @@ final class Ext4Disks implements LocalCluster.Surroundings {
             try {
                 new Ext4Disks(16).prepare("probe", probe);
                 try {
-                    return Files.isWritable(trigger(data)) ? "" : "errors of ext4 cannot be made here";
+                    return Files.isWritable(trigger(data)) ? "" : "ext4 errors cannot be injected here";
                 } finally {
                     run("umount", data.toString());
                 }
@@ -84,11 +84,11 @@ final class Ext4Disks implements LocalCluster.Surroundings {
     }
 
     /** Repairs the file system. The node must be stopped. */
-    static void mend(Path data) {
+    static void repair(Path data) {
         Path image = data.resolveSibling(IMAGE);
         run("umount", data.toString());
         Shell.Result checked = shell("e2fsck", "-f", "-y", image.toString());
-        assertThat(checked.exitValue()).as("%s", checked).isIn(MENDED);
+        assertThat(checked.exitValue()).as("%s", checked).isIn(FSCK_SUCCESS);
         run("mount", "-o", OPTIONS, image.toString(), data.toString());
     }
 

@@ -31,7 +31,7 @@ final class FaultySync implements LocalCluster.Surroundings {
     /** Returns why this machine cannot run the fixture, or empty if it can. */
     static String missing() {
         if (!System.getProperty("os.name", "").equals("Linux")) {
-            return "libraries are put between a process and the system in this way on Linux only";
+            return "LD_PRELOAD requires Linux";
         }
         try {
             return Shell.run(Path.of("").toAbsolutePath(), LIMIT, List.of("cc", "--version")).exitValue() == 0

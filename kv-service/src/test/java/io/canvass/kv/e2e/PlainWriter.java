@@ -39,12 +39,12 @@ final class PlainWriter implements Writer {
             switch (outcomes.get(number)) {
                 case ACKNOWLEDGED -> {
                     if (entry == null) {
-                        all.add(key + " was acknowledged and is lost");
+                        all.add(key + " was acknowledged but is missing");
                     }
                 }
                 case NOT_APPLIED -> {
                     if (entry != null) {
-                        all.add(key + " was said not to be applied and is there");
+                        all.add(key + " was reported as not applied but exists");
                     }
                 }
                 case PRECONDITION_FAILED -> all.add(key + " was refused for a precondition that was not set");

@@ -52,7 +52,7 @@ class ReadOnlyDiskIT {
             assertThat(leader.log().substring(before)).containsIgnoringCase("read-only");
             workload.awaitProgress();
 
-            Ext4Disks.mend(data);
+            Ext4Disks.repair(data);
             leader.start();
             leader.awaitReady();
             workload.awaitProgress();

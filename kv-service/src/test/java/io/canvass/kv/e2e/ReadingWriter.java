@@ -59,7 +59,7 @@ final class ReadingWriter implements Writer {
                 long found = Long.parseLong(keys.read(register.key).body());
                 if (found != register.acknowledged && found != register.sent) {
                     all.add(register.key + " was acknowledged as " + register.acknowledged + ", sent as " + register.sent
-                            + " and stands at " + found);
+                            + " but is " + found);
                 }
             }
         }

@@ -40,14 +40,14 @@ class ShutdownIT {
     @Test
     void aStoppingLeaderClosesStreamsCleanlyAndLosesNoWrite() throws Exception {
         LocalNode leader = cluster.awaitLeader();
-        List<GoodbyeStream> streams = new ArrayList<>();
+        List<ShutdownWatcher> streams = new ArrayList<>();
         List<Thread> writers = new ArrayList<>();
         try {
             for (int i = 0; i < WATCHES; i++) {
                 // Half of the streams see every write, and the others see none.
-                streams.add(new GoodbyeStream(leader.url(), i % 2 == 0 ? "writer-" : "quiet-"));
+                streams.add(new ShutdownWatcher(leader.url(), i % 2 == 0 ? "writer-" : "quiet-"));
             }
-            for (GoodbyeStream stream : streams) {
+            for (ShutdownWatcher stream : streams) {
                 stream.awaitOpen();
             }
             IntStream.range(0, WRITERS).forEach(n -> writers.add(Thread.ofVirtual().start(() -> write(leader, n))));
@@ -56,25 +56,25 @@ class ShutdownIT {
             long begun = System.nanoTime();
             leader.stop();
             long endedNanos = System.nanoTime();
-            for (GoodbyeStream stream : streams) {
+            for (ShutdownWatcher stream : streams) {
                 stream.awaitEnd();
             }
             for (Thread writer : writers) {
                 writer.join();
             }
-            long lastStream = streams.stream().mapToLong(GoodbyeStream::endedAtNanos).max().orElseThrow();
+            long lastStream = streams.stream().mapToLong(ShutdownWatcher::endedAtNanos).max().orElseThrow();
             System.out.printf("A leader with %d streams and %d writers ended %d ms after SIGTERM, its last stream after %d ms;"
                             + " %d writes acknowledged, %d without an answer%n",
                     WATCHES, WRITERS, millis(endedNanos - begun), millis(lastStream - begun), acknowledged.size(), lost.get());
 
-            assertThat(streams).extracting(GoodbyeStream::last).containsOnly("goodbye {\"reason\":\"shutdown\"}, ended by the node");
+            assertThat(streams).extracting(ShutdownWatcher::last).containsOnly("goodbye {\"reason\":\"shutdown\"}, ended by the node");
             assertThat(wrong).as("unexpected responses").isEmpty();
             String log = leader.log();
             OVERRUN.forEach(words -> assertThat(log).doesNotContain(words));
             assertThat(log).contains("Leadership was handed over in ");
             assertNothingLost(cluster.awaitLeader());
         } finally {
-            for (GoodbyeStream stream : streams) {
+            for (ShutdownWatcher stream : streams) {
                 stream.close();
             }
         }

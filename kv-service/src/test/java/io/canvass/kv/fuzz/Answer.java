@@ -25,10 +25,10 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
     private static final int KEPT_BYTES = 1 << 20;
 
     /** The response is not valid HTTP/1.1. */
-    static final class UnsoundException extends IOException {
+    static final class MalformedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        UnsoundException(String message) {
+        MalformedException(String message) {
             super(message);
         }
     }
@@ -51,13 +51,13 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
         String line = (char) first + line(in);
         Matcher matcher = STATUS_LINE.matcher(line);
         if (!matcher.matches()) {
-            throw new UnsoundException("Invalid status line: " + line);
+            throw new MalformedException("Invalid status line: " + line);
         }
         int status = Integer.parseInt(matcher.group(1));
         List<String> headers = new ArrayList<>();
         for (String header = line(in); !header.isEmpty(); header = line(in)) {
             if (!HEADER.matcher(header).matches()) {
-                throw new UnsoundException("Invalid header: " + header);
+                throw new MalformedException("Invalid header: " + header);
             }
             headers.add(header);
         }
@@ -84,7 +84,7 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
         long lengths = headers.stream().filter(line -> line.regionMatches(true, 0, "content-length:", 0, 15)).count();
         Optional<String> coding = header("Transfer-Encoding");
         if (lengths > 1 || (lengths == 1 && coding.isPresent())) {
-            throw new UnsoundException("The body length is declared twice: " + headers);
+            throw new MalformedException("The body length is declared twice: " + headers);
         }
         Body read = new Body();
         boolean cut = false;
@@ -106,18 +106,18 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
         for (long size = chunkSize(in); size > 0; size = chunkSize(in)) {
             body.take(in, size);
             if (!line(in).isEmpty()) {
-                throw new UnsoundException("A chunk is longer than its declared size");
+                throw new MalformedException("A chunk is longer than its declared size");
             }
         }
         if (!line(in).isEmpty()) {
-            throw new UnsoundException("Unexpected trailers");
+            throw new MalformedException("Unexpected trailers");
         }
     }
 
     private static long chunkSize(InputStream in) throws IOException {
         String line = line(in);
         if (!line.matches("[0-9a-fA-F]{1,8}")) {
-            throw new UnsoundException("Invalid chunk size: " + line);
+            throw new MalformedException("Invalid chunk size: " + line);
         }
         return Long.parseLong(line, 16);
     }
@@ -130,12 +130,12 @@ record Answer(int status, List<String> headers, String body, boolean wasCut) {
                 throw new EOFException("The connection closed during a response, after: " + line);
             }
             if (line.length() > MAX_LINE) {
-                throw new UnsoundException("Line too long: " + line.substring(0, 100));
+                throw new MalformedException("Line too long: " + line.substring(0, 100));
             }
             line.append((char) c);
         }
         if (line.isEmpty() || line.charAt(line.length() - 1) != '\r') {
-            throw new UnsoundException("A line without CR: " + line);
+            throw new MalformedException("A line without CR: " + line);
         }
         return line.substring(0, line.length() - 1);
     }

@@ -19,10 +19,10 @@ import java.util.Optional;
  * The result of an {@link Exchange}.
  *
  * @param answers the responses, in order
- * @param unsound the reason why the data is not valid HTTP, if any
+ * @param malformed the reason why the data is not valid HTTP, if any
  * @param end how the connection ended
  */
-record Conversation(List<Answer> answers, Optional<String> unsound, End end) {
+record Conversation(List<Answer> answers, Optional<String> malformed, End end) {
     /** How long to wait for a stream or a long poll. */
     private static final Duration CUT_AFTER = Duration.ofMillis(150);
 
@@ -63,13 +63,13 @@ record Conversation(List<Answer> answers, Optional<String> unsound, End end) {
             return new Conversation(answers, Optional.empty(), End.ORDERLY);
         } catch (Answer.CutException e) {
             return new Conversation(answers, Optional.empty(), End.CUT);
-        } catch (Answer.UnsoundException e) {
+        } catch (Answer.MalformedException e) {
             return new Conversation(answers, Optional.of(String.valueOf(e.getMessage())), End.ORDERLY);
         } catch (EOFException e) {
             // A batch response has a line for each request line that arrived.
-            Optional<String> unsound =
+            Optional<String> malformed =
                     exchange.isWhole() ? Optional.of(String.valueOf(e.getMessage())) : Optional.empty();
-            return new Conversation(answers, unsound, End.ORDERLY);
+            return new Conversation(answers, malformed, End.ORDERLY);
         } catch (SocketException e) {
             return new Conversation(answers, Optional.empty(), End.RESET);
         }

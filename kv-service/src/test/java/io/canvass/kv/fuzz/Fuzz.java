@@ -80,7 +80,7 @@ public final class Fuzz {
             Node node = nodes.get((int) (turns % nodes.size()));
             Optional<String> fault = turn(node);
             if (fault.isPresent()) {
-                return fault.map(what -> what + "\nIn the turn of port " + node.httpPort() + ". " + summary());
+                return fault.map(what -> what + "\nWhile fuzzing port " + node.httpPort() + ". " + summary());
             }
             turns++;
             if (before.isEmpty() && turns == WARM_TURNS * nodes.size()) {

@@ -21,7 +21,7 @@ public final class HttpFuzz {
     private static final int LOOKS_AT_MOST = 600;
 
     private final int port;
-    private final HttpJudge judge;
+    private final ResponseChecks judge;
     private final Map<Integer, Long> statuses = new TreeMap<>();
     private long sent;
     private long moved;
@@ -29,7 +29,7 @@ public final class HttpFuzz {
     /** @param port the HTTP port of a local node */
     public HttpFuzz(int port) {
         this.port = port;
-        this.judge = new HttpJudge(port);
+        this.judge = new ResponseChecks(port);
     }
 
     /** Sends the requests generated from the number, and returns the problem found, if any. */
@@ -41,7 +41,7 @@ public final class HttpFuzz {
         sent++;
         List<String> faults = judge.judge(exchange, conversation);
         if (faults.isEmpty() && saysNothingHappened(exchange, conversation) && Plain.revision(port) != before) {
-            faults = movedAgain(exchange) ? List.of("Was answered that nothing was done, but the revision rose") : List.of();
+            faults = movedAgain(exchange) ? List.of("The response reported no change, but the revision rose") : List.of();
         }
         if (faults.isEmpty() && sent % BETWEEN_SIGNS_OF_LIFE == 0) {
             faults = Plain.isAlive(port, number).stream().toList();

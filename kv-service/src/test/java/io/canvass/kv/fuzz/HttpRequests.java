@@ -27,8 +27,8 @@ final class HttpRequests {
     }
 
     private static Exchange single(long number, Random random, int wounds) {
-        Draft draft = new ValidRequests(random).next();
-        Spoiling spoiling = new Spoiling(random);
+        RequestDraft draft = new ValidRequests(random).next();
+        RequestMutator spoiling = new RequestMutator(random);
         for (int i = 0; i < wounds; i++) {
             spoiling.spoil(draft);
         }
@@ -44,11 +44,11 @@ final class HttpRequests {
     private static Exchange pipelined(long number, Random random) {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         List<String> methods = new ArrayList<>();
-        Spoiling spoiling = new Spoiling(random);
+        RequestMutator spoiling = new RequestMutator(random);
         boolean isRight = true;
         int count = 2 + random.nextInt(MOST_PIPELINED - 1);
         for (int i = 0; i < count; i++) {
-            Draft draft = new ValidRequests(random).next();
+            RequestDraft draft = new ValidRequests(random).next();
             if (random.nextInt(4) == 0) {
                 spoiling.spoil(draft);
                 isRight = false;
@@ -61,12 +61,12 @@ final class HttpRequests {
     }
 
     private static Exchange scrambled(long number, Random random) {
-        Draft draft;
+        RequestDraft draft;
         do {
             // Scrambling must not produce a valid membership change by accident.
             draft = new ValidRequests(random).next();
         } while (draft.path.startsWith("/v1/cluster"));
-        byte[] bytes = new Spoiling(random).scramble(draft.bytes(true));
+        byte[] bytes = new RequestMutator(random).scramble(draft.bytes(true));
         return exchange(number, random, bytes, List.of(draft.method), false, false, Exchange.Ending.HALF_CLOSE);
     }
 

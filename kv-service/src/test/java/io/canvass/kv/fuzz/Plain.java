@@ -15,7 +15,7 @@ final class Plain {
     private Plain() {}
 
     static Optional<Answer> get(int port, String target) throws IOException {
-        return send(port, new Draft("GET", target));
+        return send(port, new RequestDraft("GET", target));
     }
 
     /** The current revision, from a linearizable read. */
@@ -44,7 +44,7 @@ final class Plain {
                 return;
             }
             for (String id : ids) {
-                Optional<Answer> _ = send(port, new Draft("DELETE", "/v1/leases/" + id));
+                Optional<Answer> _ = send(port, new RequestDraft("DELETE", "/v1/leases/" + id));
             }
         }
         throw new IOException("Leases remain after revocation: " + get(port, "/v1/leases"));
@@ -53,7 +53,7 @@ final class Plain {
     /** Writes and reads a key, and returns the problem found, if any. */
     static Optional<String> isAlive(int port, long number) throws IOException {
         String value = "alive-" + number;
-        Optional<Answer> put = send(port, new Draft("PUT", PROBE).body(value));
+        Optional<Answer> put = send(port, new RequestDraft("PUT", PROBE).body(value));
         if (put.filter(answer -> answer.status() == 200 || answer.status() == 201).isEmpty()) {
             return Optional.of("A plain PUT was answered " + put);
         }
@@ -63,7 +63,7 @@ final class Plain {
                 : Optional.of("A plain GET after it was answered " + read);
     }
 
-    private static Optional<Answer> send(int port, Draft draft) throws IOException {
+    private static Optional<Answer> send(int port, RequestDraft draft) throws IOException {
         Exchange exchange = new Exchange(
                 0, List.of(draft.bytes(true)), List.of(draft.method), true, true, false, Exchange.Ending.WAIT);
         return Conversation.hold(port, exchange).answers().stream().findFirst();

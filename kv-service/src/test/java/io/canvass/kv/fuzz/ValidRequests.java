@@ -21,13 +21,13 @@ final class ValidRequests {
         this.random = random;
     }
 
-    Draft next() {
+    RequestDraft next() {
         return switch (random.nextInt(20)) {
             case 0, 1 -> read();
             case 2, 3, 4 -> put();
             case 5 -> delete();
             case 6 -> range();
-            case 7 -> new Draft("DELETE", "/v1/kv").with("prefix=" + of("tmp/", "none/", "a")).with(flag("dry-run"));
+            case 7 -> new RequestDraft("DELETE", "/v1/kv").with("prefix=" + of("tmp/", "none/", "a")).with(flag("dry-run"));
             case 8 -> txn();
             case 9 -> lines("/v1/batch");
             case 10 -> lines("/v1/import");
@@ -36,7 +36,7 @@ final class ValidRequests {
             case 13 -> lease();
             case 14 -> lock();
             case 15 -> watch();
-            case 16 -> new Draft("POST", "/v1/compact").header("Content-Type: application/json")
+            case 16 -> new RequestDraft("POST", "/v1/compact").header("Content-Type: application/json")
                     .body("{\"revision\":" + random.nextInt(20) + "}");
             case 17 -> cluster();
             case 18 -> other();
@@ -44,8 +44,8 @@ final class ValidRequests {
         };
     }
 
-    private Draft read() {
-        Draft draft = new Draft(of("GET", "GET", "HEAD"), key());
+    private RequestDraft read() {
+        RequestDraft draft = new RequestDraft(of("GET", "GET", "HEAD"), key());
         if (chance(2)) {
             draft.with("consistency=" + of("linearizable", "local", "lease"));
         }
@@ -59,13 +59,13 @@ final class ValidRequests {
         return draft;
     }
 
-    private Draft conditional(Draft draft) {
+    private RequestDraft conditional(RequestDraft draft) {
         String tag = random.nextBoolean() ? "\"" + random.nextInt(60) + "\"" : "*";
         return draft.header(of("If-Match: ", "If-None-Match: ") + tag);
     }
 
-    private Draft put() {
-        Draft draft = new Draft("PUT", key()).body(value());
+    private RequestDraft put() {
+        RequestDraft draft = new RequestDraft("PUT", key()).body(value());
         if (chance(5)) {
             conditional(draft);
         }
@@ -79,18 +79,18 @@ final class ValidRequests {
             draft.header("Idempotency-Key: \"" + of("one", "two", "three") + "\"");
         }
         if (chance(6)) {
-            draft.framing = Draft.Framing.CHUNKED;
+            draft.framing = RequestDraft.Framing.CHUNKED;
         }
         return draft;
     }
 
-    private Draft delete() {
-        Draft draft = new Draft("DELETE", key());
+    private RequestDraft delete() {
+        RequestDraft draft = new RequestDraft("DELETE", key());
         return chance(3) ? conditional(draft) : chance(3) ? draft.with("prev=true") : draft;
     }
 
-    private Draft range() {
-        Draft draft = new Draft("GET", "/v1/kv").with("prefix=" + of(PREFIXES));
+    private RequestDraft range() {
+        RequestDraft draft = new RequestDraft("GET", "/v1/kv").with("prefix=" + of(PREFIXES));
         if (chance(2)) {
             draft.with("limit=" + (1 + random.nextInt(1000)));
         }
@@ -104,8 +104,8 @@ final class ValidRequests {
         return draft;
     }
 
-    private Draft txn() {
-        Draft draft = new Draft("POST", "/v1/txn").header("Content-Type: application/json");
+    private RequestDraft txn() {
+        RequestDraft draft = new RequestDraft("POST", "/v1/txn").header("Content-Type: application/json");
         if (chance(4)) {
             draft.with("on-fail=412");
         }
@@ -125,24 +125,24 @@ final class ValidRequests {
                 "{\"get\":{\"prefix\":\"app/\",\"limit\":3}}", "{\"put\":{\"key\":\"t\",\"value\":\"v\",\"ttl\":\"30s\"}}");
     }
 
-    private Draft lines(String path) {
+    private RequestDraft lines(String path) {
         String lines = IntStream.rangeClosed(0, random.nextInt(6))
                 .mapToObj(i -> path.endsWith("batch")
                         ? operation()
                         : of("{\"key\":\"a\",\"value\":\"1\"}", "{\"key64\":\"AP8=\",\"value64\":\"AAEC\"}",
                                 "{\"key\":\"app/color\",\"value\":\"green\",\"revision\":3,\"createRevision\":1,\"version\":2}"))
                 .collect(Collectors.joining("\n"));
-        return new Draft("POST", path).header("Content-Type: application/x-ndjson")
+        return new RequestDraft("POST", path).header("Content-Type: application/x-ndjson")
                 .body(lines + (random.nextBoolean() ? "\n" : ""));
     }
 
-    private Draft export() {
-        return new Draft("GET", "/v1/export").with("prefix=" + of(PREFIXES));
+    private RequestDraft export() {
+        return new RequestDraft("GET", "/v1/export").with("prefix=" + of(PREFIXES));
     }
 
-    private Draft counter() {
+    private RequestDraft counter() {
         String path = "/v1/counters/" + of("n", "m", "a", "count/er");
-        Draft draft = new Draft(of("POST", "POST", "GET"), path);
+        RequestDraft draft = new RequestDraft(of("POST", "POST", "GET"), path);
         if (draft.method.equals("GET")) {
             return draft;
         }
@@ -152,34 +152,34 @@ final class ValidRequests {
                         .body("{\"add\":" + of("1", "-1", "9223372036854775807", "0") + of("", ",\"min\":0", ",\"max\":5") + "}");
     }
 
-    private Draft lease() {
+    private RequestDraft lease() {
         String id = "/v1/leases/" + of("1", "2", "7f3a", "5");
         return switch (random.nextInt(5)) {
-            case 0 -> new Draft("POST", "/v1/leases").header("Content-Type: application/json")
+            case 0 -> new RequestDraft("POST", "/v1/leases").header("Content-Type: application/json")
                     .body("{\"ttl\":\"" + of("30s", "60s", "1h") + "\"}");
-            case 1 -> new Draft("POST", id + "/keepalive");
-            case 2 -> new Draft("GET", id).with("keys=true");
-            case 3 -> new Draft("DELETE", id);
-            default -> new Draft("GET", "/v1/leases");
+            case 1 -> new RequestDraft("POST", id + "/keepalive");
+            case 2 -> new RequestDraft("GET", id).with("keys=true");
+            case 3 -> new RequestDraft("DELETE", id);
+            default -> new RequestDraft("GET", "/v1/leases");
         };
     }
 
-    private Draft lock() {
+    private RequestDraft lock() {
         boolean election = random.nextBoolean();
         String path = (election ? "/v1/elections/" : "/v1/locks/") + of("one", "two", "jobs/nightly");
         String who = (election ? "{\"candidate\":\"" : "{\"owner\":\"") + of("n1", "n2") + "\",\"ttl\":\"15s\"}";
         return switch (random.nextInt(5)) {
-            case 0, 1 -> new Draft("PUT", path).header("Content-Type: application/json").body(who);
-            case 2 -> new Draft("GET", path);
-            case 3 -> new Draft("DELETE", path).header("If-Match: \"" + random.nextInt(60) + "\"");
+            case 0, 1 -> new RequestDraft("PUT", path).header("Content-Type: application/json").body(who);
+            case 2 -> new RequestDraft("GET", path);
+            case 3 -> new RequestDraft("DELETE", path).header("If-Match: \"" + random.nextInt(60) + "\"");
             default -> election
-                    ? new Draft("GET", path + "/watch")
-                    : new Draft("PUT", path).with("wait=20ms").header("Content-Type: application/json").body(who);
+                    ? new RequestDraft("GET", path + "/watch")
+                    : new RequestDraft("PUT", path).with("wait=20ms").header("Content-Type: application/json").body(who);
         };
     }
 
-    private Draft watch() {
-        Draft draft = new Draft("GET", "/v1/watch").with(of("prefix=app/", "key=a", "start=a&end=b", "prefix="));
+    private RequestDraft watch() {
+        RequestDraft draft = new RequestDraft("GET", "/v1/watch").with(of("prefix=app/", "key=a", "start=a&end=b", "prefix="));
         if (chance(2)) {
             draft.with(of("from-revision=1", "from-revision=5", "initial=true", "prev=true", "events=put,delete"));
         }
@@ -196,34 +196,34 @@ final class ValidRequests {
     }
 
     /** Never changes the members or the leader: each request is a dry run or names a non-member. */
-    private Draft cluster() {
+    private RequestDraft cluster() {
         String stranger = "/v1/cluster/members/" + of(STRANGERS);
         String member = "/v1/cluster/members/" + of("kv-1", "kv-2", "kv-3");
         return switch (random.nextInt(8)) {
-            case 0 -> new Draft("GET", "/v1/cluster");
-            case 1 -> new Draft("GET", "/v1/cluster/members");
-            case 2 -> new Draft("GET", member + of("", "/safe-to-stop"));
-            case 3 -> json(new Draft("POST", "/v1/cluster/members"),
+            case 0 -> new RequestDraft("GET", "/v1/cluster");
+            case 1 -> new RequestDraft("GET", "/v1/cluster/members");
+            case 2 -> new RequestDraft("GET", member + of("", "/safe-to-stop"));
+            case 3 -> json(new RequestDraft("POST", "/v1/cluster/members"),
                     "{\"id\":\"kv-97\",\"address\":\"127.0.0.1:1\",\"promote\":\"manual\"}").with("dry-run=true");
-            case 4 -> new Draft("DELETE", stranger).with(flag("dry-run"));
-            case 5 -> json(new Draft("POST", stranger + of("/promote", "/demote", "/replace")), "{}");
-            case 6 -> json(new Draft("POST", "/v1/cluster/leader"), "{\"to\":\"" + of(STRANGERS) + "\"}");
-            default -> json(new Draft("PATCH", stranger), "{\"promote\":\"auto\"}");
+            case 4 -> new RequestDraft("DELETE", stranger).with(flag("dry-run"));
+            case 5 -> json(new RequestDraft("POST", stranger + of("/promote", "/demote", "/replace")), "{}");
+            case 6 -> json(new RequestDraft("POST", "/v1/cluster/leader"), "{\"to\":\"" + of(STRANGERS) + "\"}");
+            default -> json(new RequestDraft("PATCH", stranger), "{\"promote\":\"auto\"}");
         };
     }
 
-    private static Draft json(Draft draft, String body) {
+    private static RequestDraft json(RequestDraft draft, String body) {
         return draft.header("Content-Type: application/json").body(body);
     }
 
-    private Draft other() {
+    private RequestDraft other() {
         return switch (random.nextInt(5)) {
-            case 0 -> new Draft("GET", of("/problems", "/problems/not-leader", "/problems/nothing"));
-            case 1 -> new Draft("GET", of("/actuator/health", "/actuator/health/cluster/raft", "/readyz", "/livez",
+            case 0 -> new RequestDraft("GET", of("/problems", "/problems/not-leader", "/problems/nothing"));
+            case 1 -> new RequestDraft("GET", of("/actuator/health", "/actuator/health/cluster/raft", "/readyz", "/livez",
                     "/actuator/info", "/actuator", "/actuator/raft", "/actuator/env", "/v1/version", "/", "/error"));
-            case 2 -> new Draft("GET", "/v1/snapshot");
-            case 3 -> new Draft("POST", "/v1/snapshot/verify").body("CANVASS" + value());
-            default -> new Draft(of("GET", "OPTIONS"), of("/v1/kv64/YQ", "/v1/kv64/AP8", "/v1/alarms", "/v1/audit",
+            case 2 -> new RequestDraft("GET", "/v1/snapshot");
+            case 3 -> new RequestDraft("POST", "/v1/snapshot/verify").body("CANVASS" + value());
+            default -> new RequestDraft(of("GET", "OPTIONS"), of("/v1/kv64/YQ", "/v1/kv64/AP8", "/v1/alarms", "/v1/audit",
                     "/v3/api-docs", "/v1/kv/a"));
         };
     }

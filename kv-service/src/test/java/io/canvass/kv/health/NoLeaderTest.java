@@ -71,7 +71,7 @@ class NoLeaderTest {
     }
 
     private static String explain(Statuses status) {
-        return NoLeader.explain(new Condition(status.get(), Gates.open().state(), new MemberState.Member(), new Limits(1000, 30_000, true)));
+        return NoLeader.explain(new NodeStatus(status.get(), Gates.open().state(), new MemberState.Member(), new Limits(1000, 30_000, true)));
     }
 
     private static RaftStatus.PreVote round(Phase phase, Ending ending, long ageMillis, Map<String, VoteRefusal> refusedBy) {

@@ -172,8 +172,8 @@ class ProbeTableTest {
     void aHaltExplainedByAnotherAlarmIsNotReportedAsCorrupt() {
         String why = "Another process runs on a copy of this node's data directory";
         RaftStatus halted = Statuses.follower().damaged(why).get();
-        Condition condition = new Condition(halted, Gates.open().state(), new MemberState.Member(), LIMITS);
-        assertThat(AlarmList.of(condition, 0, List.of("DUPLICATE_NODE: " + why)))
+        NodeStatus nodeStatus = new NodeStatus(halted, Gates.open().state(), new MemberState.Member(), LIMITS);
+        assertThat(AlarmList.of(nodeStatus, 0, List.of("DUPLICATE_NODE: " + why)))
                 .map(Alarm::getCode)
                 .containsExactly("DUPLICATE_NODE");
     }

@@ -144,10 +144,10 @@ class RaftReportTest {
     }
 
     private static Map<String, Object> report(Statuses status, NodeGate gate) {
-        Condition condition =
-                new Condition(status.get(), gate.state(), new MemberState.Member(), new Limits(1000, 30_000, true));
-        return RaftReport.of(condition, URLS, EmptyStore.REVISION, EmptyStore.COMPACT_REVISION,
-                AlarmList.of(condition, 0, List.of()).stream().map(AlarmList::text).toList());
+        NodeStatus nodeStatus =
+                new NodeStatus(status.get(), gate.state(), new MemberState.Member(), new Limits(1000, 30_000, true));
+        return RaftReport.of(nodeStatus, URLS, EmptyStore.REVISION, EmptyStore.COMPACT_REVISION,
+                AlarmList.of(nodeStatus, 0, List.of()).stream().map(AlarmList::text).toList());
     }
 
     private static String json(Statuses status, NodeGate gate) {

@@ -56,7 +56,7 @@ class AdminFileTest {
     @Test
     void aFileCreatedAfterStartupIsRead() throws IOException {
         AdminFile file = AdminFile.open(directory.resolve("admin"), nanos::get);
-        assertThat(file.isThere()).isFalse();
+        assertThat(file.isPresent()).isFalse();
         assertThat(file.holds(TOKEN)).isFalse();
         holding(TOKEN);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
@@ -79,7 +79,7 @@ class AdminFileTest {
         Files.delete(directory.resolve("admin"));
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
         assertThat(file.holds(TOKEN)).isFalse();
-        assertThat(file.isThere()).isFalse();
+        assertThat(file.isPresent()).isFalse();
         holding(TOKEN);
         nanos.addAndGet(TimeUnit.SECONDS.toNanos(1));
         assertThat(file.holds(TOKEN)).isTrue();

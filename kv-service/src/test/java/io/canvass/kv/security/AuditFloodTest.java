@@ -56,28 +56,28 @@ class AuditFloodTest {
         for (int i = 0; i < FLOOD; i++) {
             audit.refused(call("10.0.0.1", "/flood/" + i), "No.");
         }
-        int beyond = FLOOD - RefusalFlood.MOST_A_SECOND;
+        int beyond = FLOOD - RefusalThrottle.MAX_PER_SECOND;
         assertThat(audit.dropped()).isEqualTo(beyond);
-        assertThat(entries()).hasSize(RefusalFlood.MOST_A_SECOND);
-        assertThat(lines()).isEqualTo(RefusalFlood.MOST_A_SECOND);
+        assertThat(entries()).hasSize(RefusalThrottle.MAX_PER_SECOND);
+        assertThat(lines()).isEqualTo(RefusalThrottle.MAX_PER_SECOND);
 
         clock.addAndGet(1000);
-        assertThat(entries()).hasSize(RefusalFlood.MOST_A_SECOND + 1);
+        assertThat(entries()).hasSize(RefusalThrottle.MAX_PER_SECOND + 1);
         assertThat(entries().getLast().detail()).contains("the last of " + beyond + " refusals within one second");
         assertThat(entries().getLast().path()).isEqualTo("/flood/" + (FLOOD - 1));
-        assertThat(lines()).isEqualTo(RefusalFlood.MOST_A_SECOND + 1);
+        assertThat(lines()).isEqualTo(RefusalThrottle.MAX_PER_SECOND + 1);
         assertThat(audit.dropped()).isEqualTo(beyond);
     }
 
     @Test
     void refusalsAreLoggedIndividuallyAgainAfterASecond() {
         for (int second = 0; second < 3; second++) {
-            for (int i = 0; i < RefusalFlood.MOST_A_SECOND; i++) {
+            for (int i = 0; i < RefusalThrottle.MAX_PER_SECOND; i++) {
                 audit.refused(call("10.0.0.1", "/flood"), "No.");
             }
             clock.addAndGet(1000);
         }
-        assertThat(entries()).hasSize(3 * RefusalFlood.MOST_A_SECOND);
+        assertThat(entries()).hasSize(3 * RefusalThrottle.MAX_PER_SECOND);
         assertThat(audit.dropped()).isZero();
     }
 
@@ -106,7 +106,7 @@ class AuditFloodTest {
         for (int i = 0; i < FLOOD; i++) {
             audit.refused(call("10.0." + i / 256 + "." + i % 256, "/flood"), "No.");
         }
-        int told = RefusalFlood.MOST_SOURCES + RefusalFlood.MOST_A_SECOND;
+        int told = RefusalThrottle.MAX_SOURCES + RefusalThrottle.MAX_PER_SECOND;
         assertThat(entries()).hasSize(told);
         clock.addAndGet(1000);
         assertThat(entries()).hasSize(told + 1);

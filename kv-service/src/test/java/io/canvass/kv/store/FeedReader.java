@@ -48,7 +48,7 @@ final class FeedReader {
     private void take(int replica, FeedPage page) {
         for (RevisionChanges changes : page.revisions()) {
             if (changes.revision() < position.revision() || changes.revision() <= through) {
-                throw new InvariantViolation("EachRevisionOnce", "revision " + changes.revision() + " was told again by n"
+                throw new InvariantViolation("EachRevisionOnce", "revision " + changes.revision() + " was delivered again by n"
                         + replica + " after " + through);
             }
             List<String> words = seen.computeIfAbsent(changes.revision(), revision -> new ArrayList<>());
@@ -74,7 +74,7 @@ final class FeedReader {
         for (long revision = since; revision <= through; revision++) {
             List<String> told = seen.getOrDefault(revision, List.of());
             if (!told.equals(model.changes(revision))) {
-                throw new InvariantViolation("EachRevisionOnce", "of revision " + revision + " a watcher was told " + told
+                throw new InvariantViolation("EachRevisionOnce", "of revision " + revision + " a watcher received " + told
                         + " instead of " + model.changes(revision));
             }
         }
@@ -82,7 +82,7 @@ final class FeedReader {
             List<String> all = model.changes(more.getKey());
             if (more.getValue().size() > all.size()
                     || !more.getValue().equals(all.subList(0, more.getValue().size()))) {
-                throw new InvariantViolation("EachRevisionOnce", "of revision " + more.getKey() + " a watcher was told "
+                throw new InvariantViolation("EachRevisionOnce", "of revision " + more.getKey() + " a watcher received "
                         + more.getValue() + " instead of " + all);
             }
         }

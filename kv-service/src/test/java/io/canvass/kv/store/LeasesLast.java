@@ -33,7 +33,7 @@ final class LeasesLast {
     /** Records that a leader found these leases expired. */
     void judged(LeaseExpire expire, long epoch, int replica, long nanos) {
         if (expire.getEpoch() != epoch) {
-            throw new InvariantViolation("LeasesLast", "a leader of epoch " + epoch + " speaks for another: " + expire);
+            throw new InvariantViolation("LeasesLast", "a leader of epoch " + epoch + " proposed an expiry for another epoch: " + expire);
         }
         judged.putIfAbsent(expire, new Judged(replica, nanos));
     }
@@ -56,10 +56,10 @@ final class LeasesLast {
         for (long lease : result.getLeasesExpired().getLeaseList()) {
             if (by.getEpoch() != entry.epoch()) {
                 throw new InvariantViolation("LeasesLast", "lease " + lease + " ended in epoch " + entry.epoch()
-                        + " by a judgement of epoch " + by.getEpoch());
+                        + " by an expiry from epoch " + by.getEpoch());
             }
             if (by.getDueList().stream().map(DueLease::getLease).noneMatch(due -> due == lease)) {
-                throw new InvariantViolation("LeasesLast", "lease " + lease + " ended, and was not due: " + by);
+                throw new InvariantViolation("LeasesLast", "lease " + lease + " ended before it was due: " + by);
             }
             ended.add(new Ended(entry.index(), lease, by));
         }

@@ -37,7 +37,7 @@ final class ServiceWorkload implements Workload {
     private final TreeMap<Long, Result> results = new TreeMap<>();
     private final List<Read> reads = new ArrayList<>();
     private final LeasesLast leases = new LeasesLast();
-    private final TokensRise tokens = new TokensRise();
+    private final FencingTokenCheck tokens = new FencingTokenCheck();
     private final List<FeedReader> readers = List.of(new FeedReader(1), new FeedReader(2), new FeedReader(3));
     private final Map<Integer, ServiceMachine> machines = new HashMap<>();
 
@@ -162,7 +162,7 @@ final class ServiceWorkload implements Workload {
             if (result.hasAdded() && !result.getReplayed()) {
                 long sum = sums.merge(command.getAdd().getKey(), command.getAdd().getAmount(), Long::sum);
                 if (sum != result.getAdded().getValue()) {
-                    throw new InvariantViolation("AtMostOnce", "a counter to which " + sum + " was added stands at "
+                    throw new InvariantViolation("AtMostOnce", "a counter to which " + sum + " was added has the value "
                             + result.getAdded().getValue());
                 }
             }

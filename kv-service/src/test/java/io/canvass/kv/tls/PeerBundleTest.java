@@ -115,19 +115,19 @@ class PeerBundleTest {
             SimpleMeterRegistry registry = new SimpleMeterRegistry();
             watch.bindTo(registry);
             assertThat(registry.get("kv.tls.certificate.expiry").tag("bundle", "peers").gauge().value()).isCloseTo(90, within(0.1));
-            watch.look();
+            watch.checkExpiry();
             assertThat(output.toString()).doesNotContain("The certificate in bundle");
 
             now[0] = Clock.fixed(begun.plus(Duration.ofDays(61)), ZoneOffset.UTC);
-            watch.look();
-            watch.look();
+            watch.checkExpiry();
+            watch.checkExpiry();
             assertThat(output.toString()).containsOnlyOnce("in 28 days");
             now[0] = Clock.fixed(begun.plus(Duration.ofDays(85)), ZoneOffset.UTC);
-            watch.look();
-            watch.look();
+            watch.checkExpiry();
+            watch.checkExpiry();
             assertThat(output.toString()).containsOnlyOnce("in 4 days");
             now[0] = Clock.fixed(begun.plus(Duration.ofDays(91)), ZoneOffset.UTC);
-            watch.look();
+            watch.checkExpiry();
             assertThat(output.toString()).containsOnlyOnce("new connections fail");
             assertThat(watch.daysLeft("peers")).isCloseTo(-1, within(0.1));
 

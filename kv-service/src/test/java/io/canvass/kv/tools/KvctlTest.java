@@ -16,16 +16,16 @@ class KvctlTest {
 
     @Test
     void aLeadingWordSelectsKvctlAndALeadingOptionStartsANode() {
-        assertThat(Kvctl.isMeant("kvctl", "status")).isTrue();
-        assertThat(Kvctl.isMeant("status")).isTrue();
-        assertThat(Kvctl.isMeant("--help")).isTrue();
-        assertThat(Kvctl.isMeant("--server.port=8081", "status")).isFalse();
-        assertThat(Kvctl.isMeant()).isFalse();
+        assertThat(Kvctl.isCommand("kvctl", "status")).isTrue();
+        assertThat(Kvctl.isCommand("status")).isTrue();
+        assertThat(Kvctl.isCommand("--help")).isTrue();
+        assertThat(Kvctl.isCommand("--server.port=8081", "status")).isFalse();
+        assertThat(Kvctl.isCommand()).isFalse();
     }
 
     @Test
     void anUnknownCommandIsAUsageErrorAndStartsNoNode() {
-        assertThat(Kvctl.isMeant("statu")).isTrue();
+        assertThat(Kvctl.isCommand("statu")).isTrue();
         assertThat(run("statu")).isEqualTo(ExitStatus.USAGE);
         assertThat(err.toString()).contains("'statu'", "kvctl status");
         assertThat(out.toString()).isEmpty();

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Map;
 
 /** Limits the denials logged per second for each caller and address. The excess is only counted. Not thread-safe. */
-final class RefusalFlood {
+final class RefusalThrottle {
     /** Per caller and address. */
-    static final int MOST_A_SECOND = 100;
+    static final int MAX_PER_SECOND = 100;
 
     /** Maximum number of sources tracked in one second. Further sources share one counter. */
-    static final int MOST_SOURCES = 1000;
+    static final int MAX_SOURCES = 1000;
 
     private static final long MILLIS = 1000;
     private static final Source OTHERS = new Source("others", "");
@@ -41,11 +41,11 @@ final class RefusalFlood {
     /** Whether to log this denial. Call {@link #over} first to collect the previous second's dropped denials. */
     boolean admits(Call call) {
         Source source = new Source(call.caller().name(), call.remote());
-        Source known = counts.containsKey(source) || counts.size() < MOST_SOURCES ? source : OTHERS;
+        Source known = counts.containsKey(source) || counts.size() < MAX_SOURCES ? source : OTHERS;
         Count count = counts.computeIfAbsent(known, _ -> new Count(call));
         count.all++;
         count.last = call;
-        return count.all <= MOST_A_SECOND;
+        return count.all <= MAX_PER_SECOND;
     }
 
     /** Returns and clears the dropped denials, if their second has ended. */
@@ -57,8 +57,8 @@ final class RefusalFlood {
         second = now;
         List<Dropped> dropped = new ArrayList<>();
         for (Count count : counts.values()) {
-            if (count.all > MOST_A_SECOND) {
-                dropped.add(new Dropped(count.last, count.all - MOST_A_SECOND));
+            if (count.all > MAX_PER_SECOND) {
+                dropped.add(new Dropped(count.last, count.all - MAX_PER_SECOND));
             }
         }
         counts.clear();

@@ -10,7 +10,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /** Opens a watch stream and reads it to the end on its own thread. */
-final class GoodbyeStream implements AutoCloseable {
+final class ShutdownWatcher implements AutoCloseable {
     private static final int SILENCE_MILLIS = 120_000;
 
     private final Socket socket;
@@ -21,7 +21,7 @@ final class GoodbyeStream implements AutoCloseable {
     private volatile String end = "not ended";
     private volatile long endedAtNanos;
 
-    GoodbyeStream(String url, String prefix) throws IOException {
+    ShutdownWatcher(String url, String prefix) throws IOException {
         URI node = URI.create(url);
         socket = new Socket(node.getHost(), node.getPort());
         socket.setSoTimeout(SILENCE_MILLIS);

@@ -14,7 +14,7 @@ import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
 /** Checks the rules that apply to every response (docs/api.md, docs/errors.md). */
-final class HttpJudge {
+final class ResponseChecks {
     /** The documented statuses, except 500, which always counts as a failure here. */
     private static final Set<Integer> DOCUMENTED = Set.of(
             200, 201, 204, 304, 307, 400, 401, 403, 404, 405, 406, 408, 409, 410, 412, 413, 415, 417, 421, 422, 428, 429, 501,
@@ -28,14 +28,14 @@ final class HttpJudge {
     /** Caches whether {@code /problems} documents a type with a given status. */
     private final Map<String, Boolean> known = new HashMap<>();
 
-    HttpJudge(int port) {
+    ResponseChecks(int port) {
         this.port = port;
     }
 
     /** Returns the problems found. */
     List<String> judge(Exchange exchange, Conversation conversation) throws IOException {
         List<String> faults = new ArrayList<>();
-        conversation.unsound().ifPresent(faults::add);
+        conversation.malformed().ifPresent(faults::add);
         // Tomcat closes the connection after a 400. If the client is still sending, the reset can discard the response.
         boolean mayBeRefused = !exchange.isRight() || exchange.methods().size() > 1;
         boolean mayBeReset = mayBeRefused && conversation.end() == Conversation.End.RESET;
@@ -63,7 +63,7 @@ final class HttpJudge {
 
     private void judgeProblem(Exchange exchange, Answer answer, List<String> faults) throws IOException {
         if (answer.header("Content-Type").filter("application/problem+json"::equals).isEmpty()) {
-            faults.add(answer.status() + " is no problem+json: " + answer.headers() + " " + answer.body());
+            faults.add(answer.status() + " is not problem+json: " + answer.headers() + " " + answer.body());
             return;
         }
         if (answer.body().isEmpty()) {
@@ -76,7 +76,7 @@ final class HttpJudge {
         try {
             problem = JsonMapper.shared().readTree(answer.body());
         } catch (JacksonException e) {
-            faults.add("The problem is no JSON: " + answer.body());
+            faults.add("The problem is not JSON: " + answer.body());
             return;
         }
         for (String member : List.of("type", "title", "detail", "requestId")) {
@@ -88,12 +88,12 @@ final class HttpJudge {
             faults.add("The problem's status is not " + answer.status() + ": " + answer.body());
         }
         if (answer.header("Kv-Request-Id").filter(problem.path("requestId").asString("")::equals).isEmpty()) {
-            faults.add("The header's request id is another one: " + answer.headers() + " " + answer.body());
+            faults.add("The header's request id differs: " + answer.headers() + " " + answer.body());
         }
         if (!isKnown(problem.path("type").asString(""), answer.status())) {
-            faults.add("/problems does not know this type of this status: " + answer.body());
+            faults.add("/problems does not document this type with this status: " + answer.body());
         }
-        leak(answer.body() + answer.headers(), exchange.text()).ifPresent(leak -> faults.add("The answer tells '" + leak + "': "
+        leak(answer.body() + answer.headers(), exchange.text()).ifPresent(leak -> faults.add("The response leaks '" + leak + "': "
                 + answer.body()));
     }
 

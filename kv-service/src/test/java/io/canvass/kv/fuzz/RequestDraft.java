@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A mutable request whose parts can be corrupted. Each character represents one byte (ISO 8859-1). */
-final class Draft {
+final class RequestDraft {
     String method;
     String path;
     final List<String> query = new ArrayList<>();
@@ -16,7 +16,7 @@ final class Draft {
     String version = "HTTP/1.1";
     Framing framing = Framing.LENGTH;
 
-    Draft(String method, String path) {
+    RequestDraft(String method, String path) {
         this.method = method;
         this.path = path;
     }
@@ -29,17 +29,17 @@ final class Draft {
         UNSAID
     }
 
-    Draft with(String parameter) {
+    RequestDraft with(String parameter) {
         query.add(parameter);
         return this;
     }
 
-    Draft header(String line) {
+    RequestDraft header(String line) {
         headers.add(line);
         return this;
     }
 
-    Draft body(String text) {
+    RequestDraft body(String text) {
         body = text.getBytes(StandardCharsets.UTF_8);
         return this;
     }

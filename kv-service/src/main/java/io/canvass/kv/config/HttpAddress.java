@@ -6,14 +6,14 @@ package io.canvass.kv.config;
  * @param scheme {@code http} or {@code https}
  * @param address the address to listen on, or empty for all interfaces
  */
-public record OwnHttp(String scheme, String address, int port) {
+public record HttpAddress(String scheme, String address, int port) {
     /** The host at which a client on this machine reaches the API. */
     String localHost() {
-        return listensEverywhere() ? Whereabouts.LOOPBACK : HostNames.bracketed(address);
+        return listensEverywhere() ? PeerAddresses.LOOPBACK : HostNames.bracketed(address);
     }
 
     /** @throws InvalidSettingException if the peer listener would take the port of the API */
-    void requireApartFromPeers(String peerHost, int peerPort) {
+    void requireDistinctFromPeerPort(String peerHost, int peerPort) {
         boolean sameAddress =
                 listensEverywhere() || HostNames.isWildcard(peerHost) || HostNames.bare(peerHost).equals(HostNames.bare(address));
         if (port > 0 && port == peerPort && sameAddress) {

@@ -8,14 +8,14 @@ import io.canvass.kv.replica.NodeGate;
 import io.canvass.raft.runtime.RaftStatus;
 
 /** Interprets the replica's status for the health probes. See the probe table in docs/monitoring.md. */
-record Condition(RaftStatus status, NodeGate.State gate, MemberState membership, Limits limits) {
+record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership, Limits limits) {
     /** Whether this node heard from the leader within one election timeout. A leader must have heard from a quorum. */
     boolean hasFreshLeader() {
         if (status.leader().isNone()) {
             return false;
         }
-        boolean aloneInOffice = status.leads() && status.quorum().voters() == 1;
-        return aloneInOffice || (contactKnown() && contactMillis() <= limits.electionTimeoutMillis());
+        boolean soleVoterLeads = status.leads() && status.quorum().voters() == 1;
+        return soleVoterLeads || (contactKnown() && contactMillis() <= limits.electionTimeoutMillis());
     }
 
     /** Whether the leader was lost so recently that an election may still be in progress. */

@@ -9,25 +9,25 @@ import java.util.function.Supplier;
  * @param address the advertised peer address, as host:port
  * @param url the advertised URL of the HTTP API
  */
-record Whereabouts(String bindHost, int bindPort, String address, String url) {
+record PeerAddresses(String bindHost, int bindPort, String address, String url) {
     static final int DEFAULT_PEER_PORT = 9080;
     static final String LOOPBACK = "127.0.0.1";
     private static final String ALL_ADDRESSES = "0.0.0.0";
     private static final String ADVERTISE = "kv.peer.advertise";
 
     /** For a single-node cluster. Binds to loopback unless an address is configured. */
-    static Whereabouts alone(KvProperties properties, OwnHttp http) {
+    static PeerAddresses alone(KvProperties properties, HttpAddress http) {
         String advertised = advertised(properties);
         String host = properties.peer().host();
         String bindHost = host.isEmpty() ? defaultBindHost(advertised.isEmpty() ? LOOPBACK : hostOf(advertised)) : host;
         int bindPort = bindPort(properties, advertised);
         String address = advertised.isEmpty() ? join(bindHost, bindPort) : advertised;
         String reachedAt = advertised.isEmpty() ? http.localHost() : hostOf(advertised);
-        return new Whereabouts(bindHost, bindPort, address, ownUrl(properties, () -> http.at(reachedAt)));
+        return new PeerAddresses(bindHost, bindPort, address, ownUrl(properties, () -> http.at(reachedAt)));
     }
 
     /** For a node in the voter list. */
-    static Whereabouts listed(KvProperties properties, Voter self, String listedUrl) {
+    static PeerAddresses listed(KvProperties properties, Voter self, String listedUrl) {
         String advertised = advertised(properties);
         if (!advertised.isEmpty() && !advertised.equals(self.address())) {
             throw new InvalidSettingException(
@@ -36,7 +36,7 @@ record Whereabouts(String bindHost, int bindPort, String address, String url) {
         }
         String host = properties.peer().host();
         Integer port = properties.peer().port();
-        return new Whereabouts(
+        return new PeerAddresses(
                 host.isEmpty() ? defaultBindHost(self.host()) : host,
                 port == null ? self.port() : port,
                 self.address(),
@@ -44,12 +44,12 @@ record Whereabouts(String bindHost, int bindPort, String address, String url) {
     }
 
     /** For a node that is not in the voter list and joins the listed nodes. */
-    static Whereabouts joining(KvProperties properties, Collection<Voter> voters, OwnHttp http) {
+    static PeerAddresses joining(KvProperties properties, Collection<Voter> voters, HttpAddress http) {
         String advertised = advertised(properties);
         String host = properties.peer().host();
         int bindPort = bindPort(properties, advertised);
         String address = advertised.isEmpty() ? join(derivedHost(properties, voters), requireKnown(bindPort)) : advertised;
-        return new Whereabouts(
+        return new PeerAddresses(
                 host.isEmpty() ? defaultBindHost(hostOf(address)) : host,
                 bindPort,
                 address,

@@ -7,11 +7,11 @@ import org.springframework.boot.convert.DurationStyle;
 import org.springframework.util.unit.DataSize;
 
 /** Checks constraints that involve more than one setting. */
-final class Relations {
+final class SettingConstraints {
     /** Space reserved in a peer message for the key, headers and framing. */
     private static final DataSize ENVELOPE = DataSize.ofMegabytes(1);
 
-    private Relations() {}
+    private SettingConstraints() {}
 
     /** Repeats a check of {@code RaftConfig}, so that the error uses the names of the settings. */
     static void requireHeartbeatFits(Duration heartbeatInterval, Duration electionTimeout) {

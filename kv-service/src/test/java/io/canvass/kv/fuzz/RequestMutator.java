@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Corrupts parts of a request. Requests to {@code /v1/cluster} never turn into real membership changes. */
-final class Spoiling {
+final class RequestMutator {
     static final List<String> ODD_VALUES = List.of(
             "", "0", "-1", "+1", "1.5", "1e3", "NaN", "99999999999999999999", "9223372036854775807", "9223372036854775808",
             "2147483648", "true", "TRUE", "yes", "null", "%00", "%", "%2", "%zz", "%c0%af", "%ed%a0%80", "%f8%88%80%80%80",
@@ -42,7 +42,7 @@ final class Spoiling {
     private final Random random;
     private boolean isWhole = true;
 
-    Spoiling(Random random) {
+    RequestMutator(Random random) {
         this.random = random;
     }
 
@@ -51,7 +51,7 @@ final class Spoiling {
         return isWhole;
     }
 
-    void spoil(Draft draft) {
+    void spoil(RequestDraft draft) {
         boolean keepsParts = draft.path.startsWith("/v1/cluster");
         switch (random.nextInt(12)) {
             case 0, 1 -> parameter(draft, keepsParts);
@@ -61,12 +61,12 @@ final class Spoiling {
             case 6 -> oddHeaders(draft);
             case 7, 8 -> body(draft, keepsParts);
             case 9 -> framing(draft);
-            case 10 -> draft.framing = draft.framing == Draft.Framing.UNSAID ? Draft.Framing.UNSAID : Draft.Framing.CHUNKED;
+            case 10 -> draft.framing = draft.framing == RequestDraft.Framing.UNSAID ? RequestDraft.Framing.UNSAID : RequestDraft.Framing.CHUNKED;
             default -> line(draft);
         }
     }
 
-    private void parameter(Draft draft, boolean keepsParts) {
+    private void parameter(RequestDraft draft, boolean keepsParts) {
         String odd = of(ODD_VALUES);
         int size = draft.query.size();
         switch (random.nextInt(5)) {
@@ -83,7 +83,7 @@ final class Spoiling {
         }
     }
 
-    private void path(Draft draft, boolean keepsParts) {
+    private void path(RequestDraft draft, boolean keepsParts) {
         String segment = of(SEGMENTS);
         if (keepsParts) {
             draft.path = draft.path + "/" + segment;
@@ -103,7 +103,7 @@ final class Spoiling {
         }
     }
 
-    private void method(Draft draft, boolean keepsParts) {
+    private void method(RequestDraft draft, boolean keepsParts) {
         if (!keepsParts) {
             draft.method = of(METHODS);
             isWhole &= !draft.method.isEmpty();
@@ -112,7 +112,7 @@ final class Spoiling {
         }
     }
 
-    private void header(Draft draft) {
+    private void header(RequestDraft draft) {
         String name = of(HEADERS);
         if (name.equals("Host") || name.equals("Connection") || name.equals("Upgrade") || name.equals("Expect")) {
             isWhole = false;
@@ -121,7 +121,7 @@ final class Spoiling {
     }
 
     /** Adds headers that are hard to parse. */
-    private void oddHeaders(Draft draft) {
+    private void oddHeaders(RequestDraft draft) {
         isWhole = false;
         switch (random.nextInt(9)) {
             case 0 -> draft.headers.add("X-Huge: " + "h".repeat(1 << random.nextInt(18)));
@@ -140,7 +140,7 @@ final class Spoiling {
         }
     }
 
-    private void body(Draft draft, boolean keepsParts) {
+    private void body(RequestDraft draft, boolean keepsParts) {
         if (keepsParts) {
             // Pure noise cannot turn into a different valid request.
             draft.body = new BodyNoise(random).noise();
@@ -150,9 +150,9 @@ final class Spoiling {
     }
 
     /** Corrupts the body's framing. */
-    private void framing(Draft draft) {
+    private void framing(RequestDraft draft) {
         isWhole = false;
-        draft.framing = Draft.Framing.UNSAID;
+        draft.framing = RequestDraft.Framing.UNSAID;
         String length = Integer.toString(draft.body.length);
         switch (random.nextInt(12)) {
             case 0 -> draft.headers.add("Content-Length: " + (draft.body.length + 1 + random.nextInt(100)));
@@ -171,12 +171,12 @@ final class Spoiling {
         }
     }
 
-    private static void chunked(Draft draft, String body) {
+    private static void chunked(RequestDraft draft, String body) {
         draft.headers.add("Transfer-Encoding: chunked");
         draft.body = body.getBytes(StandardCharsets.ISO_8859_1);
     }
 
-    private void line(Draft draft) {
+    private void line(RequestDraft draft) {
         isWhole = false;
         draft.version = of(VERSIONS);
     }

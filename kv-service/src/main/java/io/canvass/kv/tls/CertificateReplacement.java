@@ -15,11 +15,11 @@ import org.springframework.boot.ssl.SslBundle;
  * Decides whether a new certificate may replace the current one. Replacing a valid certificate with an invalid one
  * would break all new connections.
  */
-final class Replacement {
+final class CertificateReplacement {
     /** The CA's clock can be ahead of this node's clock. */
     private static final Duration TOLERANCE = Duration.ofMinutes(5);
 
-    private Replacement() {}
+    private CertificateReplacement() {}
 
     /**
      * Returns why the replacement is rejected, as part of a sentence, or empty if it is allowed.

@@ -15,7 +15,7 @@ import io.canvass.raft.simulation.InvariantViolation;
  * Checks simulated locks: fencing tokens strictly increase from holder to holder, and two owners never share one. It
  * inspects only results, not the store's queues.
  */
-final class TokensRise {
+final class FencingTokenCheck {
     private final Map<ByteString, Ticket> holders = new HashMap<>();
     /** For each lock, the highest token that the resource has seen, and its owner. */
     private final Map<ByteString, Ticket> shown = new HashMap<>();
@@ -55,7 +55,7 @@ final class TokensRise {
     private void holds(ByteString lock, Ticket now) {
         if (gone.contains(lock.toStringUtf8() + " " + now.getToken())) {
             throw new InvariantViolation(
-                    "FencingTokens", "a token that was given back holds " + lock.toStringUtf8() + ": " + now);
+                    "FencingTokens", "a released token holds " + lock.toStringUtf8() + ": " + now);
         }
         Ticket before = holders.put(lock, now);
         if (before == null) {

@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /** Validates member IDs, addresses and URLs from sources other than {@code kv.cluster.voters}. */
-public final class MemberForms {
+public final class MemberSyntax {
     private static final Pattern ID = Pattern.compile(Voter.ID_PATTERN);
 
-    private MemberForms() {}
+    private MemberSyntax() {}
 
     /** The rule of {@code kv.node.id}: 1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit. */
     public static boolean isNodeId(String text) {
