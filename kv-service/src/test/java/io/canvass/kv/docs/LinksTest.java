@@ -1,6 +1,7 @@
 package io.canvass.kv.docs;
 
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,6 +9,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -16,16 +18,24 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Checks the relative links and anchors of all Markdown files in the repository. */
+/** Checks the relative links and anchors of all Markdown files, and the documents that source files cite. */
 class LinksTest {
     private static final Pattern FENCED = Pattern.compile("(?ms)^ *```.*?^ *```");
     private static final Pattern CODE = Pattern.compile("`[^`\n]*`");
     private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)[^)]*\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
+    private static final Pattern URL = Pattern.compile("https?://\\S+");
+    /** The group leaves out a leading shell variable or "../". */
+    private static final Pattern CITATION =
+            Pattern.compile("(?<![\\w.$-])(?:\\$\\w+/|(?:\\.\\.?/)+)?(\\w[\\w./-]*\\.md)\\b");
+    /** Text files, including scripts without an extension. */
+    private static final Pattern SOURCE =
+            Pattern.compile("[a-z-]+|Dockerfile|.+\\.(java|proto|xml|ya?ml|json|properties|tpl|txt|sh|py|c|tla|cfg|fault|flags|options)");
+    private static final Set<String> HIDDEN_SOURCES = Set.of(".ci", ".github");
 
     @Test
     void everyRelativeLinkHasATarget() throws IOException {
-        List<Path> pages = pagesIn(Path.of(".."));
+        List<Path> pages = pagesAmong(filesIn(Path.of("..")));
         assertThat(pages).contains(Path.of("../README.md"), Path.of("../docs/design/elections.md"));
 
         List<String> broken = new ArrayList<>();
@@ -47,20 +57,65 @@ class LinksTest {
         assertThat(brokenLinks(page)).containsExactly("missing.md", "#bottom", "other.md#comment");
     }
 
-    /** Skips build output and hidden folders, whose files may change while the test runs. */
-    private static List<Path> pagesIn(Path folder) throws IOException {
-        List<Path> pages = new ArrayList<>();
+    @Test
+    void everyDocumentCitedInASourceFileExists() throws IOException {
+        List<Path> files = filesIn(Path.of(".."));
+        assertThat(files).contains(Path.of("../pom.xml"), Path.of("../bin/kvctl"), Path.of("../.ci/run"));
+        // This class names missing documents on purpose.
+        files.removeIf(file -> file.endsWith("LinksTest.java"));
+
+        assertThat(missingDocuments(files)).isEmpty();
+    }
+
+    @Test
+    void citationsOfMissingDocumentsAreReported(@TempDir Path folder) throws IOException {
+        Files.createFile(Files.createDirectory(folder.resolve("docs")).resolve("page.md"));
+        Path java = Files.writeString(folder.resolve("A.java"), """
+                // See docs/page.md, ../docs/page.md#top, page.md and https://example.net/public.md.
+                // (NOT-HERE.md, section 2), other/page.md
+                """);
+        Path script = Files.writeString(folder.resolve("script"), "cat $ROOT/docs/page.md $ROOT/age.md");
+
+        assertThat(missingDocuments(filesIn(folder)))
+                .containsExactlyInAnyOrder(java + ": NOT-HERE.md", java + ": other/page.md", script + ": age.md");
+    }
+
+    /** Skips build output and hidden working folders, whose files may change while the test runs. */
+    private static List<Path> filesIn(Path folder) throws IOException {
+        List<Path> files = new ArrayList<>();
         try (Stream<Path> entries = Files.list(folder)) {
             for (Path entry : entries.toList()) {
                 String name = String.valueOf(entry.getFileName());
-                if (name.endsWith(".md")) {
-                    pages.add(entry);
-                } else if (Files.isDirectory(entry) && !name.startsWith(".") && !name.equals("target")) {
-                    pages.addAll(pagesIn(entry));
+                boolean skipped = name.equals("target") || (name.startsWith(".") && !HIDDEN_SOURCES.contains(name));
+                if (Files.isRegularFile(entry)) {
+                    files.add(entry);
+                } else if (Files.isDirectory(entry) && !skipped) {
+                    files.addAll(filesIn(entry));
                 }
             }
         }
-        return pages;
+        return files;
+    }
+
+    private static List<Path> pagesAmong(List<Path> files) {
+        return files.stream().filter(file -> file.toString().endsWith(".md")).toList();
+    }
+
+    /** A citation is valid if the path of some page ends with it. */
+    private static Set<String> missingDocuments(List<Path> files) throws IOException {
+        List<Path> pages = pagesAmong(files);
+        Set<String> missing = new TreeSet<>();
+        for (Path file : files) {
+            if (SOURCE.matcher(String.valueOf(file.getFileName())).matches()) {
+                // ISO 8859-1 accepts any bytes, in case a file without an extension is binary.
+                Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
+                        .filter(line -> line.contains(".md"))
+                        .flatMap(line -> matches(CITATION, URL.matcher(line).replaceAll("")).stream())
+                        .filter(cited -> pages.stream().noneMatch(page -> page.endsWith(cited)))
+                        .forEach(cited -> missing.add(file + ": " + cited));
+            }
+        }
+        return missing;
     }
 
     private static List<String> brokenLinks(Path page) throws IOException {
