@@ -65,7 +65,7 @@ class OperationsTest {
         assertThat(get("/readyz").statusCode()).isEqualTo(503);
         HttpResponse<String> cluster = get("/actuator/health/cluster/raft");
         assertThat(cluster.statusCode()).isEqualTo(503);
-        assertThat(cluster.body()).contains("kv-0 not reachable for 9 s");
+        assertThat(cluster.body()).contains("kv-0 not reachable for 9s");
     }
 
     @Test

@@ -28,8 +28,8 @@ final class AlarmList {
                 .filter(what -> others.stream().noneMatch(other -> other.endsWith(MARK + what)))
                 .ifPresent(what -> alarms.add(alarm("CORRUPT", what)));
         nodeStatus.stuck().ifPresent(what -> alarms.add(alarm("STUCK", what)));
-        if (nodeStatus.stuck().isEmpty() && status.stalledWriteMillis() > nodeStatus.limits().electionTimeoutMillis()) {
-            alarms.add(alarm("DISK_SLOW", "A write has waited for the disk for " + Ages.text(status.stalledWriteMillis())));
+        if (nodeStatus.stuck().isEmpty() && status.stalledWriteMillis() > nodeStatus.electionTimeoutMillis()) {
+            alarms.add(alarm("DISK_SLOW", "A write has waited for the disk for " + NodeStatus.formatAge(status.stalledWriteMillis())));
         }
         strangeMessages(status, seenMessages).ifPresent(alarms::add);
         others.stream().map(AlarmList::parsed).forEach(alarms::add);

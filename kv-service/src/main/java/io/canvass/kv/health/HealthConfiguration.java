@@ -45,7 +45,7 @@ public class HealthConfiguration {
             KvProperties properties,
             ObjectProvider<Alarms> alarms) {
         return new NodeHealth(
-                raft, gate, members, store, plan.httpUrls(), Limits.of(properties), alarms.orderedStream().toList());
+                raft, gate, members, store, plan.httpUrls(), properties, alarms.orderedStream().toList());
     }
 
     @Bean
@@ -64,9 +64,9 @@ public class HealthConfiguration {
     }
 
     @Bean
-    HealthIndicator storageHealthIndicator(RaftAccess raft, StorageSizes sizes, FreeSpace space, KvProperties properties) {
+    HealthIndicator storageHealthIndicator(NodeHealth node, StorageSizes sizes, FreeSpace space, KvProperties properties) {
         String directory = Path.of(properties.dataDir()).toAbsolutePath().normalize().toString();
-        return new StorageHealth(raft, sizes, space, directory, Limits.of(properties));
+        return new StorageHealth(node, sizes, space, directory);
     }
 
     @Bean

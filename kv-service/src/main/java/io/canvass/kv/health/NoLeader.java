@@ -10,6 +10,9 @@ import io.canvass.raft.runtime.RaftStatus;
  * Explains why no leader is known: the last voting round, the voters that refused and why, and the unreachable voters.
  */
 final class NoLeader {
+    /** A voting round older than this many election timeouts is no longer relevant. */
+    private static final int ROUND_TIMEOUTS = 4;
+
     private NoLeader() {}
 
     static String explain(NodeStatus nodeStatus) {
@@ -21,7 +24,7 @@ final class NoLeader {
                         .forEach((node, reason) -> parts.add(node + " refused: " + ElectionStory.describe(reason))));
         for (RaftStatus.Peer peer : nodeStatus.status().peers()) {
             if (peer.voter()) {
-                reach(peer, nodeStatus.limits(), parts);
+                reach(peer, nodeStatus.graceMillis(), parts);
             }
         }
         return String.join("; ", parts);
@@ -43,21 +46,22 @@ final class NoLeader {
     }
 
     private static boolean explainsNow(RaftStatus.LastRound last, NodeStatus nodeStatus) {
-        return last.ageMillis() <= nodeStatus.limits().roundMillis();
+        return last.ageMillis() <= ROUND_TIMEOUTS * nodeStatus.electionTimeoutMillis();
     }
 
     private static String heard(long contactMillis) {
-        return contactMillis < 0 ? "no leader contact since startup" : "last contact " + Ages.text(contactMillis)
-                + " ago";
+        return contactMillis < 0
+                ? "no leader contact since startup"
+                : "last contact " + NodeStatus.formatAge(contactMillis) + " ago";
     }
 
-    private static void reach(RaftStatus.Peer peer, Limits limits, List<String> parts) {
+    private static void reach(RaftStatus.Peer peer, long graceMillis, List<String> parts) {
         String node = peer.key().nodeId();
         if (!peer.connected()) {
             String detail = peer.detail().isEmpty() ? "" : " (" + peer.detail() + ")";
-            parts.add(node + " not reachable for " + Ages.text(peer.stableMillis()) + detail);
-        } else if (peer.contactAgeMillis() > limits.graceMillis()) {
-            parts.add(node + " connected but silent for " + Ages.text(peer.contactAgeMillis()));
+            parts.add(node + " not reachable for " + NodeStatus.formatAge(peer.stableMillis()) + detail);
+        } else if (peer.contactAgeMillis() > graceMillis) {
+            parts.add(node + " connected but silent for " + NodeStatus.formatAge(peer.contactAgeMillis()));
         }
     }
 }

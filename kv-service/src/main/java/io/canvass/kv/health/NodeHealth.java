@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.members.Members;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.NodeAlarms;
@@ -25,7 +26,7 @@ final class NodeHealth implements NodeAlarms {
     private final Members members;
     private final KvReader store;
     private final Map<String, String> urls;
-    private final Limits limits;
+    private final KvProperties properties;
     private final List<Alarms> others;
     /** The number of rejected messages that an operator has acknowledged. */
     private final AtomicLong seenMessages = new AtomicLong();
@@ -36,19 +37,19 @@ final class NodeHealth implements NodeAlarms {
             Members members,
             KvReader store,
             Map<String, String> urls,
-            Limits limits,
+            KvProperties properties,
             List<Alarms> others) {
         this.raft = raft;
         this.gate = gate;
         this.members = members;
         this.store = store;
         this.urls = Map.copyOf(urls);
-        this.limits = limits;
+        this.properties = properties;
         this.others = List.copyOf(others);
     }
 
     NodeStatus nodeStatus() {
-        return new NodeStatus(raft.status(), gate.state(), members.state(), limits);
+        return new NodeStatus(raft.status(), gate.state(), members.state(), properties);
     }
 
     List<Election> elections() {
@@ -127,8 +128,9 @@ final class NodeHealth implements NodeAlarms {
         return answer(stuck.isPresent() ? Status.DOWN : Status.UP, stuck);
     }
 
-    private static Optional<String> leaderMissing(NodeStatus nodeStatus) {
-        boolean missing = nodeStatus.limits().readinessRequiresLeader() && !nodeStatus.hasFreshLeader() && !nodeStatus.isElecting();
+    private Optional<String> leaderMissing(NodeStatus nodeStatus) {
+        boolean missing = properties.health().readiness().requireLeader()
+                && !nodeStatus.hasFreshLeader() && !nodeStatus.isElecting();
         return missing ? Optional.of(NoLeader.explain(nodeStatus)) : Optional.empty();
     }
 

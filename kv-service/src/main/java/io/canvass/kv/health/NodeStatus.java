@@ -1,26 +1,34 @@
 package io.canvass.kv.health;
 
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
 import java.util.Optional;
 
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Removal;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.raft.runtime.RaftStatus;
 
 /** Interprets the replica's status for the health probes. See the probe table in docs/monitoring.md. */
-record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership, Limits limits) {
+record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership, KvProperties properties) {
+    /** Election timeouts without a leader before readiness fails, so that a normal election does not affect it. */
+    private static final int GRACE_TIMEOUTS = 3;
+
     /** Whether this node heard from the leader within one election timeout. A leader must have heard from a quorum. */
     boolean hasFreshLeader() {
         if (status.leader().isNone()) {
             return false;
         }
         boolean soleVoterLeads = status.leads() && status.quorum().voters() == 1;
-        return soleVoterLeads || (contactKnown() && contactMillis() <= limits.electionTimeoutMillis());
+        return soleVoterLeads || (contactKnown() && contactMillis() <= electionTimeoutMillis());
     }
 
     /** Whether the leader was lost so recently that an election may still be in progress. */
     boolean isElecting() {
-        return !hasFreshLeader() && contactKnown() && contactMillis() < limits.graceMillis();
+        return !hasFreshLeader() && contactKnown() && contactMillis() < graceMillis();
     }
 
     /** Describes the data damage that halted the replica, if any. A restart does not repair it. */
@@ -33,11 +41,11 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
         if (status.halted().isPresent()) {
             return status.damaged() ? Optional.empty() : Optional.of("The replica has halted: " + status.halted().get());
         }
-        if (status.loopAgeMillis() > limits.stuckMillis()) {
-            return Optional.of("The consensus loop has been stuck for " + Ages.text(status.loopAgeMillis()));
+        if (status.loopAgeMillis() > stuckMillis()) {
+            return Optional.of("The consensus loop has been stuck for " + formatAge(status.loopAgeMillis()));
         }
-        if (status.stalledWriteMillis() > limits.stuckMillis()) {
-            return Optional.of("A write has waited for the disk for " + Ages.text(status.stalledWriteMillis()));
+        if (isWriteStuck()) {
+            return Optional.of("A write has waited for the disk for " + formatAge(status.stalledWriteMillis()));
         }
         return Optional.empty();
     }
@@ -96,6 +104,33 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
     String behind() {
         return "The node is catching up after its start: it has applied index " + status.log().appliedIndex()
                 + " of at least " + status.log().commitIndex();
+    }
+
+    boolean isWriteStuck() {
+        return status.stalledWriteMillis() > stuckMillis();
+    }
+
+    long electionTimeoutMillis() {
+        return properties.raft().electionTimeout().toMillis();
+    }
+
+    long graceMillis() {
+        return GRACE_TIMEOUTS * electionTimeoutMillis();
+    }
+
+    /** Rounds down to the largest unit that fits at least twice. */
+    static String formatAge(long millis) {
+        Duration age = Duration.ofMillis(millis);
+        for (ChronoUnit unit : List.of(ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS)) {
+            if (age.dividedBy(unit.getDuration()) >= 2) {
+                return Durations.format(age.truncatedTo(unit));
+            }
+        }
+        return Durations.format(age);
+    }
+
+    private long stuckMillis() {
+        return properties.health().liveness().stuckLimit().toMillis();
     }
 
     private boolean contactKnown() {

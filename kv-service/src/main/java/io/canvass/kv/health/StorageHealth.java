@@ -4,7 +4,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 import io.canvass.kv.disk.FreeSpace;
-import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.runtime.RaftStatus;
 import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
@@ -12,24 +11,23 @@ import org.springframework.boot.health.contributor.Status;
 
 /** Reports whether the disk accepts writes, and its free space as last measured in the background. */
 final class StorageHealth implements HealthIndicator {
-    private final RaftAccess raft;
+    private final NodeHealth node;
     private final StorageSizes sizes;
     private final FreeSpace space;
     private final String directory;
-    private final Limits limits;
 
-    StorageHealth(RaftAccess raft, StorageSizes sizes, FreeSpace space, String directory, Limits limits) {
-        this.raft = raft;
+    StorageHealth(NodeHealth node, StorageSizes sizes, FreeSpace space, String directory) {
+        this.node = node;
         this.sizes = sizes;
         this.space = space;
         this.directory = directory;
-        this.limits = limits;
     }
 
     @Override
     public Health health() {
-        RaftStatus status = raft.status();
-        boolean works = status.halted().isEmpty() && status.stalledWriteMillis() <= limits.stuckMillis();
+        NodeStatus nodeStatus = node.nodeStatus();
+        RaftStatus status = nodeStatus.status();
+        boolean works = status.halted().isEmpty() && !nodeStatus.isWriteStuck();
         Health.Builder health = Health.status(works ? Status.UP : Status.DOWN)
                 .withDetail("directory", directory)
                 .withDetail("bytes", Map.copyOf(sizes.bytes()))

@@ -1,19 +1,30 @@
 package io.canvass.kv.health;
 
+import java.util.Map;
 import java.util.function.ToDoubleFunction;
 
+import io.canvass.kv.replica.Replica;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.StoreException;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.stereotype.Component;
 
 /** Metrics for the store's size, revision and history compaction. */
-public final class StoreMeters implements MeterBinder {
+@Component
+final class StoreMeters implements MeterBinder, StorageSizes {
+    private final Replica replica;
     private final KvStore store;
 
-    public StoreMeters(KvStore store) {
+    public StoreMeters(Replica replica, KvStore store) {
+        this.replica = replica;
         this.store = store;
+    }
+
+    @Override
+    public Map<String, Long> bytes() {
+        return Map.of("raft", replica.logSizeBytes(), "state", store.sizeBytes());
     }
 
     @Override

@@ -53,7 +53,7 @@ final class RecoverCommand implements Callable<Integer> {
     public Integer call() throws Exception {
         SoleSurvivor survivor = new SoleSurvivor(dataDir);
         PrintWriter out = Kvctl.out(spec);
-        SoleSurvivor.Findings found = Offline.call(survivor::getAnyStatus);
+        SoleSurvivor.Findings found = Offline.call(survivor::look);
         report(out, found);
         warn(out, found);
         if (!accepted) {

@@ -26,8 +26,8 @@ class NoLeaderTest {
         assertThat(explain(prospective
                         .preVote(round(Phase.PRE_VOTE, Ending.TIMED_OUT, 300, Map.of()))
                         .peers(Statuses.peer(0, 14_000, false), Statuses.peer(2, 15_000, false))))
-                .isEqualTo("pre-vote round 12 timed out: 1 of 2 needed; kv-0 not reachable for 14 s (Connection refused);"
-                        + " kv-2 not reachable for 15 s (Connection refused)");
+                .isEqualTo("pre-vote round 12 timed out: 1 of 2 needed; kv-0 not reachable for 14s (Connection refused);"
+                        + " kv-2 not reachable for 15s (Connection refused)");
     }
 
     @Test
@@ -36,7 +36,7 @@ class NoLeaderTest {
                         .preVote(round(Phase.PRE_VOTE, Ending.LOST, 300, Map.of("kv-0", VoteRefusal.LEADER_ALIVE)))
                         .peers(Statuses.peer(0, 10, true), Statuses.peer(2, 14_000, false))))
                 .isEqualTo("pre-vote round 12 lost: 1 of 2 needed; kv-0 refused: its leader is alive;"
-                        + " kv-2 not reachable for 14 s (Connection refused)");
+                        + " kv-2 not reachable for 14s (Connection refused)");
     }
 
     @Test
@@ -44,18 +44,18 @@ class NoLeaderTest {
         assertThat(explain(prospective
                         .preVote(round(Phase.VOTE, Ending.TIMED_OUT, 300, Map.of()))
                         .peers(Statuses.peer(0, 10, true), Statuses.peer(2, 3_500, true))))
-                .isEqualTo("vote round 12 timed out: 1 of 2 needed; kv-2 connected but silent for 3 s");
+                .isEqualTo("vote round 12 timed out: 1 of 2 needed; kv-2 connected but silent for 3s");
     }
 
     @Test
     void anOldRoundIsNotReported() {
         assertThat(explain(prospective.preVote(round(Phase.PRE_VOTE, Ending.WON, 4_001, Map.of()))))
-                .isEqualTo("no voting round has ended since the leader was lost, last contact 14 s ago");
+                .isEqualTo("no voting round has ended since the leader was lost, last contact 14s ago");
     }
 
     @Test
     void namesASilentLeader() {
-        assertThat(explain(Statuses.follower().leader(Statuses.replica(0), 1500))).isEqualTo("kv-0 was the last leader, last contact 1500 ms ago");
+        assertThat(explain(Statuses.follower().leader(Statuses.replica(0), 1500))).isEqualTo("kv-0 was the last leader, last contact 1500ms ago");
     }
 
     @Test
@@ -71,7 +71,7 @@ class NoLeaderTest {
     }
 
     private static String explain(Statuses status) {
-        return NoLeader.explain(new NodeStatus(status.get(), Gates.open().state(), new MemberState.Member(), new Limits(1000, 30_000, true)));
+        return NoLeader.explain(new NodeStatus(status.get(), Gates.open().state(), new MemberState.Member(), HealthSettings.DEFAULTS));
     }
 
     private static RaftStatus.PreVote round(Phase phase, Ending ending, long ageMillis, Map<String, VoteRefusal> refusedBy) {

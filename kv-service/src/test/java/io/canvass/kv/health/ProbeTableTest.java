@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Stream;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Removal;
 import io.canvass.kv.replica.FakeRaft;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.boot.availability.AvailabilityChangeEvent;
 import org.springframework.boot.availability.LivenessState;
 
+import static io.canvass.kv.health.HealthSettings.DEFAULTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
@@ -31,7 +33,6 @@ import static org.junit.jupiter.params.provider.Arguments.arguments;
 class ProbeTableTest {
     private static final long T = 1000;
     private static final long STUCK = 30_000;
-    private static final Limits LIMITS = new Limits(T, STUCK, true);
     private static final String UP = "UP";
     private static final String DOWN = "DOWN";
     private static final String OUT = "OUT_OF_SERVICE";
@@ -68,7 +69,7 @@ class ProbeTableTest {
     @MethodSource
     void eachNodeStateGivesTheDocumentedProbeResults(
             String state, Statuses status, String liveness, String readiness, String cluster) {
-        NodeHealth health = health(new FakeRaft(status.get()), Gates.open(), LIMITS);
+        NodeHealth health = health(new FakeRaft(status.get()), Gates.open(), DEFAULTS);
         assertThat(health.liveness().getStatus().getCode()).as("liveness: %s", state).isEqualTo(liveness);
         assertThat(health.readiness().getStatus().getCode()).as("readiness: %s", state).isEqualTo(readiness);
         assertThat(health.cluster().getStatus().getCode()).as("cluster: %s", state).isEqualTo(cluster);
@@ -77,7 +78,7 @@ class ProbeTableTest {
     @Test
     void aNodeThatStartsOrStopsIsAliveAndNotReady() {
         for (NodeGate gate : new NodeGate[] {Gates.starting(), Gates.draining()}) {
-            NodeHealth health = health(new FakeRaft(Statuses.follower().get()), gate, LIMITS);
+            NodeHealth health = health(new FakeRaft(Statuses.follower().get()), gate, DEFAULTS);
             assertThat(health.liveness().getStatus().getCode()).isEqualTo(UP);
             assertThat(health.readiness().getStatus().getCode()).isEqualTo(OUT);
             assertThat(health.cluster().getStatus().getCode()).isEqualTo(OUT);
@@ -87,7 +88,7 @@ class ProbeTableTest {
     @Test
     void aRemovedNodeIsLiveButOutOfService() {
         NodeHealth health = health(
-                new FakeRaft(Statuses.follower().observer().get()), Gates.open(), LIMITS,
+                new FakeRaft(Statuses.follower().observer().get()), Gates.open(), DEFAULTS,
                 new MemberState.Removed(new Removal(Instant.EPOCH, 7, 41)));
         assertThat(health.liveness().getStatus().getCode()).isEqualTo(UP);
         assertThat(health.readiness().getStatus().getCode()).isEqualTo(OUT);
@@ -101,7 +102,7 @@ class ProbeTableTest {
     @Test
     void aJoiningNodeReportsWhatItIsWaitingFor() {
         NodeHealth health = health(
-                new FakeRaft(Statuses.follower().observer().get()), Gates.open(), LIMITS,
+                new FakeRaft(Statuses.follower().observer().get()), Gates.open(), DEFAULTS,
                 new MemberState.Joining("kv-0 adds it"));
         assertThat(health.cluster().getStatus().getCode()).isEqualTo(OUT);
         assertThat(health.readiness().getDetails()).containsExactly(Map.entry("reason", "The node is joining its cluster: kv-0 adds it"));
@@ -110,7 +111,8 @@ class ProbeTableTest {
     @Test
     void readinessCanBeConfiguredToIgnoreTheLeader() {
         FakeRaft raft = new FakeRaft(Statuses.follower().role(RoleName.PROSPECTIVE).noLeader(60 * T).get());
-        NodeHealth health = health(raft, Gates.open(), new Limits(T, STUCK, false));
+        NodeHealth health = health(raft, Gates.open(),
+                HealthSettings.with(Map.of("kv.health.readiness.require-leader", "false")));
         assertThat(health.readiness().getStatus().getCode()).isEqualTo(UP);
         raft.status(Statuses.follower().behind());
         assertThat(health.readiness().getStatus().getCode()).isEqualTo(OUT);
@@ -118,7 +120,7 @@ class ProbeTableTest {
 
     @Test
     void aFailingProbeGivesAReason() {
-        NodeHealth health = health(new FakeRaft(Statuses.follower().behind().get()), Gates.open(), LIMITS);
+        NodeHealth health = health(new FakeRaft(Statuses.follower().behind().get()), Gates.open(), DEFAULTS);
         assertThat(health.readiness().getDetails()).containsExactly(Map.entry(
                 "reason", "The node is catching up after its start: it has applied index 5120 of at least 5120"));
     }
@@ -127,7 +129,7 @@ class ProbeTableTest {
     void aHaltedReplicaPublishesBrokenLivenessOnce() {
         FakeRaft raft = new FakeRaft(Statuses.follower().get());
         AtomicReference<Object> published = new AtomicReference<>("nothing");
-        LoopHealth loop = new LoopHealth(health(raft, Gates.open(), LIMITS), event -> assertThat(published.getAndSet(event)).isEqualTo("nothing"));
+        LoopHealth loop = new LoopHealth(health(raft, Gates.open(), DEFAULTS), event -> assertThat(published.getAndSet(event)).isEqualTo("nothing"));
         loop.health();
         assertThat(published.get()).isEqualTo("nothing");
         raft.status(Statuses.follower().halted("The disk failed"));
@@ -141,7 +143,7 @@ class ProbeTableTest {
     @Test
     void livenessRecoversWithTheLoop() {
         FakeRaft raft = new FakeRaft(Statuses.follower().loopAge(STUCK + 1).get());
-        LoopHealth loop = new LoopHealth(health(raft, Gates.open(), LIMITS), event -> {
+        LoopHealth loop = new LoopHealth(health(raft, Gates.open(), DEFAULTS), event -> {
             throw new AssertionError("published " + event);
         });
         assertThat(loop.health().getStatus().getCode()).isEqualTo(DOWN);
@@ -152,9 +154,9 @@ class ProbeTableTest {
     @Test
     void disarmClearsPastEventsButNotOngoingConditions() {
         FakeRaft raft = new FakeRaft(Statuses.follower().refusedMessages(3).stalledWrite(1500).get());
-        NodeHealth health = health(raft, Gates.open(), LIMITS);
+        NodeHealth health = health(raft, Gates.open(), DEFAULTS);
         assertThat(health.alarms()).map(AlarmList::text).containsExactly(
-                "DISK_SLOW: A write has waited for the disk for 1500 ms",
+                "DISK_SLOW: A write has waited for the disk for 1500ms",
                 "STRANGE_MESSAGES: Received 3 messages that a correct peer of this cluster never sends");
         assertThat(health.alarms()).map(Alarm::getRemembered).containsExactly(false, true);
 
@@ -172,7 +174,7 @@ class ProbeTableTest {
     void aHaltExplainedByAnotherAlarmIsNotReportedAsCorrupt() {
         String why = "Another process runs on a copy of this node's data directory";
         RaftStatus halted = Statuses.follower().damaged(why).get();
-        NodeStatus nodeStatus = new NodeStatus(halted, Gates.open().state(), new MemberState.Member(), LIMITS);
+        NodeStatus nodeStatus = new NodeStatus(halted, Gates.open().state(), new MemberState.Member(), DEFAULTS);
         assertThat(AlarmList.of(nodeStatus, 0, List.of("DUPLICATE_NODE: " + why)))
                 .map(Alarm::getCode)
                 .containsExactly("DUPLICATE_NODE");
@@ -182,12 +184,12 @@ class ProbeTableTest {
         return arguments(state, status, liveness, readiness, cluster);
     }
 
-    private static NodeHealth health(FakeRaft raft, NodeGate gate, Limits limits) {
-        return health(raft, gate, limits, new MemberState.Member());
+    private static NodeHealth health(FakeRaft raft, NodeGate gate, KvProperties properties) {
+        return health(raft, gate, properties, new MemberState.Member());
     }
 
-    private static NodeHealth health(FakeRaft raft, NodeGate gate, Limits limits, MemberState membership) {
-        return new NodeHealth(raft, gate, () -> membership, new EmptyStore(), Map.of(), limits, List.of());
+    private static NodeHealth health(FakeRaft raft, NodeGate gate, KvProperties properties, MemberState membership) {
+        return new NodeHealth(raft, gate, () -> membership, new EmptyStore(), Map.of(), properties, List.of());
     }
 
     private static Configuration with(Configuration.Promotion promotion) {

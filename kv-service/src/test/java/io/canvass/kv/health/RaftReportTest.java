@@ -135,7 +135,7 @@ class RaftReportTest {
     void alarmsAndChecksAreSentences() {
         Map<String, Object> report =
                 report(Statuses.leader().stalledWrite(1500).refusedMessages(3), Gates.open());
-        assertThat(report.toString()).contains("alarms=[DISK_SLOW: A write has waited for the disk for 1500 ms,"
+        assertThat(report.toString()).contains("alarms=[DISK_SLOW: A write has waited for the disk for 1500ms,"
                 + " STRANGE_MESSAGES: Received 3 messages that a correct peer of this cluster never sends]");
         assertThat(report(Statuses.leader().halted("The disk failed"), Gates.open()).toString())
                 .contains("alarms=[STUCK: The replica has halted: The disk failed]", "noCorruption=ok");
@@ -145,7 +145,7 @@ class RaftReportTest {
 
     private static Map<String, Object> report(Statuses status, NodeGate gate) {
         NodeStatus nodeStatus =
-                new NodeStatus(status.get(), gate.state(), new MemberState.Member(), new Limits(1000, 30_000, true));
+                new NodeStatus(status.get(), gate.state(), new MemberState.Member(), HealthSettings.DEFAULTS);
         return RaftReport.of(nodeStatus, URLS, EmptyStore.REVISION, EmptyStore.COMPACT_REVISION,
                 AlarmList.of(nodeStatus, 0, List.of()).stream().map(AlarmList::text).toList());
     }
