@@ -5,12 +5,18 @@ import java.net.BindException;
 import java.nio.file.NoSuchFileException;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.ConfigConfiguration;
+import io.canvass.raft.core.Lane;
+import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.storage.StorageException;
+import io.canvass.raft.transport.GrpcTransport;
+import io.canvass.raft.transport.Transport;
+import io.canvass.raft.transport.TransportConfig;
 import io.canvass.raft.transport.TransportException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,6 +35,7 @@ import org.springframework.boot.web.server.WebServerException;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 class WrongSettingsTest {
@@ -202,6 +209,30 @@ class WrongSettingsTest {
                         + " listen on 127.0.0.1:9080 (" + cause.getMessage() + "): stop the process that holds the port, or choose"
                         + " another one here and for this node in kv.cluster.voters.");
             });
+        }
+    }
+
+    /** A malformed IPv6 literal fails to resolve like an unknown name, but without a DNS query. */
+    @Test
+    void anUnresolvablePeerHostIsNamedByItsProperty() {
+        runner.withPropertyValues("kv.peer.host=[::zz]").run(context -> {
+            ClusterPlan plan = context.getBean(ClusterPlan.class);
+            assertThat(sentenceFor(plan.explainListenFailure(listenFailure(plan))))
+                    .isEqualTo("kv.peer.host is \"[::zz]\", but that host cannot be resolved:"
+                            + " use a name or IP address of this machine, or remove the setting.");
+        });
+    }
+
+    private static TransportException listenFailure(ClusterPlan plan) {
+        ReplicaKey self = new ReplicaKey(plan.nodeId(), UUID.randomUUID());
+        try (GrpcTransport transport = GrpcTransport.open(TransportConfig.of(plan.clusterId(), self, plan.bindHost(), 0))) {
+            return catchThrowableOfType(TransportException.class, () -> transport.start(new Transport.Listener() {
+                @Override
+                public void received(Transport.Inbound inbound) {}
+
+                @Override
+                public void peerLost(ReplicaKey peer, Lane lane) {}
+            }));
         }
     }
 

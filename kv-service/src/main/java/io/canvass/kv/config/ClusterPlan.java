@@ -2,6 +2,7 @@ package io.canvass.kv.config;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -75,6 +76,11 @@ public record ClusterPlan(
      */
     public RuntimeException explainListenFailure(RuntimeException failure) {
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnresolvedAddressException) {
+                return new InvalidSettingException(
+                        "kv.peer.host", bindHost, "that host cannot be resolved",
+                        "use a name or IP address of this machine, or remove the setting");
+            }
             if (isRefusedBind(cause)) {
                 InvalidSettingException explained = new InvalidSettingException(
                         "kv.peer.port",
