@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
 import io.canvass.kv.CanvassApplication;
@@ -37,7 +38,10 @@ final class TwoNodes implements AutoCloseable {
                 "--kv.node.id=" + id, "--kv.cluster.voters=" + voters, "--kv.data-dir=" + directory.resolve(id),
                 "--server.port=0", "--server.address=127.0.0.1", "--kv.raft.election-timeout=3s"
             };
-            starts.add(Thread.ofPlatform().start(() -> start(Stream.concat(Stream.of(own), Stream.of(settings)))));
+            CountDownLatch logging = new CountDownLatch(1);
+            starts.add(Thread.ofPlatform().start(() -> start(Stream.concat(Stream.of(own), Stream.of(settings)), logging)));
+            // Concurrent logging setup can install two appenders, which duplicates every log line in later tests.
+            logging.await();
         }
         for (Thread start : starts) {
             start.join();
@@ -53,10 +57,11 @@ final class TwoNodes implements AutoCloseable {
         });
     }
 
-    private void start(Stream<String> arguments) {
+    private void start(Stream<String> arguments, CountDownLatch logging) {
         try {
-            ConfigurableApplicationContext context =
-                    SpringApplication.run(CanvassApplication.class, arguments.toArray(String[]::new));
+            SpringApplication application = new SpringApplication(CanvassApplication.class);
+            application.addInitializers(_ -> logging.countDown());
+            ConfigurableApplicationContext context = application.run(arguments.toArray(String[]::new));
             synchronized (contexts) {
                 contexts.add(context);
             }
@@ -64,6 +69,8 @@ final class TwoNodes implements AutoCloseable {
             synchronized (contexts) {
                 failures.add(e);
             }
+        } finally {
+            logging.countDown();
         }
     }
 
