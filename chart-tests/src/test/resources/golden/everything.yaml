@@ -19,7 +19,7 @@ spec:
       app.kubernetes.io/component: node
   policyTypes: [Ingress]
   ingress:
-    # Who speaks to the peer port can take part in elections: nodes of this release alone.
+    # Only this release's nodes may reach the peer port, because it allows taking part in elections.
     - from:
         - podSelector:
             matchLabels:
@@ -33,7 +33,7 @@ spec:
         - port: http
           protocol: TCP
       from:
-        # Each other (a node asks who it is that wants to join), preflight and test.
+        # This release's own pods: nodes, Jobs and the test pod.
         - podSelector:
             matchLabels:
               app.kubernetes.io/name: canvass
@@ -43,7 +43,7 @@ spec:
               kubernetes.io/metadata.name: shop
 ---
 # Source: canvass/templates/poddisruptionbudget.yaml
-# Guards against evictions, not against rollouts: those the preflight Job looks at.
+# Limits evictions only. The preflight Job protects rollouts.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -75,7 +75,7 @@ metadata:
     app.kubernetes.io/version: "0.1.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
-# A node asks nothing of Kubernetes.
+# Nodes do not use the Kubernetes API.
 automountServiceAccountToken: false
 ---
 # Source: canvass/templates/configmap.yaml
@@ -91,10 +91,10 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
 data:
-  # Read where a data directory is empty, and never again: no pod is restarted because it changes.
+  # Used only with an empty data directory. Changing it does not restart any pod.
   voters: "kv-canvass-0@kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:9080=https://kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-1@kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:9080=https://kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-2@kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:9080=https://kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:8080"
   application.yaml: |
-    # What is not from pod to pod another; that is in the environment.
+    # Settings shared by all pods. Per-pod settings are in the environment.
     server.address: "0.0.0.0"
     spring.ssl.bundle.pem.canvass.keystore.certificate: "file:/etc/canvass/tls/tls.crt"
     spring.ssl.bundle.pem.canvass.keystore.private-key: "file:/etc/canvass/tls/tls.key"
@@ -133,7 +133,7 @@ spec:
       storage: 20Gi
 ---
 # Source: canvass/templates/services.yaml
-# For peers, for reads that may be old and for a look at a node that is not ready: all pods, each under its own name.
+# Gives every pod a DNS name, even if it is not ready. Used for peer traffic, local reads and debugging.
 apiVersion: v1
 kind: Service
 metadata:
@@ -166,7 +166,7 @@ spec:
       protocol: TCP
 ---
 # Source: canvass/templates/services.yaml
-# For clients: the pods that are ready.
+# Routes clients to ready pods.
 apiVersion: v1
 kind: Service
 metadata:
@@ -193,7 +193,7 @@ spec:
       appProtocol: https
 ---
 # Source: canvass/templates/services.yaml
-# For reads with consistency=local: all pods, so that they are answered when no majority is left and no node is ready.
+# Routes to all pods, so that reads with consistency=local still work without a majority.
 apiVersion: v1
 kind: Service
 metadata:
@@ -221,7 +221,7 @@ spec:
       appProtocol: https
 ---
 # Source: canvass/templates/tests/status.yaml
-# helm test: somebody leads, and a client can ask.
+# helm test: checks that the cluster is reachable and has a leader.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -291,9 +291,9 @@ spec:
       secret:
         secretName: kv-canvass-tls
         defaultMode: 0440
-        # It may be made by the very upgrade that a preflight comes before: see KVCTL_URL_BEFORE_TLS there.
+        # The Secret may be created by the upgrade that follows the preflight Job. See KVCTL_URL_BEFORE_TLS in that Job.
         optional: true
-        # Whom to trust, and not the nodes' key.
+        # Mount only the CA certificate, not the nodes' private key.
         items:
           - key: ca.crt
             path: ca.crt
@@ -320,7 +320,7 @@ metadata:
 spec:
   serviceName: kv-canvass-headless
   replicas: 5
-  # A node is ready when there is a leader, and a leader takes a majority: one after the other, none would ever be.
+  # Readiness needs a leader, and so a majority. With ordered startup, the first pod would never become ready.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -328,7 +328,7 @@ spec:
       partition: 0
   minReadySeconds: 10
   revisionHistoryLimit: 10
-  # A disk holds votes and what was acknowledged. It is deleted by a person, or by nobody.
+  # Volumes hold votes and acknowledged writes, so by default they are never deleted automatically.
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -344,7 +344,7 @@ spec:
         app.kubernetes.io/instance: kv
         app.kubernetes.io/component: node
       annotations:
-        # Other settings are a rollout. The voters are not among them: so scaling restarts nobody.
+        # Changed settings trigger a rollout. The voter list is excluded, so scaling restarts no pod.
         canvass.io/settings: 4e0e7fe3b67b47c3190be7ec2ac5c286589940fdbde971063e2e0eb99f4b4b2b
     spec:
       serviceAccountName: kv-canvass
@@ -404,14 +404,14 @@ spec:
                 configMapKeyRef:
                   name: kv-canvass
                   key: voters
-            # There only while no earlier cluster can exist. Read where a data directory is empty, as the voters are.
+            # Set only if no earlier cluster can exist. Like the voters, it is used only with an empty data directory.
             - name: KV_CLUSTER_CONFIRMNEW
               valueFrom:
                 configMapKeyRef:
                   name: kv-canvass
                   key: new
                   optional: true
-            # Below the mount: many file systems come with a lost+found, and a restore wants a directory that is not there.
+            # A subdirectory, because the volume may contain lost+found and a restore needs an empty directory.
             - name: KV_DATADIR
               value: /data/node
             - name: SERVER_PORT
@@ -432,7 +432,7 @@ spec:
             - name: peer
               containerPort: 9080
               protocol: TCP
-          # A node that replays its log, or waits for the others at a cluster's birth, is alive and not ready.
+          # A node that is replaying its log or waiting for bootstrap is live but not ready.
           startupProbe:
             httpGet:
               path: /livez
@@ -441,7 +441,7 @@ spec:
             failureThreshold: 120
             periodSeconds: 5
             timeoutSeconds: 2
-          # Says DOWN only for what a restart can cure: never for a missing leader, a full disk or a certificate.
+          # Fails only if a restart can help, never for a missing leader, a full disk or an expired certificate.
           livenessProbe:
             httpGet:
               path: /livez
@@ -459,7 +459,8 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 2
           lifecycle:
-            # Until the endpoints know that this pod goes. It hands over its leadership by itself, and stays a member.
+            # Wait until the pod is removed from the endpoints. The node then transfers leadership and remains a
+            # member.
             preStop:
               sleep:
                 seconds: 5
@@ -478,7 +479,7 @@ spec:
             - name: config
               mountPath: /etc/canvass/config
               readOnly: true
-            # The whole directory: a single file (subPath) would never see a renewed certificate.
+            # Mount the whole directory, because a subPath mount does not receive renewed certificates.
             - name: tls
               mountPath: /etc/canvass/tls
               readOnly: true
@@ -523,8 +524,9 @@ spec:
             storage: 10Gi
 ---
 # Source: canvass/templates/preflight.yaml
-# Before each upgrade: may the rollout begin, and are there as many pods as members? Its end other than 0 stops Helm before
-# anything was changed; kubectl logs job/kv-canvass-preflight says why.
+# Checks that the cluster is ready for an upgrade and that every member keeps its pod. A failure stops Helm before any
+# change.
+# For the reason, run: kubectl logs job/kv-canvass-preflight
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -540,11 +542,11 @@ metadata:
   annotations:
     helm.sh/hook: pre-upgrade
     helm.sh/hook-weight: "-5"
-    # One that failed stays, to be read, until the next.
+    # Keep a failed Job until the next upgrade, so that its log can be read.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
-  # Its answer is an answer: asked again, it would only come later.
+  # A failed check is a valid result. Retries would only delay it.
   backoffLimit: 0
   activeDeadlineSeconds: 120
   template:
@@ -582,7 +584,7 @@ spec:
               value: /etc/canvass/tls/ca.crt
             - name: KVCTL_TOKEN_FILE
               value: /etc/canvass/admin/token
-            # Asked while there is no certificate: this upgrade turns on TLS, and the nodes do not speak it yet.
+            # Used while the certificate does not exist, during the upgrade that enables TLS.
             - name: KVCTL_URL_BEFORE_TLS
               value: http://kv-canvass.stores.svc.cluster.local:8080
           terminationMessagePolicy: FallbackToLogsOnError
@@ -615,9 +617,9 @@ spec:
           secret:
             secretName: kv-canvass-tls
             defaultMode: 0440
-            # It may be made by the very upgrade that a preflight comes before: see KVCTL_URL_BEFORE_TLS there.
+            # The Secret may be created by the upgrade that follows the preflight Job. See KVCTL_URL_BEFORE_TLS in that Job.
             optional: true
-            # Whom to trust, and not the nodes' key.
+            # Mount only the CA certificate, not the nodes' private key.
             items:
               - key: ca.crt
                 path: ca.crt
@@ -630,7 +632,7 @@ spec:
                 path: token
 ---
 # Source: canvass/templates/backup.yaml
-# Saves a snapshot, checks it, and then deletes the oldest.
+# Saves and verifies a snapshot, then deletes the oldest snapshots.
 apiVersion: batch/v1
 kind: CronJob
 metadata:
@@ -680,7 +682,7 @@ spec:
                 - -euc
                 - |
                   cd /backup
-                  # Left behind by a pod that was killed. No other one runs.
+                  # Remove files left by a killed pod. Backups never run concurrently.
                   rm -rf canvass-*.part kvctl-verify*
                   file=canvass-$(date -u +%Y%m%dT%H%M%SZ).snapshot
                   kvctl snapshot save "$file" "$@"
@@ -728,9 +730,9 @@ spec:
               secret:
                 secretName: kv-canvass-tls
                 defaultMode: 0440
-                # It may be made by the very upgrade that a preflight comes before: see KVCTL_URL_BEFORE_TLS there.
+                # The Secret may be created by the upgrade that follows the preflight Job. See KVCTL_URL_BEFORE_TLS in that Job.
                 optional: true
-                # Whom to trust, and not the nodes' key.
+                # Mount only the CA certificate, not the nodes' private key.
                 items:
                   - key: ca.crt
                     path: ca.crt
@@ -768,8 +770,8 @@ spec:
     encoding: PKCS8
     rotationPolicy: Always
   usages: [digital signature, key encipherment, server auth, client auth]
-  # One certificate for all nodes names each of them: a wildcard says nobody's name. So many as there may be, for a
-  # new node must not wait for a new certificate.
+  # The shared certificate lists every pod, because a wildcard does not identify a node. It includes spare names, so
+  # that new nodes need not wait for a new certificate.
   dnsNames:
     - kv-canvass.stores.svc.cluster.local
     - kv-canvass.stores.svc
@@ -800,9 +802,9 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
 spec:
-  # Alerts for Prometheus. Each has its section in docs/runbooks/alerts.md; docs/monitoring.md says how they are loaded and tested, and how
-  # the pages become links.
-  # One job for each cluster: what is said of a cluster is grouped by namespace (where there is one) and job.
+  # Prometheus alerts. Each has a section in docs/runbooks/alerts.md. docs/monitoring.md explains how to load and test
+  # them, and how to link to the runbooks.
+  # Use one job per cluster. Cluster-wide alerts group by namespace (if any) and job.
   groups:
     - name: canvass-leader
       rules:
@@ -823,7 +825,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "More than one node of {{ $labels.job }} says that it leads"
+            summary: "More than one node of {{ $labels.job }} claims to be the leader"
             description: "One of them is cut off and should have resigned within an election timeout."
             runbook: docs/runbooks/alerts.md#canvasstwoleaders
         - alert: CanvassFrequentElections
@@ -834,7 +836,7 @@ spec:
             severity: warning
           annotations:
             summary: "The leader of {{ $labels.job }} was lost {{ $value | humanize }} times in 15 minutes"
-            description: "Each time costs about an election timeout without writes. /actuator/raft/elections tells each of them."
+            description: "Each loss blocks writes for about one election timeout. /actuator/raft/elections lists the elections."
             runbook: docs/runbooks/alerts.md#canvassfrequentelections
     - name: canvass-quorum
       rules:
@@ -846,7 +848,7 @@ spec:
             severity: warning
           annotations:
             summary: "One more lost voter of {{ $labels.job }} stops all writes"
-            description: "The leader hears exactly as many voters as a majority needs."
+            description: "The leader can reach only a bare majority of the voters."
             runbook: docs/runbooks/alerts.md#canvassquorumatrisk
         - alert: CanvassMemberDown
           expr: >-
@@ -855,11 +857,11 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "Nobody of {{ $labels.job }} is connected to {{ $labels.peer }}"
+            summary: "No node of {{ $labels.job }} is connected to {{ $labels.peer }}"
             description: "The member is down, or cut off from all others."
             runbook: docs/runbooks/alerts.md#canvassmemberdown
-        # A cluster that was scraped within a day and is not any more, by name; then the case that Prometheus knows no cluster at all.
-        # absent() alone is silent as long as one other cluster is scraped.
+        # The first term names a cluster whose metrics disappeared within the last day. The second fires if there is no
+        # cluster at all. absent() alone would not fire while another cluster is scraped.
         - alert: CanvassNoMetrics
           expr: >-
             (group by (namespace, job) (last_over_time(kv_raft_leader_known[1d])) unless on (namespace, job) group by (namespace, job) (kv_raft_leader_known)) or absent_over_time(kv_raft_leader_known[23h])
@@ -868,7 +870,7 @@ spec:
             severity: critical
           annotations:
             summary: "No node of {{ or $labels.job `Canvass` }} is scraped"
-            description: "All its nodes are down, or Prometheus does not reach them."
+            description: "All its nodes are down, or Prometheus cannot reach them."
             runbook: docs/runbooks/alerts.md#canvassnometrics
         - alert: CanvassNodeNotReady
           expr: >-
@@ -877,8 +879,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.instance }} of {{ $labels.job }} runs and is not ready"
-            description: "It starts, catches up, waits to be a voter, was removed, or knows no leader."
+            summary: "{{ $labels.instance }} of {{ $labels.job }} is running but not ready"
+            description: "The node is starting, catching up or awaiting promotion, or it was removed or has no leader."
             runbook: docs/runbooks/alerts.md#canvassnodenotready
     - name: canvass-replica
       rules:
@@ -888,8 +890,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.instance }} of {{ $labels.job }} has stopped for good"
-            description: "Its disk failed, its data is damaged, or it broke a rule of its own. Its log says which."
+            summary: "{{ $labels.instance }} of {{ $labels.job }} has halted"
+            description: "Its disk failed, its data is damaged, or an internal invariant was violated. See its log."
             runbook: docs/runbooks/alerts.md#canvasshalted
         - alert: CanvassCorrupt
           expr: >-
@@ -897,8 +899,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "What {{ $labels.instance }} of {{ $labels.job }} stores is damaged"
-            description: "It has halted; no restart mends it. The others go on."
+            summary: "{{ $labels.instance }} of {{ $labels.job }} has damaged data"
+            description: "The node has halted, and a restart will not repair it. The other nodes keep running."
             runbook: docs/runbooks/alerts.md#canvasscorrupt
         - alert: CanvassStatesDiffer
           expr: >-
@@ -907,7 +909,7 @@ spec:
             severity: critical
           annotations:
             summary: "Replicas of {{ $labels.job }} hold different states"
-            description: "The leader compared them at the same place of the log. Somebody reads what others do not."
+            description: "Their state hashes differ at the same log index, so reads can return different results on different nodes."
             runbook: docs/runbooks/alerts.md#canvassstatesdiffer
         - alert: CanvassLoopStuck
           expr: >-
@@ -916,8 +918,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "The consensus loop of {{ $labels.instance }} of {{ $labels.job }} stands still"
-            description: "From 30 s on liveness says DOWN, and the node is restarted where it is watched."
+            summary: "The consensus loop of {{ $labels.instance }} of {{ $labels.job }} is stuck"
+            description: "Liveness fails after 30 s, so that a supervisor can restart the node."
             runbook: docs/runbooks/alerts.md#canvassloopstuck
         - alert: CanvassApplyLag
           expr: >-
@@ -927,7 +929,7 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $labels.instance }} of {{ $labels.job }} has not applied {{ $value | humanize }} committed entries"
-            description: "Reads there wait or are stale."
+            description: "Reads on this node are delayed or stale."
             runbook: docs/runbooks/alerts.md#canvassapplylag
         - alert: CanvassReplicationLag
           expr: >-
@@ -936,8 +938,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.peer }} of {{ $labels.job }} lacks {{ $value | humanize }} entries of the log"
-            description: "Beyond what the leader keeps for it, it is sent a snapshot."
+            summary: "{{ $labels.peer }} of {{ $labels.job }} is {{ $value | humanize }} log entries behind"
+            description: "If the leader compacts the missing entries, the member will need a snapshot."
             runbook: docs/runbooks/alerts.md#canvassreplicationlag
         - alert: CanvassSnapshotFailing
           expr: >-
@@ -946,7 +948,7 @@ spec:
             severity: warning
           annotations:
             summary: "Snapshots {{ $labels.direction }} by {{ $labels.instance }} of {{ $labels.job }} fail"
-            description: "A member that needs one does not get it, and stays behind."
+            description: "A lagging member cannot catch up until a snapshot transfer succeeds."
             runbook: docs/runbooks/alerts.md#canvasssnapshotfailing
     - name: canvass-disk
       rules:
@@ -958,7 +960,7 @@ spec:
             severity: warning
           annotations:
             summary: "The disk of {{ $labels.instance }} of {{ $labels.job }} has {{ $value | humanize1024 }}B left"
-            description: "Writes that grow are refused when as much is left as is kept free (kv.disk.min-free)."
+            description: "Writes that need space will be rejected when free space falls below kv.disk.min-free."
             runbook: docs/runbooks/alerts.md#canvassdisklow
         - alert: CanvassDiskRefusesWrites
           expr: >-
@@ -967,7 +969,7 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "{{ $labels.instance }} of {{ $labels.job }} refuses writes that grow: no room"
+            summary: "{{ $labels.instance }} of {{ $labels.job }} is rejecting writes: low disk space"
             description: "Clients get 507. Reads and deletes work. A restart frees nothing."
             runbook: docs/runbooks/alerts.md#canvassdiskrefuseswrites
         - alert: CanvassFsyncSlow
@@ -978,7 +980,7 @@ spec:
             severity: warning
           annotations:
             summary: "The disk of {{ $labels.instance }} of {{ $labels.job }} syncs slowly: {{ $value | humanizeDuration }} at the 99th percentile"
-            description: "Each write waits for a majority of such syncs; from two election timeouts on a leader resigns."
+            description: "Each write waits for a sync on a majority of the voters. A leader resigns if a sync exceeds kv.raft.disk-stall-limit."
             runbook: docs/runbooks/alerts.md#canvassfsyncslow
         - alert: CanvassWriteStalled
           expr: >-
@@ -986,8 +988,8 @@ spec:
           labels:
             severity: critical
           annotations:
-            summary: "A write of {{ $labels.instance }} of {{ $labels.job }} waits for its disk for {{ $value | humanizeDuration }}"
-            description: "A leader has resigned by now. From 30 s on liveness says DOWN."
+            summary: "A write of {{ $labels.instance }} of {{ $labels.job }} has waited for the disk for {{ $value | humanizeDuration }}"
+            description: "A leader resigns after kv.raft.disk-stall-limit. Liveness fails after 30 s."
             runbook: docs/runbooks/alerts.md#canvasswritestalled
     - name: canvass-requests
       rules:
@@ -999,7 +1001,7 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $value | humanizePercentage }} of the requests to {{ $labels.instance }} of {{ $labels.job }} fail"
-            description: "Status 5xx: no leader, overload, no room, or a fault."
+            description: "Status 5xx: no leader, overload, low disk space, or an internal error."
             runbook: docs/runbooks/alerts.md#canvassrequestsfail
         - alert: CanvassOverloaded
           expr: >-
@@ -1008,8 +1010,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.instance }} of {{ $labels.job }} refuses writes because too many wait"
-            description: "Clients get 429 or 503 with Retry-After. Nothing of those was written."
+            summary: "{{ $labels.instance }} of {{ $labels.job }} is rejecting writes because it is overloaded"
+            description: "Clients get 429 or 503 with Retry-After. The rejected writes were not applied."
             runbook: docs/runbooks/alerts.md#canvassoverloaded
         - alert: CanvassCommitSlow
           expr: >-
@@ -1019,7 +1021,7 @@ spec:
             severity: warning
           annotations:
             summary: "Writes of {{ $labels.job }} take {{ $value | humanizeDuration }} to commit"
-            description: "The 99th percentile on the leader, from its log to a majority."
+            description: "This is the 99th percentile of the time from the leader's append until a majority has the entry."
             runbook: docs/runbooks/alerts.md#canvasscommitslow
         - alert: CanvassWatchLagging
           expr: >-
@@ -1027,8 +1029,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $value | humanize }} watches of {{ $labels.instance }} of {{ $labels.job }} were ended because they were read too slowly"
-            description: "Their clients begin again from where they were; whoever does so again and again sees changes late."
+            summary: "{{ $value | humanize }} watches of {{ $labels.instance }} of {{ $labels.job }} were closed because they were read too slowly"
+            description: "Clients can resume from their last event, but see changes late if this keeps happening."
             runbook: docs/runbooks/alerts.md#canvasswatchlagging
         - alert: CanvassLeasesLate
           expr: >-
@@ -1037,8 +1039,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "Leases of {{ $labels.job }} end {{ $value | humanizeDuration }} late"
-            description: "Locks of clients that are gone are held for longer than they asked for."
+            summary: "Leases of {{ $labels.job }} expire {{ $value | humanizeDuration }} late"
+            description: "Locks of failed clients are held beyond their TTL."
             runbook: docs/runbooks/alerts.md#canvassleaseslate
     - name: canvass-security
       rules:
@@ -1048,7 +1050,7 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "{{ $labels.instance }} of {{ $labels.job }} got messages that no sound peer sends"
+            summary: "{{ $labels.instance }} of {{ $labels.job }} received invalid peer messages"
             description: "They were refused and changed nothing."
             runbook: docs/runbooks/alerts.md#canvassstrangemessages
         - alert: CanvassPeersRefused
@@ -1059,7 +1061,7 @@ spec:
             severity: warning
           annotations:
             summary: "{{ $labels.instance }} of {{ $labels.job }} refuses peers: {{ $labels.reason }}"
-            description: "Somebody who is no sound member speaks to the peer port."
+            description: "A non-member or a misconfigured node is connecting to the peer port."
             runbook: docs/runbooks/alerts.md#canvasspeersrefused
         - alert: CanvassCertificateExpires
           expr: >-
@@ -1068,8 +1070,8 @@ spec:
           labels:
             severity: warning
           annotations:
-            summary: "The certificate {{ $labels.bundle }} of {{ $labels.instance }} of {{ $labels.job }} ends in {{ $value | humanize }} days"
-            description: "Peers and clients refuse the node from then on."
+            summary: "The certificate {{ $labels.bundle }} of {{ $labels.instance }} of {{ $labels.job }} expires in {{ $value | humanize }} days"
+            description: "Peers and clients will reject the node after the certificate expires."
             runbook: docs/runbooks/alerts.md#canvasscertificateexpires
 ---
 # Source: canvass/templates/monitoring.yaml
@@ -1087,8 +1089,8 @@ metadata:
 spec:
   namespaceSelector:
     matchNames: [stores]
-  # A job is called like its service: one for each cluster, as the alerts have it.
-  # The headless service, by the label that the other one has: a node that is not ready is the one to be looked at.
+  # The job is named after the Service, which gives one job per cluster, as the alerts expect.
+  # Select the headless Service, so that nodes that are not ready are scraped too.
   selector:
     matchLabels:
       app.kubernetes.io/name: canvass

@@ -19,7 +19,7 @@ spec:
       app.kubernetes.io/component: node
   policyTypes: [Ingress]
   ingress:
-    # Who speaks to the peer port can take part in elections: nodes of this release alone.
+    # Only this release's nodes may reach the peer port, because it allows taking part in elections.
     - from:
         - podSelector:
             matchLabels:
@@ -34,7 +34,7 @@ spec:
           protocol: TCP
 ---
 # Source: canvass/templates/poddisruptionbudget.yaml
-# Guards against evictions, not against rollouts: those the preflight Job looks at.
+# Limits evictions only. The preflight Job protects rollouts.
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
@@ -66,7 +66,7 @@ metadata:
     app.kubernetes.io/version: "0.1.0-SNAPSHOT"
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
-# A node asks nothing of Kubernetes.
+# Nodes do not use the Kubernetes API.
 automountServiceAccountToken: false
 ---
 # Source: canvass/templates/configmap.yaml
@@ -82,16 +82,16 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
 data:
-  # Read where a data directory is empty, and never again: no pod is restarted because it changes.
+  # Used only with an empty data directory. Changing it does not restart any pod.
   voters: "kv-canvass-0@kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-1@kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-2@kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:8080"
   application.yaml: |
-    # What is not from pod to pod another; that is in the environment.
+    # Settings shared by all pods. Per-pod settings are in the environment.
     server.address: "0.0.0.0"
     kv.security.authentication: "true"
     kv.security.admin-token-file: "/etc/canvass/admin/token"
 ---
 # Source: canvass/templates/services.yaml
-# For peers, for reads that may be old and for a look at a node that is not ready: all pods, each under its own name.
+# Gives every pod a DNS name, even if it is not ready. Used for peer traffic, local reads and debugging.
 apiVersion: v1
 kind: Service
 metadata:
@@ -124,7 +124,7 @@ spec:
       protocol: TCP
 ---
 # Source: canvass/templates/services.yaml
-# For clients: the pods that are ready.
+# Routes clients to ready pods.
 apiVersion: v1
 kind: Service
 metadata:
@@ -151,7 +151,7 @@ spec:
       appProtocol: http
 ---
 # Source: canvass/templates/services.yaml
-# For reads with consistency=local: all pods, so that they are answered when no majority is left and no node is ready.
+# Routes to all pods, so that reads with consistency=local still work without a majority.
 apiVersion: v1
 kind: Service
 metadata:
@@ -179,7 +179,7 @@ spec:
       appProtocol: http
 ---
 # Source: canvass/templates/tests/status.yaml
-# helm test: somebody leads, and a client can ask.
+# helm test: checks that the cluster is reachable and has a leader.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -263,7 +263,7 @@ metadata:
 spec:
   serviceName: kv-canvass-headless
   replicas: 3
-  # A node is ready when there is a leader, and a leader takes a majority: one after the other, none would ever be.
+  # Readiness needs a leader, and so a majority. With ordered startup, the first pod would never become ready.
   podManagementPolicy: Parallel
   updateStrategy:
     type: RollingUpdate
@@ -271,7 +271,7 @@ spec:
       partition: 0
   minReadySeconds: 10
   revisionHistoryLimit: 10
-  # A disk holds votes and what was acknowledged. It is deleted by a person, or by nobody.
+  # Volumes hold votes and acknowledged writes, so by default they are never deleted automatically.
   persistentVolumeClaimRetentionPolicy:
     whenDeleted: Retain
     whenScaled: Retain
@@ -287,7 +287,7 @@ spec:
         app.kubernetes.io/instance: kv
         app.kubernetes.io/component: node
       annotations:
-        # Other settings are a rollout. The voters are not among them: so scaling restarts nobody.
+        # Changed settings trigger a rollout. The voter list is excluded, so scaling restarts no pod.
         canvass.io/settings: 8313726e408bf2b6eb9894a75ab4e61ace2d4e86bc794057122afb00844939e5
     spec:
       serviceAccountName: kv-canvass
@@ -347,14 +347,14 @@ spec:
                 configMapKeyRef:
                   name: kv-canvass
                   key: voters
-            # There only while no earlier cluster can exist. Read where a data directory is empty, as the voters are.
+            # Set only if no earlier cluster can exist. Like the voters, it is used only with an empty data directory.
             - name: KV_CLUSTER_CONFIRMNEW
               valueFrom:
                 configMapKeyRef:
                   name: kv-canvass
                   key: new
                   optional: true
-            # Below the mount: many file systems come with a lost+found, and a restore wants a directory that is not there.
+            # A subdirectory, because the volume may contain lost+found and a restore needs an empty directory.
             - name: KV_DATADIR
               value: /data/node
             - name: SERVER_PORT
@@ -373,7 +373,7 @@ spec:
             - name: peer
               containerPort: 9080
               protocol: TCP
-          # A node that replays its log, or waits for the others at a cluster's birth, is alive and not ready.
+          # A node that is replaying its log or waiting for bootstrap is live but not ready.
           startupProbe:
             httpGet:
               path: /livez
@@ -382,7 +382,7 @@ spec:
             failureThreshold: 120
             periodSeconds: 5
             timeoutSeconds: 2
-          # Says DOWN only for what a restart can cure: never for a missing leader, a full disk or a certificate.
+          # Fails only if a restart can help, never for a missing leader, a full disk or an expired certificate.
           livenessProbe:
             httpGet:
               path: /livez
@@ -400,7 +400,8 @@ spec:
             periodSeconds: 5
             timeoutSeconds: 2
           lifecycle:
-            # Until the endpoints know that this pod goes. It hands over its leadership by itself, and stays a member.
+            # Wait until the pod is removed from the endpoints. The node then transfers leadership and remains a
+            # member.
             preStop:
               sleep:
                 seconds: 5
@@ -456,8 +457,9 @@ spec:
             storage: 10Gi
 ---
 # Source: canvass/templates/preflight.yaml
-# Before each upgrade: may the rollout begin, and are there as many pods as members? Its end other than 0 stops Helm before
-# anything was changed; kubectl logs job/kv-canvass-preflight says why.
+# Checks that the cluster is ready for an upgrade and that every member keeps its pod. A failure stops Helm before any
+# change.
+# For the reason, run: kubectl logs job/kv-canvass-preflight
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -473,11 +475,11 @@ metadata:
   annotations:
     helm.sh/hook: pre-upgrade
     helm.sh/hook-weight: "-5"
-    # One that failed stays, to be read, until the next.
+    # Keep a failed Job until the next upgrade, so that its log can be read.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-failed
 spec:
-  # Its answer is an answer: asked again, it would only come later.
+  # A failed check is a valid result. Retries would only delay it.
   backoffLimit: 0
   activeDeadlineSeconds: 120
   template:

@@ -56,7 +56,7 @@ class PitfallsTest {
         Manifests manifests = Manifests.of("three-nodes");
         assertThat(manifests.every(PodDisruptionBudget.class)).hasSize(1);
         assertThat(manifests.one(Job.class).getMetadata().getAnnotations()).containsEntry("helm.sh/hook", "pre-upgrade");
-        assertThat(Chart.notes("bare", Chart.KUBERNETES, Map.of())).contains("preflight.enabled=false: nothing looks");
+        assertThat(Chart.notes("bare", Chart.KUBERNETES, Map.of())).contains("preflight.enabled=false: upgrades do not check");
     }
 
     @ParameterizedTest

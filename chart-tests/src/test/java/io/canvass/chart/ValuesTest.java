@@ -48,7 +48,7 @@ class ValuesTest {
                 Arguments.of("three-nodes", Map.of("auth.adminToken.existingSecret", ""),
                         "auth: no credentials are configured. Create a Secret with the initial admin token and pass its name"),
                 Arguments.of("three-nodes", Map.of("auth.insecure", "true"), "Set one of the two."),
-                Arguments.of("three-nodes", Map.of("tls.enabled", "true"), "tls.existingSecret names none."),
+                Arguments.of("three-nodes", Map.of("tls.enabled", "true"), "tls.existingSecret is empty."),
                 Arguments.of("three-nodes", Map.of("tls.enabled", "true", "tls.source", "certManager"),
                         "tls.certManager.issuerRef.name is empty."),
                 Arguments.of("tls-by-secret", Map.of("tls.client", "false", "tls.peer", "false"), "Turn on at least one"),

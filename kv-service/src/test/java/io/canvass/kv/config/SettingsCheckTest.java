@@ -103,7 +103,7 @@ class SettingsCheckTest {
     @Test
     void twoValuesForOneSettingAreRefused() {
         withVariables("KV_DATADIR=/a", "KV_DATA_DIR=/b").run(context -> assertRefused(context)
-                .message().contains("are the same setting with different values: set KV_DATADIR alone."));
+                .message().contains("are the same setting with different values: set only KV_DATADIR."));
         withVariables("KV_DATADIR=/a", "KV_DATA_DIR=/a").run(context -> assertThat(context).hasNotFailed());
     }
 

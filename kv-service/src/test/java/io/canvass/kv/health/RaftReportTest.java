@@ -123,7 +123,7 @@ class RaftReportTest {
     void aStaleLeaderIsNotReported() {
         assertThat(report(Statuses.follower().leader(Statuses.replica(0), 5000), Gates.open()))
                 .doesNotContainKey("leader")
-                .containsEntry("noLeader", "kv-0 led last, contact was 5 s ago");
+                .containsEntry("noLeader", "kv-0 was the last leader, last contact 5s ago");
     }
 
     @Test

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 import com.google.protobuf.ByteString;
-import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Delete;
