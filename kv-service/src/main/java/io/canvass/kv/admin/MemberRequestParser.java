@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.config.MemberForms;
+import io.canvass.kv.config.MemberSyntax;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.Excerpt;
@@ -50,7 +50,7 @@ final class MemberRequestParser {
         body.required(ID);
         body.required(ADDRESS);
         AddMember.Builder add = AddMember.newBuilder();
-        body.text(ID, ID_FORM, MemberForms::isNodeId).ifPresent(add::setId);
+        body.text(ID, ID_FORM, MemberSyntax::isNodeId).ifPresent(add::setId);
         address(body).ifPresent(add::setAddress);
         url(body).ifPresent(add::setUrl);
         directory(body).ifPresent(add::setDirectoryId);
@@ -89,7 +89,7 @@ final class MemberRequestParser {
         AdminRequest.Builder asked = asked(request, List.of(DRY_RUN));
         JsonBody body = JsonBody.read(request, List.of(TO));
         TransferLeadership.Builder transfer = TransferLeadership.newBuilder();
-        body.text(TO, ID_FORM, MemberForms::isNodeId).ifPresent(transfer::setTo);
+        body.text(TO, ID_FORM, MemberSyntax::isNodeId).ifPresent(transfer::setTo);
         return asked.setTransfer(transfer).build();
     }
 
@@ -119,7 +119,7 @@ final class MemberRequestParser {
             throw QueryParameters.invalid("The path contains a raw ';', which has no meaning here.");
         }
         String id = UriUtils.decode(RawPath.of(request).split("/", -1)[ID_SEGMENT], StandardCharsets.UTF_8);
-        if (!MemberForms.isNodeId(id)) {
+        if (!MemberSyntax.isNodeId(id)) {
             throw Problem.of(ProblemType.MEMBER_NOT_FOUND, "'" + Excerpt.of(id) + "' is not a valid node ID. Nothing was"
                     + " done. GET /v1/cluster/members lists the members.").asException();
         }
@@ -145,14 +145,14 @@ final class MemberRequestParser {
 
     private static Optional<String> address(JsonBody body) {
         return body.text(ADDRESS, "host:port of a peer port that other members can reach, not a wildcard such as 0.0.0.0",
-                MemberForms::isAddress);
+                MemberSyntax::isAddress);
     }
 
     /** An empty string removes the URL. */
     private static Optional<String> url(JsonBody body) {
         return body.text(URL, "the base URL of its HTTP API, such as http://kv-4.example.net:8080",
-                        text -> text.isEmpty() || MemberForms.baseUrl(text).isPresent())
-                .map(text -> MemberForms.baseUrl(text).orElse(""));
+                        text -> text.isEmpty() || MemberSyntax.baseUrl(text).isPresent())
+                .map(text -> MemberSyntax.baseUrl(text).orElse(""));
     }
 
     private static Optional<ByteString> directory(JsonBody body) {

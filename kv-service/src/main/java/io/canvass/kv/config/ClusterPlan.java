@@ -2,6 +2,7 @@ package io.canvass.kv.config;
 
 import java.io.IOException;
 import java.net.BindException;
+import java.nio.channels.UnresolvedAddressException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,15 +19,16 @@ import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the settings say of the cluster, with everything filled in that was left out.
+ * The cluster settings, with all defaults resolved.
  *
- * @param clusterId the configured one; else that which earlier releases compute from the list, for a first start together with them
- * @param clusterIdIsExplicit whether an operator wrote it; a directory of another cluster is then refused
- * @param bootstrap the list: the initial voters, afterwards the log knows. Without this node, if it is not on it
- * @param httpUrls node id to base URL of the HTTP API, this node's among them
- * @param bindHost where to listen for peers
- * @param bindPort 0: any free port
- * @param address where peers reach this node, host:port
+ * @param clusterId the configured ID, or the one derived from the voter list, which is needed to bootstrap with earlier
+ *     releases
+ * @param clusterIdIsExplicit whether the ID was configured; if so, a data directory of another cluster is rejected
+ * @param bootstrap the initial voters, which may exclude this node; after bootstrap, the log defines the members
+ * @param httpUrls base URLs of the HTTP API by node ID, including this node
+ * @param bindHost the address to listen on for peers
+ * @param bindPort the port to listen on for peers, or 0 for any free port
+ * @param address the host:port that peers connect to
  */
 public record ClusterPlan(
         String nodeId,
@@ -41,26 +43,26 @@ public record ClusterPlan(
         httpUrls = Map.copyOf(httpUrls);
     }
 
-    /** @throws InvalidSettingException if no cluster can be made of these settings */
-    public static ClusterPlan of(KvProperties properties, OwnHttp http) {
+    /** @throws InvalidSettingException if the settings do not describe a valid cluster */
+    public static ClusterPlan of(KvProperties properties, HttpAddress http) {
         List<String> items = properties.cluster().voters();
         ClusterPlan plan = items.isEmpty() ? soleVoter(properties, http) : listed(properties, parse(items), http);
-        http.requireApartFromPeers(plan.bindHost(), plan.bindPort());
+        http.requireDistinctFromPeerPort(plan.bindHost(), plan.bindPort());
         return plan;
     }
 
     /**
-     * The voters that a list names, each once, by node id: whatever the order of the list, the same.
+     * Parses a voter list. The result is sorted by node ID, so the order of the list does not matter.
      *
-     * @param nodeId that of one of them; alone, at the default address, if the list is empty
-     * @throws InvalidSettingException if no cluster can be made of them
+     * @param nodeId must be in the list; if the list is empty, this node is the only voter, at the default address
+     * @throws InvalidSettingException if the list is invalid
      */
     public static Configuration voters(String nodeId, List<String> items) {
         List<String> listed =
-                items.isEmpty() ? List.of(nodeId + "@" + Whereabouts.LOOPBACK + ":" + Whereabouts.DEFAULT_PEER_PORT) : items;
+                items.isEmpty() ? List.of(nodeId + "@" + PeerAddresses.LOOPBACK + ":" + PeerAddresses.DEFAULT_PEER_PORT) : items;
         Map<String, Voter> voters = new TreeMap<>(parse(listed));
         if (!voters.containsKey(nodeId)) {
-            throw refused(listed, "the node id " + nodeId + " is not on it", "add it, or name another node");
+            throw refused(listed, "the node id " + nodeId + " is not in the list", "add it, or name another node");
         }
         List<Member> members = new ArrayList<>();
         for (Voter voter : voters.values()) {
@@ -69,9 +71,16 @@ public record ClusterPlan(
         return Configuration.ofVoters(members);
     }
 
-    /** The refusal of a start because the port for peers is taken, for the failure of whoever tried to listen on it. */
+    /**
+     * Converts a failure to bind the peer port into an error that names the setting. Returns other failures unchanged.
+     */
     public RuntimeException explainListenFailure(RuntimeException failure) {
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof UnresolvedAddressException) {
+                return new InvalidSettingException(
+                        "kv.peer.host", bindHost, "that host cannot be resolved",
+                        "use a name or IP address of this machine, or remove the setting");
+            }
             if (isRefusedBind(cause)) {
                 InvalidSettingException explained = new InvalidSettingException(
                         "kv.peer.port",
@@ -85,33 +94,32 @@ public record ClusterPlan(
         return failure;
     }
 
-    /** Netty's native transport has an exception of its own in the place of the JDK's. */
+    /** Netty's native transport throws its own exception instead of {@link BindException}. */
     private static boolean isRefusedBind(Throwable cause) {
         return cause instanceof BindException
                 || (cause instanceof IOException && String.valueOf(cause.getMessage()).startsWith("bind("));
     }
 
-    /** Whether this node is on the list. One that is not can form nothing, and joins the cluster of those who are. */
+    /** Whether this node is an initial voter. Other nodes can only join an existing cluster. */
     public boolean isListed() {
         return bootstrap.isVoter(ReplicaKey.ofNode(nodeId));
     }
 
-    /** All on the list but this node. */
     public List<Member> others() {
         return bootstrap.voters().stream()
                 .filter(member -> !member.key().nodeId().equals(nodeId))
                 .toList();
     }
 
-    /** What decides what this node does with an empty data directory. */
+    /** The settings that decide how a node with an empty data directory starts. */
     public BootstrapSettings bootstrapSettings(KvProperties.Cluster cluster) {
-        // At a port that the system picks nobody can look for this node.
+        // No peer can know an ephemeral port, so there is no reason to wait for one.
         long listenNanos = bindPort == 0 ? 0 : cluster.formDelay().toNanos();
         return new BootstrapSettings(
                 nodeId,
                 bootstrap,
                 clusterIdIsExplicit ? Optional.of(clusterId) : Optional.empty(),
-                Whereabouts.isThisMachineOnly(bindHost)
+                PeerAddresses.isThisMachineOnly(bindHost)
                         ? BootstrapSettings.Reach.THIS_MACHINE
                         : BootstrapSettings.Reach.OTHER_MACHINES,
                 cluster.confirmNew(),
@@ -123,9 +131,9 @@ public record ClusterPlan(
         return httpUrls.getOrDefault(nodeId, "");
     }
 
-    private static ClusterPlan soleVoter(KvProperties properties, OwnHttp http) {
+    private static ClusterPlan soleVoter(KvProperties properties, HttpAddress http) {
         String id = properties.node().id();
-        Whereabouts where = Whereabouts.alone(properties, http);
+        PeerAddresses where = PeerAddresses.alone(properties, http);
         UUID explicit = properties.cluster().id();
         return new ClusterPlan(
                 id,
@@ -138,7 +146,7 @@ public record ClusterPlan(
                 where.address());
     }
 
-    private static ClusterPlan listed(KvProperties properties, Map<String, Voter> voters, OwnHttp http) {
+    private static ClusterPlan listed(KvProperties properties, Map<String, Voter> voters, HttpAddress http) {
         String id = properties.node().id();
         List<Member> members = new ArrayList<>();
         Map<String, String> urls = new LinkedHashMap<>();
@@ -149,9 +157,9 @@ public record ClusterPlan(
                     voter.httpUrl().map(Object::toString).orElseGet(() -> http.at(voter.host())));
         }
         Voter self = voters.get(id);
-        Whereabouts where = self == null
-                ? Whereabouts.joining(properties, voters.values(), http)
-                : Whereabouts.listed(properties, self, urls.getOrDefault(id, ""));
+        PeerAddresses where = self == null
+                ? PeerAddresses.joining(properties, voters.values(), http)
+                : PeerAddresses.listed(properties, self, urls.getOrDefault(id, ""));
         where.requireReachableBy(voters.values(), self != null);
         urls.put(id, where.url());
         UUID explicit = properties.cluster().id();
@@ -171,18 +179,18 @@ public record ClusterPlan(
         Map<String, String> byAddress = new LinkedHashMap<>();
         for (String item : items) {
             if (item.isBlank()) {
-                throw refused(items, "one of its items is empty", "remove the comma that is too much");
+                throw refused(items, "one of its items is empty", "remove the extra comma");
             }
             Voter voter = Voter.parse(item);
             if (voters.putIfAbsent(voter.id(), voter) != null) {
-                throw refused(items, "it lists the node id " + voter.id() + " twice", "give each voter an id of its own");
+                throw refused(items, "it lists the node id " + voter.id() + " twice", "give each voter a unique id");
             }
             String other = byAddress.putIfAbsent(voter.address(), voter.id());
             if (other != null) {
                 throw refused(
                         items,
                         other + " and " + voter.id() + " have the same address " + voter.address(),
-                        "give each voter an address of its own");
+                        "give each voter a unique address");
             }
         }
         return voters;

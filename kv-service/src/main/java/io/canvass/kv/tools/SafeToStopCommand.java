@@ -9,10 +9,10 @@ import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.Spec;
 
-/** {@code kvctl safe-to-stop}. */
 @Command(
         name = "safe-to-stop",
-        description = "Whether the others can go on without a node: exit status 0 for yes, 1 for no, and the reason.")
+        description = "Check whether the cluster stays available without a node, and print the reason. Exit status 0"
+                + " for yes, 1 for no.")
 final class SafeToStopCommand implements Callable<Integer> {
     private static final String NO = "/problems/not-safe-to-stop";
 
@@ -22,13 +22,13 @@ final class SafeToStopCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
-    @Parameters(paramLabel = "ID", description = "The node that is to be stopped.")
+    @Parameters(paramLabel = "ID", description = "The node to stop.")
     private String id = "";
 
     @Override
     public Integer call() {
         try (ClusterClient client = cluster.client()) {
-            ClusterClient.Answer answer = client.look("/v1/cluster/members/" + ClusterClient.segment(id) + "/safe-to-stop");
+            ClusterClient.Answer answer = client.getAnyStatus("/v1/cluster/members/" + ClusterClient.segment(id) + "/safe-to-stop");
             boolean no = answer.json().path("type").asString("").equals(NO);
             if (!no && answer.status() != 200) {
                 throw ClusterClient.failure(answer);

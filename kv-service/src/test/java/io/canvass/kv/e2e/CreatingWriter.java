@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Creates keys that nobody else writes, and repeats each write until it knows what became of it.
- * {@code If-None-Match: *} makes that safe: it is refused where an earlier attempt was applied after all.
+ * Creates unique keys, and retries each write until its outcome is known. {@code If-None-Match: *} makes retries safe,
+ * because they fail if an earlier attempt was applied.
  */
 final class CreatingWriter implements Writer {
     private final String name;
@@ -31,14 +31,14 @@ final class CreatingWriter implements Writer {
                 }
                 case PRECONDITION_FAILED -> {
                     if (!mayBeThere) {
-                        violations.add(key + " was refused as existing, though no attempt may have been applied");
+                        violations.add(key + " was refused as existing, though no attempt can have been applied");
                     }
                     acknowledged.add(number);
                     return true;
                 }
                 case UNKNOWN -> mayBeThere = true;
                 case NOT_APPLIED -> {
-                    // Tried again, on another node.
+                    // Retry on another node.
                 }
             }
         }
@@ -53,7 +53,7 @@ final class CreatingWriter implements Writer {
             String key = Keys.name(name, number);
             Keys.Entry entry = found.get(key);
             if (entry == null) {
-                all.add(key + " was acknowledged and is lost");
+                all.add(key + " was acknowledged but is missing");
             } else if (entry.version() != 1 || !entry.value().equals(value(number))) {
                 all.add(key + " was written once and is " + entry);
             }

@@ -5,14 +5,14 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Writes keys that nobody else writes, each by one request without any precondition that is never repeated. So a second
- * version can only come from the cluster itself; and where it was said that a write was not applied, none may appear.
+ * Writes each key once, without preconditions or retries. A second version would mean that the cluster duplicated the
+ * write. A write reported as not applied must not appear.
  */
 final class PlainWriter implements Writer {
     private static final String VALUE = "once";
 
     private final String name;
-    /** By the number of the key. */
+    /** Indexed by key number. */
     private final List<Http.Outcome> outcomes = new ArrayList<>();
 
     PlainWriter(String name) {
@@ -39,17 +39,17 @@ final class PlainWriter implements Writer {
             switch (outcomes.get(number)) {
                 case ACKNOWLEDGED -> {
                     if (entry == null) {
-                        all.add(key + " was acknowledged and is lost");
+                        all.add(key + " was acknowledged but is missing");
                     }
                 }
                 case NOT_APPLIED -> {
                     if (entry != null) {
-                        all.add(key + " was said not to be applied and is there");
+                        all.add(key + " was reported as not applied but exists");
                     }
                 }
                 case PRECONDITION_FAILED -> all.add(key + " was refused for a precondition that was not set");
                 case UNKNOWN -> {
-                    // Either is right.
+                    // The key may or may not exist.
                 }
             }
         }

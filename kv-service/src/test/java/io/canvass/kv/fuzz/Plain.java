@@ -6,19 +6,19 @@ import java.util.Optional;
 
 import tools.jackson.databind.json.JsonMapper;
 
-/** Requests in which nothing is wrong, between those of the fuzzer. */
+/** Valid requests that inspect and reset the node between fuzzed ones. */
 final class Plain {
     private static final String PROBE = "/v1/kv/fuzz-probe";
-    /** A page of leases each, at most. */
+    /** Each round revokes up to one page of leases. */
     private static final int ROUNDS = 100;
 
     private Plain() {}
 
     static Optional<Answer> get(int port, String target) throws IOException {
-        return send(port, new Draft("GET", target));
+        return send(port, new RequestDraft("GET", target));
     }
 
-    /** The store's newest revision, as a linearizable read tells it. */
+    /** The current revision, from a linearizable read. */
     static long revision(int port) throws IOException {
         Answer answer = get(port, PROBE).orElseThrow(() -> new IOException("A plain GET got no answer"));
         return Long.parseLong(answer.header("Kv-Store-Revision")
@@ -26,14 +26,14 @@ final class Plain {
     }
 
     /**
-     * Ends all leases, so that nothing moves the revision by itself; also those of clients that were left waiting for a lock and
-     * are given it meanwhile.
+     * Revokes all leases, so that no expiry changes the revision. This includes leases of abandoned lock requests that
+     * are granted meanwhile.
      *
-     * @throws IOException if there are still some after so many rounds
+     * @throws IOException if leases remain after the last round
      */
     static void endLeases(int port) throws IOException {
         for (int round = 0; round < ROUNDS; round++) {
-            Answer answer = get(port, "/v1/leases").orElseThrow(() -> new IOException("The leases were not told"));
+            Answer answer = get(port, "/v1/leases").orElseThrow(() -> new IOException("Cannot list the leases"));
             List<String> ids = JsonMapper.shared()
                     .readTree(answer.body())
                     .path("items")
@@ -44,16 +44,16 @@ final class Plain {
                 return;
             }
             for (String id : ids) {
-                Optional<Answer> _ = send(port, new Draft("DELETE", "/v1/leases/" + id));
+                Optional<Answer> _ = send(port, new RequestDraft("DELETE", "/v1/leases/" + id));
             }
         }
-        throw new IOException("Leases do not end: " + get(port, "/v1/leases"));
+        throw new IOException("Leases remain after revocation: " + get(port, "/v1/leases"));
     }
 
-    /** Writes and reads; what went wrong, if anything did. */
+    /** Writes and reads a key, and returns the problem found, if any. */
     static Optional<String> isAlive(int port, long number) throws IOException {
         String value = "alive-" + number;
-        Optional<Answer> put = send(port, new Draft("PUT", PROBE).body(value));
+        Optional<Answer> put = send(port, new RequestDraft("PUT", PROBE).body(value));
         if (put.filter(answer -> answer.status() == 200 || answer.status() == 201).isEmpty()) {
             return Optional.of("A plain PUT was answered " + put);
         }
@@ -63,7 +63,7 @@ final class Plain {
                 : Optional.of("A plain GET after it was answered " + read);
     }
 
-    private static Optional<Answer> send(int port, Draft draft) throws IOException {
+    private static Optional<Answer> send(int port, RequestDraft draft) throws IOException {
         Exchange exchange = new Exchange(
                 0, List.of(draft.bytes(true)), List.of(draft.method), true, true, false, Exchange.Ending.WAIT);
         return Conversation.hold(port, exchange).answers().stream().findFirst();

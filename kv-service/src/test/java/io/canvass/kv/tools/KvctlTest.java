@@ -15,24 +15,24 @@ class KvctlTest {
     private final StringWriter err = new StringWriter();
 
     @Test
-    void whatBeginsWithAWordIsForTheToolsAndWhatBeginsWithASettingIsForANode() {
-        assertThat(Kvctl.isMeant("kvctl", "status")).isTrue();
-        assertThat(Kvctl.isMeant("status")).isTrue();
-        assertThat(Kvctl.isMeant("--help")).isTrue();
-        assertThat(Kvctl.isMeant("--server.port=8081", "status")).isFalse();
-        assertThat(Kvctl.isMeant()).isFalse();
+    void aLeadingWordSelectsKvctlAndALeadingOptionStartsANode() {
+        assertThat(Kvctl.isCommand("kvctl", "status")).isTrue();
+        assertThat(Kvctl.isCommand("status")).isTrue();
+        assertThat(Kvctl.isCommand("--help")).isTrue();
+        assertThat(Kvctl.isCommand("--server.port=8081", "status")).isFalse();
+        assertThat(Kvctl.isCommand()).isFalse();
     }
 
     @Test
-    void aWordThatNoToolHasIsWrongUsageAndStartsNothing() {
-        assertThat(Kvctl.isMeant("statu")).isTrue();
+    void anUnknownCommandIsAUsageErrorAndStartsNoNode() {
+        assertThat(Kvctl.isCommand("statu")).isTrue();
         assertThat(run("statu")).isEqualTo(ExitStatus.USAGE);
         assertThat(err.toString()).contains("'statu'", "kvctl status");
         assertThat(out.toString()).isEmpty();
     }
 
     @Test
-    void theNameOfTheToolMayStandBeforeItsCommandAndHelpSaysHowItEnds() {
+    void theKvctlPrefixIsAcceptedAndHelpListsExitStatuses() {
         assertThat(run("kvctl", "--help")).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("Usage: kvctl").contains("Exit status:");
         assertThat(err.toString()).isEmpty();
@@ -59,7 +59,7 @@ class KvctlTest {
     }
 
     @Test
-    void nothingButTheNameIsWrongUsage() {
+    void aMissingCommandIsAUsageError() {
         assertThat(run("kvctl")).isEqualTo(ExitStatus.USAGE);
     }
 

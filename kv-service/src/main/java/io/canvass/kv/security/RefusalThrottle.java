@@ -5,16 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Which refusals are told one by one: so many of one caller at one address in a second, by the seconds of the clock; what comes
- * beyond is counted. Not thread-safe.
- */
-final class RefusalFlood {
-    /** Of one caller at one address. */
-    static final int MOST_A_SECOND = 100;
+/** Limits the denials logged per second for each caller and address. The excess is only counted. Not thread-safe. */
+final class RefusalThrottle {
+    /** Per caller and address. */
+    static final int MAX_PER_SECOND = 100;
 
-    /** Callers and addresses that are told apart in a second; further ones are counted together. */
-    static final int MOST_SOURCES = 1000;
+    /** Maximum number of sources tracked in one second. Further sources share one counter. */
+    static final int MAX_SOURCES = 1000;
 
     private static final long MILLIS = 1000;
     private static final Source OTHERS = new Source("others", "");
@@ -34,24 +31,24 @@ final class RefusalFlood {
     }
 
     /**
-     * Refusals that were not told.
+     * Denials that were not logged individually.
      *
-     * @param last of them
-     * @param count above zero
+     * @param last the most recent one
+     * @param count positive
      */
     record Dropped(Call last, long count) {}
 
-    /** Whether this one is to be told. What was dropped in the second before must have been taken by {@link #over}. */
+    /** Whether to log this denial. Call {@link #over} first to collect the previous second's dropped denials. */
     boolean admits(Call call) {
         Source source = new Source(call.caller().name(), call.remote());
-        Source known = counts.containsKey(source) || counts.size() < MOST_SOURCES ? source : OTHERS;
+        Source known = counts.containsKey(source) || counts.size() < MAX_SOURCES ? source : OTHERS;
         Count count = counts.computeIfAbsent(known, _ -> new Count(call));
         count.all++;
         count.last = call;
-        return count.all <= MOST_A_SECOND;
+        return count.all <= MAX_PER_SECOND;
     }
 
-    /** What was dropped in a second that is over by now, once. */
+    /** Returns and clears the dropped denials, if their second has ended. */
     List<Dropped> over(long nowMillis) {
         long now = Math.floorDiv(nowMillis, MILLIS);
         if (now == second) {
@@ -60,8 +57,8 @@ final class RefusalFlood {
         second = now;
         List<Dropped> dropped = new ArrayList<>();
         for (Count count : counts.values()) {
-            if (count.all > MOST_A_SECOND) {
-                dropped.add(new Dropped(count.last, count.all - MOST_A_SECOND));
+            if (count.all > MAX_PER_SECOND) {
+                dropped.add(new Dropped(count.last, count.all - MAX_PER_SECOND));
             }
         }
         counts.clear();

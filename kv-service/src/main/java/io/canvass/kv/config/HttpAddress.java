@@ -1,19 +1,19 @@
 package io.canvass.kv.config;
 
 /**
- * How this node's HTTP API is reached. Peers that name no URL are assumed to have the same scheme and port.
+ * The address of this node's HTTP API. Peers without a configured URL are assumed to use the same scheme and port.
  *
  * @param scheme {@code http} or {@code https}
- * @param address the address to listen on; empty for all
+ * @param address the address to listen on, or empty for all interfaces
  */
-public record OwnHttp(String scheme, String address, int port) {
+public record HttpAddress(String scheme, String address, int port) {
     /** The host at which a client on this machine reaches the API. */
     String localHost() {
-        return listensEverywhere() ? Whereabouts.LOOPBACK : HostNames.bracketed(address);
+        return listensEverywhere() ? PeerAddresses.LOOPBACK : HostNames.bracketed(address);
     }
 
     /** @throws InvalidSettingException if the peer listener would take the port of the API */
-    void requireApartFromPeers(String peerHost, int peerPort) {
+    void requireDistinctFromPeerPort(String peerHost, int peerPort) {
         boolean sameAddress =
                 listensEverywhere() || HostNames.isWildcard(peerHost) || HostNames.bare(peerHost).equals(HostNames.bare(address));
         if (port > 0 && port == peerPort && sameAddress) {
@@ -33,8 +33,9 @@ public record OwnHttp(String scheme, String address, int port) {
             throw new InvalidSettingException(
                     "server.ssl",
                     "on",
-                    "Java ends TLS connections of clients that ask for " + host + ", as that name has an underscore",
-                    "use another name or the address, or say in " + Voter.PROPERTY + " or kv.node.url by which URL clients reach the node");
+                    "Java rejects TLS connections to " + host + ", because the name contains an underscore",
+                    "use another name or the IP address, or set the client URL in " + Voter.PROPERTY
+                            + " or kv.node.url");
         }
         return scheme + "://" + host + ":" + port;
     }
