@@ -350,7 +350,7 @@ public record KvProperties(
     /**
      * @param total Memory budget of the process, as a size or as a percentage of the machine's memory (in a container,
      *     of its limit). The state store gets what remains after the heap, the JVM and the log. If unset, the state
-     *     store uses 64 MiB of cache and 64 MiB of write buffers
+     *     store uses 32 MiB of cache and 16 MiB of write buffers
      */
     public record Memory(@DefaultValue("") String total) {}
 

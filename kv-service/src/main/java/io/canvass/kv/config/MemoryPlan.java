@@ -8,25 +8,21 @@ import com.sun.management.OperatingSystemMXBean;
 import org.springframework.util.unit.DataSize;
 
 /**
- * What the state store takes of this process's memory, outside of the Java heap. All of it together stays below
- * {@code kv.memory.total}: the heap, {@link #RESERVED_BYTES}, the cache, and twice the write buffers, of which a second set
- * fills while the first is written to the disk.
+ * The state store's native memory. The heap, {@link #RESERVED_BYTES}, the cache and two sets of write buffers must
+ * fit into {@code kv.memory.total}. The second set fills while the first is flushed.
  *
- * @param cacheBytes for blocks of files that were read
- * @param writeBufferBytes for changes that are in no file yet
+ * @param cacheBytes the block cache
+ * @param writeBufferBytes the buffers for unflushed changes
  */
 public record MemoryPlan(long cacheBytes, long writeBufferBytes) {
     static final String PROPERTY = "kv.memory.total";
     private static final long MIB = 1 << 20;
 
-    /**
-     * The log's store, which takes 136 MiB at most, and the JVM beside its heap: classes, compiled code, stacks, gRPC's buffers.
-     * docs/sizing.md has what was measured.
-     */
+    /** For the Raft log's RocksDB and the JVM's native memory: classes, compiled code, stacks and network buffers. */
     static final long RESERVED_BYTES = 384 * MIB;
 
     private static final MemoryPlan DEFAULT = new MemoryPlan(32 * MIB, 16 * MIB);
-    /** With less, each read goes to the disk and each moment brings a flush. */
+    /** The minimum for cache and buffers together. */
     private static final long LEAST_BYTES = 64 * MIB;
 
     private static final long LEAST_WRITE_BUFFER_BYTES = 16 * MIB;
@@ -37,16 +33,16 @@ public record MemoryPlan(long cacheBytes, long writeBufferBytes) {
     private static final Pattern PERCENTAGE = Pattern.compile("(100|[1-9][0-9]?)%");
 
     /**
-     * Of the settings, the heap of this JVM, and the memory that it sees: the container's limit, or that of the machine.
+     * Divides the memory of the container or machine.
      *
-     * @throws InvalidSettingException if that is not enough
+     * @throws InvalidSettingException if there is too little
      */
     public static MemoryPlan of(KvProperties.Memory settings) {
         OperatingSystemMXBean system = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
         return of(settings.total(), system.getTotalMemorySize(), Runtime.getRuntime().maxMemory());
     }
 
-    /** @param seenBytes of which a percentage is taken */
+    /** @param seenBytes the base for a percentage */
     static MemoryPlan of(String total, long seenBytes, long heapBytes) {
         if (total.isEmpty()) {
             return DEFAULT;

@@ -16,16 +16,15 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * The time between a node's word that it leaves and its leaving: requests are answered as ever, but each answer ends its
- * connection ({@code Connection: close}), so that clients have gone elsewhere before the server turns away what comes.
- * Tomcat alone would, at its pause, drop keep-alive connections together with the requests that are on their way on them,
- * or answer them 503. At its end, streams whose clients do not read are cut off: the drain would wait for their write timeout.
+ * Lets clients move to other nodes before the server stops. During this period the node still answers, but closes
+ * each connection after its response. Otherwise Tomcat would drop requests on keep-alive connections. Finally it
+ * closes the streams that clients are not reading, which would delay the shutdown.
  */
 public final class LameDuck implements SmartLifecycle {
-    /** Stops with the handing over of leadership, before the web server drains. */
+    /** Runs alongside the leadership transfer, before the web server drains. */
     public static final int PHASE = WebServerApplicationContext.GRACEFUL_SHUTDOWN_PHASE + 512;
 
-    /** For connections that were accepted at the very end to bring their request. */
+    /** Time for the last accepted connections to send their request. */
     private static final Duration LAST_ACCEPTED = Duration.ofMillis(500);
 
     private static final Logger LOG = LoggerFactory.getLogger(LameDuck.class);
@@ -34,16 +33,12 @@ public final class LameDuck implements SmartLifecycle {
     private volatile Optional<OpenStreams> streams = Optional.empty();
     private volatile boolean running;
 
-    /** @param period from the last answer that leaves a connection open to the end of new connections */
+    /** @param period how long new connections are still accepted */
     public LameDuck(Duration period) {
         this.period = period;
     }
 
-    /**
-     * Called for each connector before it starts.
-     *
-     * @param open of all connectors
-     */
+    /** Called for each connector before it starts. */
     void watch(Connector connector, OpenStreams open) {
         connectors.add(connector);
         streams = Optional.of(open);
@@ -65,7 +60,7 @@ public final class LameDuck implements SmartLifecycle {
         }
     }
 
-    /** The others of this phase stop meanwhile. */
+    /** Runs asynchronously, so that other components of this phase can stop meanwhile. */
     @Override
     public void stop(Runnable callback) {
         Thread.ofPlatform().name("lame-duck").start(() -> {
@@ -100,7 +95,7 @@ public final class LameDuck implements SmartLifecycle {
         streams.map(OpenStreams::connections).ifPresent(open -> endStreams(handlers, open));
     }
 
-    /** They were told to end when the context began to close: who has not read that by now reads nothing. */
+    /** All streams were asked to end when the shutdown began. The remaining ones are not being read. */
     private static void endStreams(List<ProtocolHandler> handlers, Set<String> open) {
         if (!open.isEmpty()) {
             LOG.info("{} streams whose clients do not read are cut off", open.size());

@@ -15,11 +15,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tomcat's HTTP/1.1, which can also end what is being sent to a client: a write that waits for a client that reads nothing listens
- * to nothing else until its timeout. Made by Tomcat, by its name.
+ * Tomcat's HTTP/1.1, extended to lend connections and to close those of stalled clients. Tomcat creates it by class
+ * name.
  */
 public final class OpenHttp11Protocol extends Http11NioProtocol implements FastPath.Lender {
-    /** As Tomcat has it of a request of which nothing has come. */
+    /** Tomcat's start time for a request whose first byte has not arrived. */
     private static final long NOT_BEGUN = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenHttp11Protocol.class);
@@ -39,9 +39,9 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
     }
 
     /**
-     * What was written goes out, then the end of the stream; every write from now on fails. From any thread; returns at once.
+     * Shuts down the output of these connections, which makes blocked writes fail. Thread-safe and non-blocking.
      *
-     * @param connections ids of the servlet API
+     * @param connections servlet connection IDs
      */
     void endOutput(Set<String> connections) {
         for (SocketWrapperBase<NioChannel> connection : getEndpoint().getConnections()) {
@@ -56,10 +56,10 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
     }
 
     /**
-     * Hangs up on each client whose request has begun so long ago, and of whose head the end has not come. A request whose head is
-     * read is with a thread, or is asynchronous; so what rests with a connection and is not, is a head. From any thread.
+     * Closes connections whose request headers are still incomplete after the limit. A connection that holds a
+     * synchronous processor is always waiting for headers. Thread-safe.
      *
-     * @return how many
+     * @return the number of closed connections
      */
     int endHeadsOlderThan(Duration limit) {
         int ended = 0;

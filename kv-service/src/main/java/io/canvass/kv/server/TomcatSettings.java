@@ -19,7 +19,9 @@ import org.springframework.core.Ordered;
 import org.springframework.core.annotation.Order;
 import org.springframework.stereotype.Component;
 
-/** What of Tomcat has no property in Boot. After Boot's own customizers, one of which installs an HTML error page. */
+/**
+ * Tomcat settings that have no Spring Boot property. Runs after Boot's customizers, to replace their HTML error page.
+ */
 @Component
 @Order(Ordered.LOWEST_PRECEDENCE)
 final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTomcatWebServerFactory> {
@@ -28,7 +30,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
     private final ObjectProvider<HeaderTimeouts> headerTimeouts;
     private final OpenStreams streams;
 
-    /** @param replies asked for at the first error only: the server is configured before the cluster's beans exist */
+    /** @param replies resolved at the first error, because the server is configured before the cluster's beans exist */
     TomcatSettings(
             ObjectProvider<ProblemReplies> replies,
             ObjectProvider<LameDuck> lameDuck,
@@ -47,7 +49,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
         customizeManagement(factory);
     }
 
-    /** What holds of the actuator's own port, too: it stays open while a node waits for its clients to leave. */
+    /** The settings that also apply to the management port. */
     void customizeManagement(ConfigurableTomcatWebServerFactory factory) {
         headerTimeouts.ifAvailable(slow -> factory.addConnectorCustomizers(slow::watch));
         if (factory instanceof TomcatWebServerFactory tomcat) {
@@ -61,9 +63,9 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
     }
 
     private static void customize(Connector connector) {
-        // Otherwise %2F is 400 before it reaches us, and a key has but one of its spellings (KV-API.md, section 2).
+        // Without this, Tomcat rejects %2F in a key with status 400.
         connector.setEncodedSolidusHandling(EncodedSolidusHandling.DECODE.getValue());
-        // 100 Continue only once the body is wanted: a refused upload is then never sent.
+        // Send 100 Continue only when the body is read, so that a refused upload is never sent.
         connector.setProperty("continueResponseTiming", "onRead");
     }
 

@@ -139,7 +139,7 @@ final class RecentKeys {
 
     /** The slot that holds the key, or else the oldest slot of its bucket. */
     private int slotFor(byte[] key) {
-        int first = (int) (Arrays.hashCode(key) * 0x9e3779b97f4a7c15L >>> 40) & (slots.length - SLOTS_PER_BUCKET);
+        int first = (int) ((Arrays.hashCode(key) * 0x9e3779b97f4a7c15L) >>> 40) & (slots.length - SLOTS_PER_BUCKET);
         int oldest = first;
         for (int slot = first; slot < first + SLOTS_PER_BUCKET; slot++) {
             if (holds(slots[slot], key)) {

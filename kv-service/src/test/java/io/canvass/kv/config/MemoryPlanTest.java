@@ -13,7 +13,7 @@ class MemoryPlanTest {
 
     @Test
     void withoutASettingTheHeapAndTheMachineDoNotMatter() {
-        assertThat(MemoryPlan.of("", 1 << 30, 1 << 30)).isEqualTo(new MemoryPlan(64 * MIB, 64 * MIB));
+        assertThat(MemoryPlan.of("", 1 << 30, 1 << 30)).isEqualTo(new MemoryPlan(32 * MIB, 16 * MIB));
     }
 
     @ParameterizedTest

@@ -33,7 +33,8 @@ class RecentKeysTest {
             }
             Bytes key = randomKey(random);
             KvReader.Lookup expected = new KvReader.Lookup(revision, Optional.ofNullable(model.get(key)));
-            if (cache.state(key.array()) instanceof KeyState state) {
+            KeyState state = cache.state(key.array());
+            if (state != null) {
                 assertThat(state.modRevision()).isEqualTo(expected.value().map(StoredValue::modRevision).orElse(0L));
             }
             Optional<KvReader.Lookup> found = cache.get(key, revision);

@@ -27,7 +27,6 @@ public record PendingReply(CompletableFuture<?> ready, BooleanSupplier inMemory,
     }
 
     /** A handler in two stages. For a request without a query, {@link #begin} must not wait for the cluster or the disk. */
-    @FunctionalInterface
     public interface Handler extends Endpoint.Handler {
         PendingReply begin(HttpServletRequest request, HttpServletResponse response) throws IOException;
 

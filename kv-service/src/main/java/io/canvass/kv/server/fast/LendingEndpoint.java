@@ -35,7 +35,7 @@ public final class LendingEndpoint extends NioEndpoint {
     @Override
     protected SocketProcessorBase<NioChannel> createSocketProcessor(SocketWrapperBase<NioChannel> wrapper, SocketEvent first) {
         return new SocketProcessor(wrapper, first) {
-            /** Tomcat holds the connection's lock here, so no other request thread is using it. */
+            // Tomcat holds the connection's lock here, so no other request thread is using it.
             @Override
             protected void doRun() {
                 if (!lent.contains(socketWrapper) && !(event == SocketEvent.OPEN_READ && lend(socketWrapper))) {

@@ -8,6 +8,7 @@ import java.util.Objects;
 
 import jakarta.servlet.ServletContext;
 import org.apache.tomcat.util.net.NioChannel;
+import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
 import org.apache.tomcat.util.net.SSLSupport;
 import org.apache.tomcat.util.net.SocketBufferHandler;
 import org.apache.tomcat.util.net.SocketWrapperBase;
@@ -75,9 +76,10 @@ final class LentSocket {
         ByteBuffer in = wrapper.getSocketBufferHandler().getReadBuffer();
         byte[] body = new byte[taken.totalBytes() - taken.headBytes()];
         in.position(in.position() + taken.headBytes()).get(body);
-        ((LendingEndpoint.NioSocketWrapper) wrapper).updateLastRead();
+        ((NioSocketWrapper) wrapper).updateLastRead();
         LoopRequest request = new LoopRequest(taken, body, wrapper.getRemoteAddr(), context);
-        if (endpoint.asksForCertificates() && wrapper.getSslSupport().getPeerCertificateChain() instanceof X509Certificate[] chain) {
+        X509Certificate[] chain = endpoint.asksForCertificates() ? wrapper.getSslSupport().getPeerCertificateChain() : null;
+        if (chain != null) {
             request.setAttribute(SSLSupport.CERTIFICATE_KEY, chain);
         }
         return request;
