@@ -92,12 +92,16 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
         return new Change.Lock(kind.space(), name);
     }
 
-    /** @param longer so much longer than its TTL the lease is to run, if it is one of the claim's own */
-    Command acquire(Duration longer) {
+    /**
+     * @param longer added to the TTL of an anonymous lease
+     * @param claimId identifies the request in the log; 0 if it will never withdraw
+     */
+    Command acquire(Duration longer, long claimId) {
         LockAcquire.Builder acquire = LockAcquire.newBuilder()
                 .setSpace(kind.space())
                 .setName(ByteString.copyFrom(name.array()))
                 .setOwner(ByteString.copyFromUtf8(claimant))
+                .setClaim(claimId)
                 .setWait(!patience.isZero());
         lease.ifPresentOrElse(
                 acquire::setLease,

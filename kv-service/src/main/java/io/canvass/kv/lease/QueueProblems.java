@@ -63,8 +63,8 @@ final class QueueProblems {
     }
 
     static Problem draining(QueueKind kind) {
-        return Problem.of(ProblemType.DRAINING, "This node is stopping, and nobody waits for the " + kind.noun()
-                + " here any more. The place in the queue was given up. Send the request to another node.");
+        return Problem.of(ProblemType.DRAINING, "This node is stopping, so the wait for the " + kind.noun()
+                + " has ended. Send the request to another node.");
     }
 
     static Problem tokenRequired(QueueKind kind) {

@@ -1,9 +1,9 @@
 package io.canvass.kv.lease;
 
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Waits;
@@ -17,7 +17,8 @@ import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.Need;
 import io.canvass.kv.store.Right;
-import io.canvass.proto.kv.v1.LeaseInfo;
+import io.canvass.proto.kv.v1.LockRelease;
+import io.canvass.proto.kv.v1.LockReleased;
 import io.canvass.proto.kv.v1.LockTaken;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
@@ -39,12 +40,18 @@ final class QueueWait {
     private static final long RENEWAL_NANOS = PLACE_TIME.dividedBy(3).toNanos();
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** Seeded by the system, so that nodes that start together do not draw the same claim IDs. */
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     private final QueueClaim claim;
     private final Parts parts;
     private final Waits.Wait rule;
     private final long deadlineNanos;
     /** What the claimant has in the queue: from then on a failure is not a sure "nothing happened". */
     private Optional<Place> place = Optional.empty();
+
+    /** Identifies this request in the log. 0 if it does not wait, or if some members do not support claims. */
+    private long claimId;
 
     private long askedNanos;
     /** When the lease of the place is to be renewed. */
@@ -59,15 +66,13 @@ final class QueueWait {
      */
     record Taken(Ticket ticket, boolean renewed, long revision, long askedNanos) {}
 
-    /**
-     * @param revision of the answer that gave it: what this node has applied before says nothing of it
-     * @param renewals of its lease when this node had applied that; empty before
-     */
-    private record Place(Ticket ticket, long revision, OptionalLong renewals) {}
+    /** @param revision the revision that this node must apply before it can see the place */
+    private record Place(Ticket ticket, long revision) {}
 
     QueueWait(HttpServletRequest request, QueueClaim claim, Parts parts) {
         this.claim = claim;
         this.parts = parts;
+        this.claimId = claim.patience().isZero() ? 0 : RANDOM.nextLong(1, Long.MAX_VALUE);
         this.rule = parts.waits().begin(request, Need.on(Right.LOCK, claim.name()));
         this.deadlineNanos = System.nanoTime() + claim.patience().toNanos();
     }
@@ -136,15 +141,19 @@ final class QueueWait {
         askedNanos = System.nanoTime();
         Result result;
         try {
-            result = parts.cluster().write(claim.acquire(longer), Problem.Repeat.SAFE);
+            result = parts.cluster().write(claim.acquire(longer, claimId), Problem.Repeat.SAFE);
         } catch (ProblemException e) {
+            if (claimId != 0 && isUnsupported(e)) {
+                claimId = 0;
+                return acquire(longer);
+            }
             throw place.isEmpty() ? e : afterFailure(e);
         }
         if (result.hasLockQueued() || result.hasLockTaken()) {
             Ticket ticket = result.hasLockTaken()
                     ? result.getLockTaken().getTicket()
                     : result.getLockQueued().getTicket();
-            place = Optional.of(new Place(ticket, result.getRevision(), OptionalLong.empty()));
+            place = Optional.of(new Place(ticket, result.getRevision()));
             renewNanos = askedNanos + RENEWAL_NANOS;
         }
         return result;
@@ -157,6 +166,10 @@ final class QueueWait {
             return failure;
         }
         return QueueProblems.standingUnknown(claim.kind(), failure.problem().detail()).asException();
+    }
+
+    private static boolean isUnsupported(ProblemException failure) {
+        return failure.problem().status() == ProblemType.NOT_IMPLEMENTED.status();
     }
 
     private static boolean isDenial(ProblemException failure) {
@@ -230,14 +243,7 @@ final class QueueWait {
                 .isEmpty()) {
             throw placeIsGone(queue.holder());
         }
-        if (own.renewals().isEmpty()) {
-            place = Optional.of(new Place(own.ticket(), own.revision(), renewals(own)));
-        }
         return queue.holder().filter(holder -> holder.getToken() == token).isPresent();
-    }
-
-    private OptionalLong renewals(Place own) {
-        return parts.reader().lease(own.ticket().getLease()).stream().mapToLong(LeaseInfo::getRenewals).findFirst();
     }
 
     /** Its lease has ended, which a client that brought one is told, or it was released by its token. */
@@ -256,7 +262,7 @@ final class QueueWait {
 
     private ProblemException over(Waits.End end) {
         return switch (end) {
-            case CLIENT_LEFT -> timeIsOver(isContinued() ? Optional.empty() : giveUp());
+            case CLIENT_LEFT -> timeIsOver(giveUp());
             case NODE_STOPS -> {
                 giveUp();
                 yield QueueProblems.draining(claim.kind()).asException();
@@ -268,36 +274,40 @@ final class QueueWait {
         };
     }
 
-    /** Whether the same claimant has asked again since, as after a broken connection: then the place is that request's. */
-    private boolean isContinued() {
-        Place own = place.orElseThrow();
-        // A lease that the client brought is renewed by its keep-alives, too.
-        return claim.lease().isEmpty()
-                && own.renewals().isPresent()
-                && renewals(own).orElse(0) > own.renewals().getAsLong();
-    }
-
-    /** Who holds it now. No right is asked for: the place of a caller that has lost its rights is given up, too. */
-    private Optional<Ticket> giveUp() {
+    /**
+     * Withdraws this request's claim, even if the caller has lost its rights. The client may have retried at another
+     * node and hold the lock by now, so only the state machine can decide whether the place is removed. Without a claim
+     * ID it cannot decide, and the place stays.
+     */
+    private LockReleased giveUp() {
+        if (claimId == 0) {
+            return LockReleased.newBuilder().setKept(true).build();
+        }
+        LockRelease release = QueueClaim.release(claim.kind(), claim.name(), place.orElseThrow().ticket().getToken());
         Result result;
         try {
-            long token = place.orElseThrow().ticket().getToken();
-            result = parts.cluster().giveUp(QueueClaim.release(claim.kind(), claim.name(), token));
+            result = parts.cluster().giveUp(release.toBuilder().setClaim(claimId).build());
         } catch (ProblemException e) {
             throw QueueProblems.standingUnknown(claim.kind(), e.problem().detail()).asException();
         }
-        if (result.hasLockReleased()) {
-            return result.getLockReleased().hasHolder()
-                    ? Optional.of(result.getLockReleased().getHolder())
-                    : Optional.empty();
-        }
-        return result.getRefused().hasHolder() ? Optional.of(result.getRefused().getHolder()) : Optional.empty();
+        return result.getRefused().hasHolder()
+                ? LockReleased.newBuilder().setHolder(result.getRefused().getHolder()).build()
+                : result.getLockReleased();
     }
 
-    private ProblemException timeIsOver(Optional<Ticket> holder) {
-        return QueueProblems.held(claim.kind(), holder, left(holder), "It did not come free within "
-                        + Durations.format(claim.patience()) + "; the place in the queue was given up.")
-                .asException();
+    private ProblemException timeIsOver(LockReleased withdrawal) {
+        String why = "The " + claim.kind().noun() + " did not become free within " + Durations.format(claim.patience()) + ". "
+                + (withdrawal.getKept()
+                        ? "Token " + place.orElseThrow().ticket().getToken() + " stays in the queue, because another request may be using it."
+                        : "The request has left the queue.");
+        if (withdrawal.getKept() && claim.lease().isPresent()) {
+            // The client keeps this lease alive, so it must not assume that the place will expire.
+            return QueueProblems.standingUnknown(claim.kind(), why).asException();
+        }
+        Optional<Ticket> holder = claimId == 0
+                ? parts.reader().lock(claim.kind().space(), claim.name(), 1).holder()
+                : Optional.of(withdrawal).filter(LockReleased::hasHolder).map(LockReleased::getHolder);
+        return QueueProblems.held(claim.kind(), holder, left(holder), why).asException();
     }
 
     /** At most as long as the request may wait. */

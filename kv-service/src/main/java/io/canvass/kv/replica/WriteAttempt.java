@@ -14,6 +14,7 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.WriteResponse;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Leadership;
@@ -143,7 +144,8 @@ final class WriteAttempt {
         }
         Leadership leadership = context.raft().leadership();
         Optional<VersionGate.Refusal> tooNew = VersionGate.refusal(requiredVersion, context.raft().configuration());
-        if (tooNew.isPresent() && leadership.here()) {
+        // A leader of release 0.1 proposes fields that it does not know and then halts on them, so never send it any.
+        if (tooNew.isPresent() && (leadership.here() || requiredVersion > RaftConfig.SECURITY_VERSION)) {
             tooNew(waiting, tooNew.get());
             return;
         }

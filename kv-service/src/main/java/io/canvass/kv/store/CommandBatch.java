@@ -133,7 +133,9 @@ final class CommandBatch implements AutoCloseable {
     }
 
     private void bringUp(int version) throws RocksDBException {
-        if (version >= RaftConfig.PRINCIPALS_VERSION) {
+        if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
+            draft.bringUp(KeyLayout.CLAIMS_FORMAT);
+        } else if (version >= RaftConfig.PRINCIPALS_VERSION) {
             draft.bringUp(KeyLayout.ROTATION_FORMAT);
         } else if (version >= RaftConfig.SECURITY_VERSION) {
             draft.bringUp(KeyLayout.SECURITY_FORMAT);

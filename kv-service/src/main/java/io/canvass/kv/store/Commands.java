@@ -89,8 +89,10 @@ public final class Commands {
                 command.hasIdempotency() ? RaftConfig.TRANSACTIONS_VERSION : RaftConfig.MEMBERS_VERSION;
             case ADD ->
                 command.getAdd().hasTtlMillis() ? RaftConfig.PRINCIPALS_VERSION : RaftConfig.TRANSACTIONS_VERSION;
-            case COMPACT, DELETE_RANGE, TXN, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE, LOCK_ACQUIRE,
-                    LOCK_RELEASE -> RaftConfig.TRANSACTIONS_VERSION;
+            case COMPACT, DELETE_RANGE, TXN, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE ->
+                RaftConfig.TRANSACTIONS_VERSION;
+            case LOCK_ACQUIRE -> lockVersion(command.getLockAcquire().getClaim());
+            case LOCK_RELEASE -> lockVersion(command.getLockRelease().getClaim());
             case ROLE_PUT, ROLE_DELETE, PRINCIPAL_DELETE -> RaftConfig.SECURITY_VERSION;
             case PRINCIPAL_PUT ->
                 command.getPrincipalPut().getOwnLeases() ? RaftConfig.PRINCIPALS_VERSION : RaftConfig.SECURITY_VERSION;
@@ -98,9 +100,13 @@ public final class Commands {
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command says nothing of what to do");
         };
         if (command.getIdempotency().getOfPrincipal()) {
-            return RaftConfig.PRINCIPALS_VERSION;
+            return Math.max(RaftConfig.PRINCIPALS_VERSION, ofKind);
         }
         return command.hasAuthority() ? Math.max(RaftConfig.SECURITY_VERSION, ofKind) : ofKind;
+    }
+
+    private static int lockVersion(long claim) {
+        return claim == 0 ? RaftConfig.TRANSACTIONS_VERSION : RaftConfig.LOCK_CLAIMS_VERSION;
     }
 
     /**

@@ -45,6 +45,8 @@ final class Draft implements AutoCloseable {
     private final SystemState system;
     /** Whether the store, including this draft, is at format 2 or later. */
     private boolean broughtUp;
+    /** The format, including this draft; 0 until it is read or raised. */
+    private long knownFormat;
     private long revision;
     private long compactRevision;
     private long keyCount;
@@ -76,12 +78,22 @@ final class Draft implements AutoCloseable {
      */
     void bringUp(long format) throws RocksDBException {
         boolean withAuth = format >= KeyLayout.SECURITY_FORMAT;
-        // Commands that need the newest format are rare, so each just rewrites it. No command lowers it.
-        if (!broughtUp || (withAuth && !system.withAuth) || format == KeyLayout.ROTATION_FORMAT) {
+        // The system row shows formats 2 and 3, which saves most commands a read.
+        if (!broughtUp || (withAuth && !system.withAuth) || (format > KeyLayout.SECURITY_FORMAT && format > format())) {
+            knownFormat = format;
             broughtUp = true;
             system.withAuth |= withAuth;
             writes.put(database.meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(format));
         }
+    }
+
+    private long format() {
+        if (knownFormat == 0) {
+            knownFormat = database.get(database.meta(), database.latest(), KeyLayout.FORMAT_KEY)
+                    .map(KeyLayout::number)
+                    .orElse(KeyLayout.OLDEST_FORMAT);
+        }
+        return knownFormat;
     }
 
     long stateHash() {

@@ -54,7 +54,8 @@ final class HashChain {
         ROLE_DELETED(14),
         PRINCIPAL_PUT(15),
         PRINCIPAL_DELETED(16),
-        ENTRY_REFUSED(17);
+        ENTRY_REFUSED(17),
+        CLAIMS_CHANGED(18);
 
         private final int code;
 

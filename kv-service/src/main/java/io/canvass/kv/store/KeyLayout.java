@@ -41,7 +41,7 @@ import io.canvass.raft.core.Bytes;
  */
 final class KeyLayout {
     /** The newest format that this release supports. */
-    static final long FORMAT = 4;
+    static final long FORMAT = 5;
 
     /** Set by the first command that needs {@link SystemLayout} rows. */
     static final long SYSTEM_FORMAT = 2;
@@ -51,6 +51,9 @@ final class KeyLayout {
 
     /** Set by the first command that needs protocol version 6, such as a token rotation. */
     static final long ROTATION_FORMAT = 4;
+
+    /** Set by the first command with a lock claim. */
+    static final long CLAIMS_FORMAT = 5;
 
     /** The format of a new store. */
     static final long OLDEST_FORMAT = 1;

@@ -56,9 +56,13 @@ final class Locks {
             return Result.newBuilder().setRefused(refused.get());
         }
         Optional<Queue> queue = queue(lock);
-        Optional<Long> token = draft.row(SystemLayout.owner(lock, owner)).map(KeyLayout::number);
-        if (token.isPresent() && queue.isPresent()) {
-            return again(ask, lock, queue.get(), token.get());
+        Optional<OwnerRecord> known = draft.row(SystemLayout.owner(lock, owner)).map(OwnerRecord::decode);
+        if (known.isPresent() && queue.isPresent()) {
+            Result.Builder result = again(ask, lock, queue.get(), known.get().token());
+            if (!result.hasRefused()) {
+                changeClaims(SystemLayout.owner(lock, owner), known.get(), known.get().with(ask.getClaim()));
+            }
+            return result;
         }
         refused = queue.isPresent() ? whyNotQueued(ask, lock, queue.get()) : Optional.empty();
         refused = refused.or(() -> whyNoLife(ask));
@@ -101,7 +105,11 @@ final class Locks {
         draft.lockChanged(lock);
         long lease = life(ask);
         writeTicket(lock, token, lease, owner);
-        draft.putRow(SystemLayout.owner(lock, owner), KeyLayout.number(token));
+        byte[] claimed = OwnerRecord.first(token, ask.getClaim()).encode();
+        draft.putRow(SystemLayout.owner(lock, owner), claimed);
+        if (ask.getClaim() != 0) {
+            draft.fold(HashChain.Event.CLAIMS_CHANGED, claimed, token, 0);
+        }
         leases.attach(lease, SystemLayout.ATTACHED_TICKET, attachment(lock, token));
         draft.fold(HashChain.Event.TICKET_MADE, SystemLayout.owner(lock, owner), token, lease);
         Queue after = queue.map(before -> new Queue(before.head(), before.waiters() + 1)).orElse(new Queue(token, 0));
@@ -172,14 +180,33 @@ final class Locks {
             queue(lock).ifPresent(queue -> refused.setHolder(ticket(lock, queue.head())));
             return Result.newBuilder().setRefused(refused);
         }
-        leases.detach(
-                decode(ask.getToken(), row.get()).getLease(),
-                SystemLayout.ATTACHED_TICKET,
-                attachment(lock, ask.getToken()));
-        remove(lock, ask.getToken());
-        LockReleased.Builder released = LockReleased.newBuilder();
+        Ticket ticket = decode(ask.getToken(), row.get());
+        boolean kept = ask.getClaim() != 0 && !withdraw(lock, ticket, ask.getClaim());
+        if (!kept) {
+            leases.detach(ticket.getLease(), SystemLayout.ATTACHED_TICKET, attachment(lock, ask.getToken()));
+            remove(lock, ask.getToken());
+        }
+        LockReleased.Builder released = LockReleased.newBuilder().setKept(kept);
         queue(lock).ifPresent(queue -> released.setHolder(ticket(lock, queue.head())));
         return Result.newBuilder().setLockReleased(released);
+    }
+
+    /** Withdraws one request's claim. Returns true if it was the only one, and the caller must remove the ticket. */
+    private boolean withdraw(LockName lock, Ticket ticket, long claim) throws RocksDBException {
+        byte[] row = SystemLayout.owner(lock, ticket.getOwner().toByteArray());
+        OwnerRecord owner = OwnerRecord.decode(draft.row(row).orElseThrow(() -> StoreException.damaged("a ticket has no owner")));
+        if (owner.isClaimedOnlyBy(claim)) {
+            return true;
+        }
+        changeClaims(row, owner, owner.without(claim));
+        return false;
+    }
+
+    private void changeClaims(byte[] row, OwnerRecord before, OwnerRecord after) throws RocksDBException {
+        if (!after.equals(before)) {
+            draft.putRow(row, after.encode());
+            draft.fold(HashChain.Event.CLAIMS_CHANGED, after.encode(), after.token(), 0);
+        }
     }
 
     /** Removes a ticket from its queue. The caller has already detached it from its lease. */

@@ -22,7 +22,8 @@ import java.util.Arrays;
  *       type</td><td>empty</td></tr>
  *   <tr><td>6 lock</td><td>space (1 byte), name</td><td>the holder's token, the number of waiters</td></tr>
  *   <tr><td>7 ticket</td><td>space (1 byte), escaped name, token</td><td>lease, owner</td></tr>
- *   <tr><td>8 owner</td><td>space (1 byte), escaped name, owner</td><td>token</td></tr>
+ *   <tr><td>8 owner</td><td>space (1 byte), escaped name, owner</td><td>{@link OwnerRecord}: token and, from format 5,
+ *       claims</td></tr>
  *   <tr><td>9 role</td><td>name</td><td>{@link AuthRows}, from format 3</td></tr>
  *   <tr><td>10 principal</td><td>name</td><td>{@link AuthRows}, from format 3</td></tr>
  * </table>

@@ -106,7 +106,7 @@ final class SystemReads {
 
     static Optional<Ticket> ticket(Database database, ReadOptions options, LockName lock, byte[] owner) {
         return database.get(database.system(), options, SystemLayout.owner(lock, owner))
-                .map(KeyLayout::number)
+                .map(row -> OwnerRecord.decode(row).token())
                 .flatMap(token -> database.get(database.system(), options, SystemLayout.ticket(lock, token))
                         .map(row -> Locks.decode(token, row)));
     }

@@ -81,7 +81,7 @@ class RaftReportTest {
                     "id" : "kv-0",
                     "voter" : true,
                     "contactMs" : 12,
-                    "protocol" : "0 to 6",
+                    "protocol" : "0 to 7",
                     "connected" : true,
                     "stableSinceMs" : 8640000
                   } ],

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.logging.LogLines;
@@ -42,6 +43,7 @@ class ForwardingTest {
     private final ManualDelays delays = new ManualDelays();
     private final FakeRaft kv0 = new FakeRaft(Statuses.leader().get());
     private final FakeRaft kv1 = new FakeRaft(Statuses.follower().get()).isLedBy(Statuses.replica(0));
+    private final AtomicInteger requiredVersion = new AtomicInteger();
     private final NodeGate gate = new NodeGate();
     private final ForwardService service = serviceOf(kv0);
     private final ForwardClient forwards = forwards(Statuses.CLUSTER);
@@ -158,6 +160,15 @@ class ForwardingTest {
         kv0.status(Statuses.leader().configuration(Statuses.speaking(NEWEST, NEWEST, NEWEST), 5, true));
         kv0.answers(applied(4));
         assertThat(endedAfterRetries(write).resultNow().getRevision()).isEqualTo(4);
+    }
+
+    @Test
+    void aCommandThatWouldHaltAnOldLeaderIsNotSentToIt() {
+        requiredVersion.set(NEWEST);
+        kv1.status(Statuses.follower().configuration(Statuses.speaking(RaftConfig.SECURITY_VERSION, NEWEST, NEWEST), 5, true));
+        kv0.answers(applied(4));
+        assertThat(reasonOf(ended(write("a")))).isEqualTo(Reason.UNSUPPORTED);
+        assertThat(kv0.proposed()).isEmpty();
     }
 
     @Test
@@ -307,7 +318,7 @@ class ForwardingTest {
 
     private ReplicatedStore store(ForwardClient client, SpaceGuard space) {
         return new ReplicatedStore(
-                new WriteAttempt.Context("kv-1", kv1, client, gate, delays, new VersionGate(_ -> 0), KeepAlives.UNHEARD),
+                new WriteAttempt.Context("kv-1", kv1, client, gate, delays, new VersionGate(_ -> requiredVersion.get()), KeepAlives.UNHEARD),
                 Map.of(),
                 100,
                 new WriteOutcomes(),

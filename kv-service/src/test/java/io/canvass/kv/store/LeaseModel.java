@@ -1,8 +1,10 @@
 package io.canvass.kv.store;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
@@ -28,6 +30,8 @@ final class LeaseModel {
     private final StoreModel store;
     private final TreeMap<Long, LeaseInfo> leases = new TreeMap<>();
     private final TreeMap<ByteString, List<Ticket>> locks = new TreeMap<>(StoreModel.ORDER);
+    /** The requests that have claimed each token. Claim 0 can never be withdrawn. */
+    private final TreeMap<Long, Set<Long>> claims = new TreeMap<>();
     private long last;
     private String author = "";
     private Predicate<String> uses = _ -> true;
@@ -153,6 +157,7 @@ final class LeaseModel {
     private void remove(ByteString name, Ticket ticket) {
         List<Ticket> left = new ArrayList<>(queue(name));
         left.remove(ticket);
+        claims.remove(ticket.getToken());
         if (left.isEmpty()) {
             locks.remove(name);
         } else {
@@ -173,12 +178,16 @@ final class LeaseModel {
                 queue.set(i, kept(ask, ticket, index));
                 locks.put(name, queue);
                 endIfBare(ticket.getLease());
+                if (i == 0 || ask.getWait()) {
+                    claim(ticket.getToken(), ask.getClaim());
+                }
                 return i == 0 || ask.getWait() ? standing(queue, i, true) : held(queue);
             }
         }
         if (!queue.isEmpty() && !ask.getWait()) {
             return held(queue);
         }
+        claim(store.next(), ask.getClaim());
         queue.add(Ticket.newBuilder()
                 .setToken(store.next())
                 .setOwner(ask.getOwner())
@@ -187,6 +196,18 @@ final class LeaseModel {
         locks.put(name, queue);
         store.changed("lock " + TestLog.hex(name));
         return standing(queue, queue.size() - 1, false);
+    }
+
+    private void claim(long token, long claim) {
+        Set<Long> all = claimsOn(token);
+        all.add(claim);
+        if (all.size() > OwnerRecord.MAX_CLAIMS) {
+            all.add(0L);
+        }
+    }
+
+    private Set<Long> claimsOn(long token) {
+        return claims.computeIfAbsent(token, _ -> new HashSet<>());
     }
 
     private Ticket kept(LockAcquire ask, Ticket ticket, long index) {
@@ -223,6 +244,12 @@ final class LeaseModel {
             Refused.Builder refused = Refused.newBuilder().setReason(Refused.Reason.NOT_HOLDER);
             holder.ifPresent(refused::setHolder);
             return Result.newBuilder().setRefused(refused);
+        }
+        if (ask.getClaim() != 0) {
+            claimsOn(ask.getToken()).remove(ask.getClaim());
+            if (!claimsOn(ask.getToken()).isEmpty()) {
+                return Result.newBuilder().setLockReleased(LockReleased.newBuilder().setKept(true).setHolder(holder.orElseThrow()));
+            }
         }
         remove(ask.getName(), found.get());
         endIfBare(found.get().getLease());

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.SplittableRandom;
 
 import com.google.protobuf.ByteString;
-import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Delete;
@@ -118,6 +117,10 @@ final class LiveCommands {
     }
 
     private Command lock() {
+        return TestLog.claimed(unclaimedLock(), random.nextInt(3));
+    }
+
+    private Command unclaimedLock() {
         ByteString name = ByteString.copyFromUtf8(pick(RandomCommands.LOCKS));
         List<Ticket> queue = model.leases().queue(name);
         if (!queue.isEmpty() && random.nextInt(3) == 0) {

@@ -41,7 +41,7 @@ final class RandomCommands {
                 Tuple.of(4, txns(key).map(txn -> Command.newBuilder().setTxn(txn).build())),
                 Tuple.of(2, adds(key)),
                 Tuple.of(4, leaseCommands()),
-                Tuple.of(4, lockCommands()),
+                Tuple.of(4, Combinators.combine(lockCommands(), Arbitraries.longs().between(0, 2)).as(TestLog::claimed)),
                 Tuple.of(4, RandomRights.commands(keys)));
         Arbitrary<String> once = Arbitraries.of("", "", "", "x", "y");
         return Combinators.combine(RandomRights.onBehalf(command), once, Arbitraries.of("1", "1", "2"))

@@ -245,4 +245,11 @@ final class TestLog {
                         .build()
                 : result;
     }
+
+    /** Adds a request's claim to an acquire or a release. */
+    static Command claimed(Command command, long claim) {
+        return command.hasLockAcquire()
+                ? command.toBuilder().setLockAcquire(command.getLockAcquire().toBuilder().setClaim(claim)).build()
+                : command.toBuilder().setLockRelease(command.getLockRelease().toBuilder().setClaim(claim)).build();
+    }
 }

@@ -56,7 +56,10 @@ public record RaftConfig(
      */
     public static final int PRINCIPALS_VERSION = 6;
 
-    public static final int NEWEST_VERSION = PRINCIPALS_VERSION;
+    /** Adds lock claims, with which one waiting request withdraws without affecting another of the same owner. */
+    public static final int LOCK_CLAIMS_VERSION = 7;
+
+    public static final int NEWEST_VERSION = LOCK_CLAIMS_VERSION;
 
     /** Creates settings without a leader lease. */
     public RaftConfig(

@@ -1,0 +1,165 @@
+package io.canvass.kv.lease;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.canvass.kv.api.ApiTest;
+import io.canvass.kv.api.Wire;
+import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseKeepAlive;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.raft.core.Bytes;
+import io.canvass.raft.core.RaftConfig;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** A client retries a wait at a second node. The store's write hook decides the order of the two nodes' commands. */
+@Timeout(120)
+class RetriedWaitTest extends ApiTest {
+    private static final Bytes NAME = Bytes.ofUtf8("n");
+    private static final String JSON = "Content-Type: application/json";
+
+    static Stream<Arguments> queues() {
+        return Stream.of(QueueKind.values()).flatMap(kind -> Stream.of(Arguments.of(kind, "ttl"), Arguments.of(kind, "lease")));
+    }
+
+    @ParameterizedTest
+    @MethodSource("queues")
+    void aLateTimeoutDoesNotReleaseTheLockThatTheRetryHolds(QueueKind kind, String life) throws IOException {
+        Command release = heldByAnother(kind);
+        String body = body(kind, life);
+        AtomicReference<Command> first = new AtomicReference<>();
+        onWrite(command -> {
+            if (command.hasLockAcquire()) {
+                first.set(command);
+            } else {
+                store.apply(release);
+                store.apply(retryOf(Objects.requireNonNull(first.get())));
+            }
+            return store.apply(command);
+        });
+        Wire.Reply reply = waitBriefly(kind, body);
+        assertThat(owners(kind)).containsExactly("me");
+        assertPlaceKept(reply, life);
+    }
+
+    @ParameterizedTest
+    @MethodSource("queues")
+    void aRequestThatArrivesAfterItsRetryDoesNotRemoveThePlace(QueueKind kind, String life) throws IOException {
+        heldByAnother(kind);
+        String body = body(kind, life);
+        onWrite(command -> {
+            if (command.hasLockAcquire()) {
+                store.apply(retryOf(command));
+            }
+            return store.apply(command);
+        });
+        Wire.Reply reply = waitBriefly(kind, body);
+        assertThat(owners(kind)).containsExactly("other", "me");
+        assertPlaceKept(reply, life);
+    }
+
+    @ParameterizedTest
+    @MethodSource("queues")
+    void aRevokedRightDoesNotReleaseTheLockThatTheRetryHolds(QueueKind kind, String life) throws IOException {
+        Command release = heldByAnother(kind);
+        String body = body(kind, life);
+        onWrite(command -> {
+            if (command.hasLockAcquire() && owners(kind).contains("me")) {
+                return Result.newBuilder().setRefused(Refused.newBuilder().setReason(Refused.Reason.FORBIDDEN)).build();
+            }
+            Result result = store.apply(command);
+            if (command.hasLockAcquire()) {
+                store.apply(release);
+                store.apply(retryOf(command));
+            }
+            return result;
+        });
+        assertThat(waitBriefly(kind, body).status()).isEqualTo(403);
+        assertThat(owners(kind)).containsExactly("me");
+    }
+
+    @ParameterizedTest
+    @MethodSource("queues")
+    void aSingleRequestLeavesTheQueueEvenIfItsLeaseWasRenewed(QueueKind kind, String life) throws IOException {
+        heldByAnother(kind);
+        String body = body(kind, life);
+        onWrite(command -> {
+            store.lock(kind.space(), NAME, 1).waiting().forEach(place -> store.apply(Command.newBuilder()
+                    .setLeaseKeepAlive(LeaseKeepAlive.newBuilder().setLease(place.getLease()))
+                    .build()));
+            return store.apply(command);
+        });
+        assertThat(waitBriefly(kind, body).status()).isEqualTo(409);
+        assertThat(owners(kind)).containsExactly("other");
+    }
+
+    @ParameterizedTest
+    @MethodSource("queues")
+    void withOlderMembersARequestWaitsButNeverReleases(QueueKind kind, String life) throws IOException {
+        heldByAnother(kind);
+        String body = body(kind, life);
+        onWrite(command -> {
+            if (Commands.requiredVersion(command) >= RaftConfig.LOCK_CLAIMS_VERSION) {
+                throw new ReplicationException(ReplicationException.Reason.UNSUPPORTED, "A member is too old");
+            }
+            return store.apply(command);
+        });
+        Wire.Reply reply = waitBriefly(kind, body);
+        assertThat(owners(kind)).containsExactly("other", "me");
+        assertPlaceKept(reply, life);
+    }
+
+    private static void assertPlaceKept(Wire.Reply reply, String life) {
+        assertThat(reply.status()).isEqualTo(life.equals("ttl") ? 409 : 504);
+        assertThat(reply.json().path("detail").asString()).contains("stays in the queue");
+    }
+
+    /** Returns the command that releases the lock. */
+    private Command heldByAnother(QueueKind kind) {
+        Wire.Reply taken = http.put(kind.root() + "n", "{\"" + kind.claimant() + "\":\"other\",\"ttl\":\"1m\"}", JSON);
+        return Command.newBuilder().setLockRelease(QueueClaim.release(kind, NAME, taken.json().path("token").asLong())).build();
+    }
+
+    private String body(QueueKind kind, String life) {
+        String value = life.equals("ttl") ? "1m" : Long.toHexString(store.seedLeased(NAME, new byte[0]).lease());
+        return "{\"" + kind.claimant() + "\":\"me\",\"" + life + "\":\"" + value + "\"}";
+    }
+
+    private void onWrite(Function<Command, Result> log) {
+        store.answerWritesBy(() -> CompletableFuture.completedFuture(log.apply(store.commands().getLast())));
+    }
+
+    private static Command retryOf(Command first) {
+        return first.toBuilder().setLockAcquire(first.getLockAcquire().toBuilder().setClaim(-1)).build();
+    }
+
+    /** Keeps the connection open, so that the node does not see a client that has left. */
+    private Wire.Reply waitBriefly(QueueKind kind, String body) throws IOException {
+        try (Socket socket = http.connect()) {
+            socket.getOutputStream().write(("PUT " + kind.root() + "n?wait=1ms HTTP/1.1\r\nHost: test\r\n" + JSON
+                    + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.UTF_8));
+            return Wire.Reply.read(socket.getInputStream(), "PUT");
+        }
+    }
+
+    private List<String> owners(QueueKind kind) {
+        KvQueries.LockQueue queue = store.lock(kind.space(), NAME, 10);
+        return Stream.concat(queue.holder().stream(), queue.waiting().stream()).map(place -> place.getOwner().toStringUtf8()).toList();
+    }
+}
