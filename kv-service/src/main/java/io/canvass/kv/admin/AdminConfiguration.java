@@ -52,6 +52,6 @@ public class AdminConfiguration {
                 properties.raft().electionTimeout(), properties.raft().promotion().maxLag());
         LeaderAdmin leader = new LeaderAdmin(raft, plan.httpUrls(), currency, new VoterFaults(alarms));
         service.attach(leader, raft.status().clusterId());
-        return new RoutedAdmin(raft, gate, leader, new AdminClient(peers), plan.httpUrls());
+        return new RoutedAdmin(raft, gate, leader, peers, plan.httpUrls());
     }
 }

@@ -6,6 +6,7 @@ import java.util.UUID;
 import java.util.concurrent.Semaphore;
 
 import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.replica.ServiceGate;
 import io.canvass.proto.kv.v1.AdminGrpc;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
@@ -26,31 +27,30 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);
     private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
-    private volatile Optional<Attached> attached = Optional.empty();
-
-    private record Attached(LeaderAdmin leader, UUID clusterId) {}
+    private final ServiceGate<LeaderAdmin> gate = new ServiceGate<>();
 
     AdminService() {}
 
     /** Called once, when the replica is open. Requests that arrive earlier are refused. */
     void attach(LeaderAdmin leader, UUID clusterId) {
-        attached = Optional.of(new Attached(leader, clusterId));
+        gate.open(clusterId, leader);
     }
 
     @Override
     public void ask(AdminRequest request, StreamObserver<AdminReply> responses) {
-        Optional<Attached> here = attached;
-        if (here.isEmpty()) {
-            answer(responses, refused(Refusal.STOPPING, "The node starts and takes no requests yet"));
-        } else if (!Uuids.of(request.getClusterId()).equals(Optional.of(here.get().clusterId()))) {
-            answer(responses, refused(Refusal.INVALID, "The node belongs to cluster " + here.get().clusterId()
-                    + " and takes no requests of another one"));
-        } else if (!inFlight.tryAcquire()) {
+        Optional<LeaderAdmin> leader = gate.admit(
+                request.getClusterId(),
+                why -> answer(responses, refused(Refusal.STOPPING, why)),
+                why -> answer(responses, refused(Refusal.INVALID, why)));
+        if (leader.isEmpty()) {
+            return;
+        }
+        if (!inFlight.tryAcquire()) {
             answer(responses, refused(Refusal.OVERLOADED, MAX_IN_FLIGHT + " requests of operators are under way"));
         } else {
             Thread.ofVirtual().name("kv-admin").start(() -> {
                 try (RequestScope _ = RequestScope.openIfSound(request.getRequestId())) {
-                    answer(responses, answered(here.get().leader(), request));
+                    answer(responses, answered(leader.get(), request));
                 } finally {
                     inFlight.release();
                 }

@@ -7,6 +7,7 @@ import java.util.Set;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.AddMember;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.MemberPromotion;

@@ -17,6 +17,7 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.AddMember;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.MemberPromotion;

@@ -8,15 +8,21 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.PeerCall;
+import io.canvass.kv.replica.PeerReply;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.replica.Uuids;
+import io.canvass.proto.kv.v1.AdminGrpc;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.ClusterDescription;
 import io.canvass.proto.kv.v1.DescribeCluster;
 import io.canvass.raft.runtime.Leadership;
+import io.grpc.Status;
 
 /** Runs admin requests locally on the leader, and otherwise forwards them over the peer port. */
 final class RoutedAdmin implements ClusterAdmin {
@@ -28,15 +34,18 @@ final class RoutedAdmin implements ClusterAdmin {
     /** An attempt needs at least this much time left, or a quarter of the timeout if that is less. */
     private static final long LAST_TRY_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+    /** Give up connecting after this time, because the peer may no longer be the leader. */
+    private static final Duration MAX_CONNECT = Duration.ofSeconds(1);
+
     private final RaftAccess raft;
     private final NodeGate gate;
     private final LeaderAdmin here;
-    private final AdminClient peers;
+    private final PeerAccess peers;
     private final Map<String, String> urls;
     private final Semaphore inFlight = new Semaphore(MAX_IN_FLIGHT);
 
     /** @param urls fallback base URLs by node ID, for members whose configuration has none */
-    RoutedAdmin(RaftAccess raft, NodeGate gate, LeaderAdmin here, AdminClient peers, Map<String, String> urls) {
+    RoutedAdmin(RaftAccess raft, NodeGate gate, LeaderAdmin here, PeerAccess peers, Map<String, String> urls) {
         this.raft = raft;
         this.gate = gate;
         this.here = here;
@@ -64,9 +73,9 @@ final class RoutedAdmin implements ClusterAdmin {
         if (raft.leadership().leader().isKnown()
                 && inFlight.tryAcquire()) {
             try {
-                if (tried(look, timeout.toNanos()) instanceof AdminClient.End.Answered answered
-                        && answered.reply().getRefusal() == Refusal.NONE) {
-                    return answered.reply().getCluster();
+                if (tried(look, timeout.toNanos()) instanceof PeerReply.Answered<AdminReply> answered
+                        && answered.response().getRefusal() == Refusal.NONE) {
+                    return answered.response().getCluster();
                 }
             } finally {
                 inFlight.release();
@@ -83,17 +92,17 @@ final class RoutedAdmin implements ClusterAdmin {
         long pauseMillis = FIRST_PAUSE_MILLIS;
         for (long left = timeoutNanos; left > enough; left = deadlineNanos - System.nanoTime()) {
             switch (tried(request, left)) {
-                case AdminClient.End.Answered(AdminReply reply) -> {
+                case PeerReply.Answered<AdminReply>(AdminReply reply) -> {
                     if (!Refusals.isPassing(reply.getRefusal())) {
                         return reply;
                     }
                     last = Optional.of(reply);
                     why = reply.getDetail();
                 }
-                case AdminClient.End.NotSent(String reason) -> why = reason;
-                case AdminClient.End.Lost(String reason) -> {
-                    requireHarmless(request, reason);
-                    why = reason;
+                case PeerReply.NotSent<AdminReply> notSent -> why = notSent.why();
+                case PeerReply.Lost<AdminReply> lost -> {
+                    requireHarmless(request, lost.why());
+                    why = lost.why();
                 }
             }
             requireOpen();
@@ -106,20 +115,31 @@ final class RoutedAdmin implements ClusterAdmin {
         throw new ReplicationException(Reason.NO_QUORUM, "No leader took the request in time: " + why);
     }
 
-    private AdminClient.End tried(AdminRequest request, long leftNanos) throws InterruptedException {
+    private PeerReply<AdminReply> tried(AdminRequest request, long leftNanos) throws InterruptedException {
         Leadership leadership = raft.leadership();
         if (leadership.here()) {
-            return new AdminClient.End.Answered(here.answer(request, Duration.ofNanos(leftNanos)));
+            return new PeerReply.Answered<>(here.answer(request, Duration.ofNanos(leftNanos)));
         }
         if (leadership.leader().isNone()) {
-            return new AdminClient.End.NotSent("no leader is known in epoch " + leadership.epoch());
+            return new PeerReply.NotSent<>("no leader is known in epoch " + leadership.epoch());
         }
         AdminRequest addressed = request.toBuilder()
                 .setClusterId(Uuids.bytes(raft.status().clusterId()))
                 .setRequestId(RequestScope.current())
                 .setTimeoutMillis(Math.clamp(TimeUnit.NANOSECONDS.toMillis(leftNanos), 1, Integer.MAX_VALUE))
                 .build();
-        return peers.ask(leadership.leader().nodeId(), addressed, leftNanos);
+        String leader = leadership.leader().nodeId();
+        PeerCall<AdminReply> call = peers.ask(leader, AdminGrpc.getAskMethod(), addressed, Duration.ofNanos(leftNanos));
+        return switch (call.awaitIfConnectedWithin(MAX_CONNECT)) {
+            case PeerReply.Answered<AdminReply> answered -> answered;
+            case PeerReply.Failed<AdminReply> old when old.status().getCode() == Status.Code.UNIMPLEMENTED ->
+                new PeerReply.Answered<>(AdminReply.newBuilder()
+                        .setRefusal(Refusal.NOT_SUPPORTED)
+                        .setDetail("The leader " + leader + " runs a version that does not support this request")
+                        .build());
+            case PeerReply.NotSent<AdminReply> notSent -> new PeerReply.NotSent<>(leader + " cannot be reached: " + notSent.why());
+            case PeerReply.Lost<AdminReply> lost -> new PeerReply.Lost<>(leader + " did not answer: " + lost.why());
+        };
     }
 
     /** After a lost response, only a read-only request may be retried. */
@@ -134,15 +154,9 @@ final class RoutedAdmin implements ClusterAdmin {
     }
 
     private void requireOpen() {
-        if (gate.isRemoved()) {
-            throw new ReplicationException(Reason.REMOVED, gate.whyRemoved());
-        }
-        switch (gate.state()) {
-            case STARTING -> throw new ReplicationException(Reason.STARTING, "This node starts");
-            case DRAINING -> throw new ReplicationException(Reason.DRAINING, "This node stops");
-            case OPEN -> {
-                // Accept the request.
-            }
+        Optional<ReplicationException> refusal = gate.refusal();
+        if (refusal.isPresent()) {
+            throw refusal.get();
         }
     }
 }

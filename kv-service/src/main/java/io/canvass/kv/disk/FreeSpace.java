@@ -1,6 +1,8 @@
 package io.canvass.kv.disk;
 
 import java.io.IOException;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -8,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 
+import io.canvass.proto.kv.v1.Alarm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -74,7 +77,7 @@ public final class FreeSpace implements AutoCloseable {
      * @param reserveBytes is to stay free on each of their disks, but never more than a tenth of it
      */
     public static FreeSpace watch(List<Path> directories, long reserveBytes, Duration interval) {
-        FreeSpace space = new FreeSpace(directories, reserveBytes, interval, SystemDisk::room, System::nanoTime);
+        FreeSpace space = new FreeSpace(directories, reserveBytes, interval, FreeSpace::measureDisk, System::nanoTime);
         space.measure();
         space.thread.start();
         return space;
@@ -91,16 +94,16 @@ public final class FreeSpace implements AutoCloseable {
     }
 
     /** What an operator should look at. */
-    public List<String> alarms() {
+    public List<Alarm> alarms() {
         Reading last = reading;
-        List<String> alarms = new ArrayList<>();
+        List<Alarm> alarms = new ArrayList<>();
         last.disks().stream()
                 .filter(Disk::low)
-                .forEach(disk -> alarms.add("DISK_LOW: " + describe(disk) + "; while this node leads, writes that grow are refused"));
-        last.failure().ifPresent(why -> alarms.add("DISK_UNKNOWN: free space could not be measured: " + why));
+                .forEach(disk -> alarms.add(alarm("DISK_LOW", describe(disk) + "; while this node leads, writes that grow are refused")));
+        last.failure().ifPresent(why -> alarms.add(alarm("DISK_UNKNOWN", "free space could not be measured: " + why)));
         long age = clock.getAsLong() - last.atNanos();
         if (age > LATE_INTERVALS * interval.toNanos()) {
-            alarms.add("DISK_UNKNOWN: the disk has not said for " + age / 1_000_000_000 + " s how much room it has");
+            alarms.add(alarm("DISK_UNKNOWN", "the disk has not said for " + age / 1_000_000_000 + " s how much room it has"));
         }
         return alarms;
     }
@@ -172,5 +175,19 @@ public final class FreeSpace implements AutoCloseable {
             closed = true;
             wake.notifyAll();
         }
+    }
+
+    /** Of a directory that is not there yet, the disk that it would be made on. */
+    static Room measureDisk(Path directory) throws IOException {
+        Path existing = directory.toAbsolutePath().normalize();
+        while (Files.notExists(existing) && existing.getParent() != null) {
+            existing = existing.getParent();
+        }
+        FileStore store = Files.getFileStore(existing);
+        return new Room(store.getUsableSpace(), store.getTotalSpace());
+    }
+
+    private static Alarm alarm(String code, String detail) {
+        return Alarm.newBuilder().setCode(code).setDetail(detail).build();
     }
 }

@@ -15,21 +15,21 @@ final class AlarmList {
 
     /**
      * @param seenMessages how many refused messages an operator has seen
-     * @param others each a code, a colon and a sentence ({@link io.canvass.kv.replica.Alarms})
+     * @param others the alarms of other components
      */
-    static List<Alarm> of(Condition condition, long seenMessages, List<String> others) {
+    static List<Alarm> of(Condition condition, long seenMessages, List<Alarm> others) {
         RaftStatus status = condition.status();
         List<Alarm> alarms = new ArrayList<>();
         // A node that halted for the reason of another alarm has no damaged data to repair.
         condition.damage()
-                .filter(what -> others.stream().noneMatch(other -> other.endsWith(MARK + what)))
+                .filter(what -> others.stream().noneMatch(other -> other.getDetail().equals(what)))
                 .ifPresent(what -> alarms.add(alarm("CORRUPT", what)));
         condition.stuck().ifPresent(what -> alarms.add(alarm("STUCK", what)));
         if (condition.stuck().isEmpty() && status.stalledWriteMillis() > condition.limits().electionTimeoutMillis()) {
             alarms.add(alarm("DISK_SLOW", "A write has waited for the disk for " + Ages.text(status.stalledWriteMillis())));
         }
         strangeMessages(status, seenMessages).ifPresent(alarms::add);
-        others.stream().map(AlarmList::parsed).forEach(alarms::add);
+        alarms.addAll(others);
         return alarms;
     }
 
@@ -50,14 +50,8 @@ final class AlarmList {
         return alarm.getCode() + MARK + alarm.getDetail();
     }
 
-    /** @param text as {@link #of} takes it */
-    static Alarm remembered(String text) {
-        return parsed(text).toBuilder().setRemembered(true).build();
-    }
-
-    private static Alarm parsed(String text) {
-        int mark = text.indexOf(MARK);
-        return alarm(text.substring(0, mark), text.substring(mark + MARK.length()));
+    static Alarm remembered(Alarm alarm) {
+        return alarm.toBuilder().setRemembered(true).build();
     }
 
     private static Alarm alarm(String code, String detail) {

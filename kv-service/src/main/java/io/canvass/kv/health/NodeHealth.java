@@ -75,7 +75,7 @@ final class NodeHealth implements NodeAlarms {
 
     /** What an operator should look at, though it takes nothing out of service by itself. */
     List<Alarm> alarms(Condition condition) {
-        List<String> more = others.stream().flatMap(each -> each.current().stream()).toList();
+        List<Alarm> more = others.stream().flatMap(each -> each.current().stream()).toList();
         List<Alarm> alarms = AlarmList.of(condition, seenMessages.get(), more);
         alarms.addAll(remembered());
         return alarms;

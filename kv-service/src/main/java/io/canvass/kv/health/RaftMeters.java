@@ -125,9 +125,9 @@ final class RaftMeters implements MeterBinder {
     }
 
     private void bindWrites(MeterRegistry registry) {
-        for (WriteOutcomes.Outcome outcome : WriteOutcomes.Outcome.values()) {
-            FunctionCounter.builder("kv.raft.proposals", writes, w -> w.count(outcome))
-                    .tag("outcome", lower(outcome.name()))
+        for (var outcome : WriteOutcomes.counters().entrySet()) {
+            FunctionCounter.builder("kv.raft.proposals", writes, outcome.getValue())
+                    .tag("outcome", lower(outcome.getKey()))
                     .description("Writes asked of this node that ended, forwarded ones included")
                     .register(registry);
         }

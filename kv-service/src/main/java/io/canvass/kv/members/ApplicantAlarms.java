@@ -6,6 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.LongSupplier;
 
+import io.canvass.kv.replica.Alarms;
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.ReplicaKey;
 
@@ -18,40 +20,40 @@ final class ApplicantAlarms {
 
     private final LongSupplier nanoTime;
     // Guarded by this. Limited to the maximum number of members.
-    private final Map<ReplicaKey, Alarm> alarms = new LinkedHashMap<>();
+    private final Map<ReplicaKey, Raised> alarms = new LinkedHashMap<>();
 
-    private record Alarm(String text, long untilNanos) {}
+    private record Raised(Alarm alarm, long untilNanos) {}
 
     ApplicantAlarms(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 
     void twoNodes(ReplicaKey applicant, String why) {
-        raise(applicant, "SAME_NODE_ID: " + why, RENEWED_WITHIN);
+        raise(applicant, Alarms.of("SAME_NODE_ID", why), RENEWED_WITHIN);
     }
 
     void copied(ReplicaKey applicant, String why) {
-        raise(applicant, "DUPLICATE_NODE: " + why, RENEWED_WITHIN);
+        raise(applicant, Alarms.of("DUPLICATE_NODE", why), RENEWED_WITHIN);
     }
 
     void waits(ReplicaKey applicant, String why) {
-        raise(applicant, "DISK_REPLACED: " + why, RENEWED_WITHIN);
+        raise(applicant, Alarms.of("DISK_REPLACED", why), RENEWED_WITHIN);
     }
 
     void replaced(ReplicaKey lost, ReplicaKey by) {
-        raise(by, "MEMBER_REPLACED: Node " + by + " has taken the place of " + lost
-                + ", which was not connected. If that disk was not lost, keep it until the new member has caught up", REPLACEMENT);
+        raise(by, Alarms.of("MEMBER_REPLACED", "Node " + by + " has taken the place of " + lost
+                + ", which was not connected. If that disk was not lost, keep it until the new member has caught up"), REPLACEMENT);
     }
 
-    private synchronized void raise(ReplicaKey applicant, String text, Duration lasting) {
+    private synchronized void raise(ReplicaKey applicant, Alarm alarm, Duration lasting) {
         if (alarms.containsKey(applicant) || alarms.size() < Configuration.MAX_MEMBERS) {
-            alarms.put(applicant, new Alarm(text, nanoTime.getAsLong() + lasting.toNanos()));
+            alarms.put(applicant, new Raised(alarm, nanoTime.getAsLong() + lasting.toNanos()));
         }
     }
 
-    synchronized List<String> current() {
+    synchronized List<Alarm> current() {
         long now = nanoTime.getAsLong();
         alarms.values().removeIf(alarm -> now - alarm.untilNanos() >= 0);
-        return alarms.values().stream().map(Alarm::text).toList();
+        return alarms.values().stream().map(Raised::alarm).toList();
     }
 }

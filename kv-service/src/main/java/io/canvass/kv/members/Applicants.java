@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.raft.core.Configuration;
@@ -341,8 +342,7 @@ final class Applicants {
         keyOf(change).ifPresent(key -> applicants.computeIfPresent(key, (_, known) -> known.told(known.verified(), "not now: " + why)));
     }
 
-    /** Returns alarms in the format of {@link io.canvass.kv.replica.Alarms}. */
-    List<String> alarms() {
+    List<Alarm> alarms() {
         return alarms.current();
     }
 

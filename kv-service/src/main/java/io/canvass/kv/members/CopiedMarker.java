@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 import io.canvass.kv.config.InvalidSettingException;
+import io.canvass.kv.disk.DurableFile;
 import io.canvass.raft.runtime.RaftListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

@@ -9,6 +9,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 
+import io.canvass.kv.replica.Alarms;
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.bootstrap.Outsider;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
@@ -30,7 +32,7 @@ final class ForeignClusters {
     private final Map<String, Sighting> sightings = new LinkedHashMap<>();
     private Optional<Long> askedAt = Optional.empty();
 
-    private record Sighting(String alarm, long atNanos) {}
+    private record Sighting(Alarm alarm, long atNanos) {}
 
     /** @param ask sends this node's description to an address and returns the other node's */
     ForeignClusters(BiFunction<String, NodeStanding, CompletableFuture<NodeStanding>> ask, LongSupplier nanoTime) {
@@ -122,11 +124,11 @@ final class ForeignClusters {
 
     private synchronized void see(String nodeId, String what) {
         if (sightings.containsKey(nodeId) || sightings.size() < Configuration.MAX_MEMBERS) {
-            sightings.put(nodeId, new Sighting("FOREIGN_CLUSTER: " + what, nanoTime.getAsLong()));
+            sightings.put(nodeId, new Sighting(Alarms.of("FOREIGN_CLUSTER", what), nanoTime.getAsLong()));
         }
     }
 
-    synchronized List<String> alarms() {
+    synchronized List<Alarm> alarms() {
         long now = nanoTime.getAsLong();
         sightings.values().removeIf(sighting -> now - sighting.atNanos() >= REMEMBERED.toNanos());
         return sightings.values().stream().map(Sighting::alarm).toList();

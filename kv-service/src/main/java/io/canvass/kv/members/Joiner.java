@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
 
 import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.raft.core.Configuration.Member;
@@ -129,9 +130,9 @@ final class Joiner {
     private void ask(String to, RaftStatus status) {
         ReplicaKey key = status.self();
         JoinRequest request = JoinRequest.newBuilder()
-                .setClusterId(Standings.encode(status.clusterId()))
+                .setClusterId(Uuids.bytes(status.clusterId()))
                 .setNodeId(key.nodeId())
-                .setDirectoryId(Standings.encode(key.directoryId()))
+                .setDirectoryId(Uuids.bytes(key.directoryId()))
                 .setAddress(address)
                 .setUrl(self.url())
                 .setMinVersion(self.minVersion())

@@ -6,14 +6,14 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BiConsumer;
+import java.util.function.Supplier;
 
-import io.canvass.proto.kv.v1.DiscoverReply;
+import io.canvass.kv.replica.PeerCall;
+import io.canvass.kv.replica.PeerReply;
 import io.canvass.proto.kv.v1.DiscoverRequest;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.proto.kv.v1.MembersGrpc;
-import io.canvass.proto.kv.v1.MembersGrpc.MembersStub;
 import io.canvass.raft.transport.NodeChannels;
 import io.canvass.raft.transport.PeerSecurity;
 import io.grpc.Attributes;
@@ -21,6 +21,7 @@ import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
+import io.grpc.ClientInterceptors;
 import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.ForwardingClientCallListener.SimpleForwardingClientCallListener;
 import io.grpc.ManagedChannel;
@@ -28,7 +29,6 @@ import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
-import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -53,8 +53,7 @@ final class MemberCalls implements AutoCloseable {
         DiscoverRequest.Builder request = DiscoverRequest.newBuilder();
         self.ifPresent(standing -> request.setFrom(Standings.encode(standing)));
         Shown shown = new Shown();
-        return this.<DiscoverReply>call(
-                        address, (stub, answer) -> stub.withInterceptors(shown).discover(request.build(), answer))
+        return call(() -> ClientInterceptors.intercept(channelTo(address), shown), MembersGrpc.getDiscoverMethod(), request.build())
                 .thenApply(reply -> certified(Standings.decode(reply.getStanding()), shown));
     }
 
@@ -97,7 +96,7 @@ final class MemberCalls implements AutoCloseable {
     }
 
     CompletableFuture<JoinReply> join(String address, JoinRequest request) {
-        return call(address, (stub, answer) -> stub.join(request, answer));
+        return call(() -> channelTo(address), MembersGrpc.getJoinMethod(), request);
     }
 
     /** Closes the connections to all other addresses. */
@@ -109,21 +108,24 @@ final class MemberCalls implements AutoCloseable {
         });
     }
 
-    private <T> CompletableFuture<T> call(String address, BiConsumer<MembersStub, StreamObserver<T>> call) {
-        CompletableFuture<T> answer = new CompletableFuture<>();
-        try {
-            ManagedChannel channel = channels.computeIfAbsent(address, this::dial);
-            if (closed) {
-                channel.shutdownNow();
+    private static <Q, T> CompletableFuture<T> call(Supplier<Channel> channel, MethodDescriptor<Q, T> method, Q request) {
+        return PeerCall.start(channel, method, request, TIMEOUT).reply().thenApply(reply -> switch (reply) {
+            case PeerReply.Answered<T> answered -> answered.response();
+            case PeerReply.Failed<T> failed -> {
+                RuntimeException cause = failed.status().asRuntimeException();
+                throw new IllegalStateException(reason(cause), cause);
             }
-            // The node may have just started, and gRPC's backoff can reach two minutes.
-            channel.resetConnectBackoff();
-            MembersStub stub = MembersGrpc.newStub(channel).withDeadlineAfter(TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-            call.accept(stub, new Answer<>(answer));
-        } catch (RuntimeException e) {
-            answer.completeExceptionally(new IllegalStateException(reason(e), e));
+        });
+    }
+
+    private Channel channelTo(String address) {
+        ManagedChannel channel = channels.computeIfAbsent(address, this::dial);
+        if (closed) {
+            channel.shutdownNow();
         }
-        return answer;
+        // The node may have just started, and gRPC's backoff can reach two minutes.
+        channel.resetConnectBackoff();
+        return channel;
     }
 
     private ManagedChannel dial(String address) {
@@ -158,28 +160,5 @@ final class MemberCalls implements AutoCloseable {
     public void close() {
         closed = true;
         channels.values().forEach(ManagedChannel::shutdownNow);
-    }
-
-    private static final class Answer<T> implements StreamObserver<T> {
-        private final CompletableFuture<T> answer;
-
-        Answer(CompletableFuture<T> answer) {
-            this.answer = answer;
-        }
-
-        @Override
-        public void onNext(T value) {
-            answer.complete(value);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            answer.completeExceptionally(new IllegalStateException(reason(failure), failure));
-        }
-
-        @Override
-        public void onCompleted() {
-            answer.completeExceptionally(new IllegalStateException("it ended the call without an answer"));
-        }
     }
 }

@@ -14,8 +14,10 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.config.ClusterPlan;
+import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.RaftAccess;
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.raft.core.Configuration;
@@ -148,11 +150,10 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         }
     }
 
-    /** Returns alarms in the format of {@link io.canvass.kv.replica.Alarms}. */
-    List<String> alarms() {
-        List<String> alarms = new ArrayList<>();
+    List<Alarm> alarms() {
+        List<Alarm> alarms = new ArrayList<>();
         if (parts.board().state() instanceof MemberState.Outside(String why)) {
-            alarms.add("OUTSIDE_CLUSTER: " + why);
+            alarms.add(Alarms.of("OUTSIDE_CLUSTER", why));
         }
         alarms.addAll(parts.foreign().alarms());
         alarms.addAll(parts.applicants().alarms());

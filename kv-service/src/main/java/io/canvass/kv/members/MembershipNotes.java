@@ -10,6 +10,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 
 import io.canvass.kv.config.InvalidSettingException;
+import io.canvass.kv.disk.DurableFile;
 
 /**
  * Durable membership facts that cannot be stored in the log. One file holds {@code name=value} lines, and another marks

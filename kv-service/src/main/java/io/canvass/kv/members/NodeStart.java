@@ -19,6 +19,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.transport.PeerSecurity;
+import io.canvass.raft.transport.ServicePort;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -100,7 +101,7 @@ final class NodeStart implements Begin {
             CompletableFuture<?> _ = opened.thenAccept(one -> one.greeted(greeting));
         });
         try (MemberCalls calls = new MemberCalls(security);
-                DiscoveryServer _ = listen(service, greetings);
+                ServicePort _ = listen(service, greetings);
                 Discovery discovery = new Discovery(settings, self(directoryId), calls)) {
             service.attach(discovery);
             opened.complete(discovery);
@@ -118,9 +119,9 @@ final class NodeStart implements Begin {
         }
     }
 
-    private DiscoveryServer listen(MembersService service, StrangerGreetings greetings) {
+    private ServicePort listen(MembersService service, StrangerGreetings greetings) {
         try {
-            return new DiscoveryServer(plan.bindHost(), plan.bindPort(), security, List.of(service, greetings));
+            return new ServicePort(plan.bindHost(), plan.bindPort(), security, List.of(service, greetings));
         } catch (RuntimeException e) {
             throw plan.explainListenFailure(e);
         }

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.canvass.kv.config.InvalidSettingException;
+import io.canvass.kv.disk.DurableFile;
 
 /** A marker file that records that this directory's replica was removed from its cluster. */
 final class RemovedMarker {

@@ -1,11 +1,11 @@
 package io.canvass.kv.members;
 
-import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.Formed;
 import io.canvass.proto.kv.v1.Joining;
 import io.canvass.proto.kv.v1.Standing;
@@ -18,7 +18,6 @@ import io.canvass.raft.core.ReplicaKey;
 
 /** Converts {@link NodeStanding} to and from its wire form. Stateless. */
 final class Standings {
-    private static final int UUID_BYTES = 2 * Long.BYTES;
     private static final int MAX_NODE_ID = 63;
 
     private Standings() {}
@@ -31,10 +30,10 @@ final class Standings {
                 .setMinVersion(standing.about().minVersion())
                 .setMaxVersion(standing.about().maxVersion())
                 .setFormattedAtMillis(standing.formattedAtMillis());
-        standing.clusterId().ifPresent(id -> wire.setClusterId(encode(id)));
-        standing.processId().ifPresent(id -> wire.setProcessId(encode(id)));
+        standing.clusterId().ifPresent(id -> wire.setClusterId(Uuids.bytes(id)));
+        standing.processId().ifPresent(id -> wire.setProcessId(Uuids.bytes(id)));
         if (!standing.replica().directoryId().equals(ReplicaKey.UNASSIGNED)) {
-            wire.setDirectoryId(encode(standing.replica().directoryId()));
+            wire.setDirectoryId(Uuids.bytes(standing.replica().directoryId()));
         }
         switch (standing.state()) {
             case NodeStanding.Unformed unformed -> wire.setUnformed(encode(unformed));
@@ -77,19 +76,9 @@ final class Standings {
                 wire.getProcessId().isEmpty() ? Optional.empty() : Optional.of(uuid(wire.getProcessId(), "process id")));
     }
 
-    static ByteString encode(UUID id) {
-        return ByteString.copyFrom(ByteBuffer.allocate(UUID_BYTES)
-                .putLong(id.getMostSignificantBits())
-                .putLong(id.getLeastSignificantBits())
-                .flip());
-    }
-
     static UUID uuid(ByteString bytes, String what) {
-        if (bytes.size() != UUID_BYTES) {
-            throw new IllegalArgumentException("its " + what + " has " + bytes.size() + " bytes, not " + UUID_BYTES);
-        }
-        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
-        return new UUID(buffer.getLong(), buffer.getLong());
+        return Uuids.of(bytes)
+                .orElseThrow(() -> new IllegalArgumentException("its " + what + " has " + bytes.size() + " bytes, not 16"));
     }
 
     static String nodeId(String nodeId) {
@@ -104,7 +93,7 @@ final class Standings {
                 .addAllVoters(Bootstrap.list(unformed.voters()))
                 .setConfiguration(encode(unformed.voters()));
         if (!unformed.nextDirectoryId().equals(ReplicaKey.UNASSIGNED)) {
-            wire.setNextDirectoryId(encode(unformed.nextDirectoryId()));
+            wire.setNextDirectoryId(Uuids.bytes(unformed.nextDirectoryId()));
         }
         return wire.build();
     }

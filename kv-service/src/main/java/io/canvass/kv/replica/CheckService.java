@@ -1,6 +1,5 @@
 package io.canvass.kv.replica;
 
-import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -10,7 +9,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
-import com.google.protobuf.ByteString;
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.CheckGrpc;
 import io.canvass.proto.kv.v1.FetchPart;
 import io.canvass.proto.kv.v1.FetchRequest;
@@ -32,10 +31,10 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
     private final LongSupplier clock;
     private final AtomicBoolean sending = new AtomicBoolean();
     private final AtomicBoolean judging = new AtomicBoolean();
-    private volatile Optional<Attached> attached = Optional.empty();
+    private final ServiceGate<Attached> gate = new ServiceGate<>();
     private volatile Optional<Doubt> doubt = Optional.empty();
 
-    private record Attached(ByteString clusterId, OwnState own, Executor executor, StateSender.Source source, Path copies) {}
+    private record Attached(OwnState own, Executor executor, StateSender.Source source, Path copies) {}
 
     private record Doubt(String finding, long atNanos) {}
 
@@ -52,20 +51,13 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
      * @param copies a directory for temporary copies of the state
      */
     void attach(UUID clusterId, OwnState own, Executor executor, StateSender.Source source, Path copies) {
-        attached = Optional.of(new Attached(bytes(clusterId), own, executor, source, copies));
-    }
-
-    static ByteString bytes(UUID id) {
-        return ByteString.copyFrom(ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(id.getMostSignificantBits())
-                .putLong(id.getLeastSignificantBits())
-                .flip());
+        gate.open(clusterId, new Attached(own, executor, source, copies));
     }
 
     /** Reports a recent difference between states for which no majority agreed. */
-    List<String> alarms() {
+    List<Alarm> alarms() {
         return doubt.filter(known -> clock.getAsLong() - known.atNanos() <= rememberedNanos)
-                .map(known -> List.of("STATES_DIFFER: " + known.finding()))
+                .map(known -> List.of(Alarms.of("STATES_DIFFER", known.finding())))
                 .orElse(List.of());
     }
 
@@ -76,7 +68,7 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
 
     @Override
     public void look(LookRequest request, StreamObserver<LookResponse> responses) {
-        Optional<Attached> node = admitted(request.getClusterId(), responses);
+        Optional<Attached> node = gate.admit(request.getClusterId(), responses);
         if (node.isPresent()) {
             responses.onNext(node.get().own().look(request.getIndex()));
             responses.onCompleted();
@@ -85,7 +77,7 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
 
     @Override
     public void tell(TellRequest request, StreamObserver<TellResponse> responses) {
-        Optional<Attached> node = admitted(request.getClusterId(), responses);
+        Optional<Attached> node = gate.admit(request.getClusterId(), responses);
         if (node.isEmpty()) {
             return;
         }
@@ -106,7 +98,7 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
     /** Serves one request at a time, because each one copies the state. */
     @Override
     public void fetch(FetchRequest request, StreamObserver<FetchPart> responses) {
-        Optional<Attached> node = admitted(request.getClusterId(), responses);
+        Optional<Attached> node = gate.admit(request.getClusterId(), responses);
         if (node.isEmpty()) {
             return;
         }
@@ -141,20 +133,5 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
                 }
             });
         }
-    }
-
-    private Optional<Attached> admitted(ByteString clusterId, StreamObserver<?> responses) {
-        Optional<Attached> node = attached;
-        if (node.isEmpty()) {
-            responses.onError(Status.UNAVAILABLE.withDescription("The node starts").asRuntimeException());
-            return Optional.empty();
-        }
-        if (!node.get().clusterId().equals(clusterId)) {
-            responses.onError(Status.FAILED_PRECONDITION
-                    .withDescription("The node belongs to another cluster")
-                    .asRuntimeException());
-            return Optional.empty();
-        }
-        return node;
     }
 }

@@ -3,10 +3,10 @@ package io.canvass.kv.replica;
 import java.util.List;
 import java.util.function.Predicate;
 
+import io.canvass.proto.kv.v1.Alarm;
+
 /** Raises alarms for nodes that had two processes running on copies of one data directory. */
 final class DuplicateAlarms implements Alarms {
-    private static final String CODE = "DUPLICATE_NODE: ";
-
     private final PeerAccess peers;
     private final RaftAccess raft;
 
@@ -15,10 +15,10 @@ final class DuplicateAlarms implements Alarms {
         this.raft = raft;
     }
 
-    private List<String> of(Predicate<String> replica) {
+    private List<Alarm> of(Predicate<String> replica) {
         return peers.duplicates().entrySet().stream()
                 .filter(found -> replica.test(found.getKey()))
-                .map(found -> CODE + found.getValue())
+                .map(found -> Alarms.of("DUPLICATE_NODE", found.getValue()))
                 .toList();
     }
 
@@ -28,12 +28,12 @@ final class DuplicateAlarms implements Alarms {
 
     /** An alarm about this node itself stays active until the process stops. */
     @Override
-    public List<String> current() {
+    public List<Alarm> current() {
         return of(self()::equals);
     }
 
     @Override
-    public List<String> remembered() {
+    public List<Alarm> remembered() {
         return of(Predicate.not(self()::equals));
     }
 

@@ -1,9 +1,56 @@
 package io.canvass.kv.replica;
 
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeoutException;
 
+import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.proto.kv.v1.WriteResponse;
+import io.canvass.proto.kv.v1.WriteResponse.Refusal;
+import io.canvass.raft.runtime.RaftException;
+
+/**
+ * Maps failed writes to a {@link Reason}. A failure of the local replica is first expressed as a leader's response, so
+ * that local and forwarded writes share one table.
+ */
 final class Failures {
     private Failures() {}
+
+    /** The response of a leader whose proposal failed. An unexpected error leaves the outcome unknown. */
+    static WriteResponse responseTo(Throwable failure) {
+        WriteResponse.Builder response = WriteResponse.newBuilder().setDetail(messageOf(failure));
+        return (switch (failure) {
+            case RaftException.NotLeader e -> response.setRefusal(Refusal.NOT_LEADER).setEpoch(e.epoch());
+            case RaftException.Overloaded _ -> response.setRefusal(Refusal.OVERLOADED);
+            case RaftException.Superseded _ -> response.setRefusal(Refusal.SUPERSEDED);
+            case RaftException.Stopped _ -> response.setRefusal(Refusal.STOPPING);
+            case RaftException.OutcomeUnknown _ -> response.setRefusal(Refusal.OUTCOME_UNKNOWN);
+            case TimeoutException _ -> response.setRefusal(Refusal.OUTCOME_UNKNOWN)
+                    .setDetail("The leader did not commit the write in time; it may or may not be applied");
+            case Throwable e -> response.setRefusal(Refusal.OUTCOME_UNKNOWN).setDetail("The write failed unexpectedly: " + e);
+        }).build();
+    }
+
+    /** What to do with a refused write. */
+    sealed interface Action {}
+
+    /** The write was definitely not applied. Report the reason only if the deadline passes. */
+    record Retry(Reason reason) implements Action {}
+
+    record Fail(Reason reason) implements Action {}
+
+    static Action actionFor(WriteResponse refused) {
+        return switch (refused.getRefusal()) {
+            case NOT_LEADER, SUPERSEDED, STOPPING -> new Retry(Reason.NO_QUORUM);
+            case VERSIONS_UNKNOWN -> new Retry(Reason.UNSUPPORTED);
+            case TOO_NEW -> new Fail(Reason.UNSUPPORTED);
+            case OVERLOADED -> new Fail(Reason.OVERLOADED);
+            case QUOTA_EXCEEDED -> new Fail(refused.getReadOnly() ? Reason.READ_ONLY : Reason.QUOTA_EXCEEDED);
+            // Nothing was written, and a retry would be refused too.
+            case INVALID -> new Fail(Reason.NO_QUORUM);
+            case OUTCOME_UNKNOWN, UNRECOGNIZED -> new Fail(Reason.OUTCOME_UNKNOWN);
+            case NONE -> throw new IllegalArgumentException("The write was not refused");
+        };
+    }
 
     /** Unwraps a {@code CompletionException}. */
     static Throwable causeOf(Throwable failure) {
@@ -12,8 +59,8 @@ final class Failures {
     }
 
     /** Maps a stopped replica to a reason: damaged data, or otherwise a shutdown. */
-    static ReplicationException.Reason ofStopped(RaftAccess raft) {
-        return raft.status().damaged() ? ReplicationException.Reason.DAMAGED : ReplicationException.Reason.DRAINING;
+    static Reason ofStopped(RaftAccess raft) {
+        return raft.status().damaged() ? Reason.DAMAGED : Reason.DRAINING;
     }
 
     static String messageOf(Throwable failure) {

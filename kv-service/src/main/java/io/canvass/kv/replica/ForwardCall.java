@@ -3,6 +3,7 @@ package io.canvass.kv.replica;
 import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
+import io.canvass.proto.kv.v1.WriteResponse;
 
 /** One write that is being forwarded to the leader. */
 final class ForwardCall {
@@ -12,7 +13,7 @@ final class ForwardCall {
     private final long deadlineNanos;
     private final String requestId;
     private final String traceparent;
-    private final CompletableFuture<Forwarded> result = new CompletableFuture<>();
+    private final CompletableFuture<PeerReply<WriteResponse>> result = new CompletableFuture<>();
 
     ForwardCall(ForwardStream stream, long id, ByteString command, long deadlineNanos, String requestId, String traceparent) {
         this.stream = stream;
@@ -47,7 +48,7 @@ final class ForwardCall {
     }
 
     /** Never fails. It is completed on whichever thread ends the call. */
-    CompletableFuture<Forwarded> result() {
+    CompletableFuture<PeerReply<WriteResponse>> result() {
         return result;
     }
 
@@ -56,7 +57,7 @@ final class ForwardCall {
         return stream.withdraw(this);
     }
 
-    void end(Forwarded how) {
+    void end(PeerReply<WriteResponse> how) {
         result.complete(how);
     }
 }

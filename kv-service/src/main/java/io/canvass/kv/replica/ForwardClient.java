@@ -1,12 +1,10 @@
 package io.canvass.kv.replica;
 
-import java.nio.ByteBuffer;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.raft.core.Bytes;
 
 /** Forwards writes to the leader over one stream per peer, which is opened on demand. Thread-safe. */
@@ -27,10 +25,7 @@ final class ForwardClient implements AutoCloseable {
 
     ForwardClient(PeerAccess peers, UUID clusterId, Bounds bounds, Delays delays) {
         this.peers = peers;
-        this.clusterId = UnsafeByteOperations.unsafeWrap(ByteBuffer.allocate(2 * Long.BYTES)
-                .putLong(clusterId.getMostSignificantBits())
-                .putLong(clusterId.getLeastSignificantBits())
-                .array());
+        this.clusterId = Uuids.bytes(clusterId);
         this.bounds = bounds;
         this.delays = delays;
     }

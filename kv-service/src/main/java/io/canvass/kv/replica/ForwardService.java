@@ -1,6 +1,5 @@
 package io.canvass.kv.replica;
 
-import java.util.Optional;
 import java.util.function.ToLongFunction;
 
 import io.canvass.kv.tracing.Spans;
@@ -18,7 +17,7 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
     private final SpaceGuard space;
     private final KeepAlives keepAlives;
     private final Spans spans;
-    private volatile Optional<RaftAccess> raft = Optional.empty();
+    private final ServiceGate<RaftAccess> gate = new ServiceGate<>();
     private volatile ForwardSession.Results results = ForwardSession.Results.UNLIMITED;
 
     /** Creates an instance without tracing. */
@@ -46,13 +45,13 @@ public final class ForwardService extends ForwardGrpc.ForwardImplBase {
 
     /** Called once, when the replica is open. Requests that arrive earlier are refused. */
     public void attach(RaftAccess access) {
-        raft = Optional.of(access);
+        gate.open(access.status().clusterId(), access);
     }
 
     @Override
     public StreamObserver<WriteRequest> write(StreamObserver<WriteResponse> responses) {
         return new ForwardSession(
-                raft, (ServerCallStreamObserver<WriteResponse>) responses, maxInFlight, versions, space, keepAlives, spans,
-                results);
+                gate, (ServerCallStreamObserver<WriteResponse>) responses, maxInFlight, versions, space, keepAlives, spans,
+                command -> results.reserve(command));
     }
 }

@@ -1,16 +1,12 @@
 package io.canvass.kv.replica;
 
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
 
-import com.google.protobuf.ByteString;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.store.Commands;
 import io.canvass.kv.tracing.Spans;
@@ -21,7 +17,6 @@ import io.canvass.proto.kv.v1.WriteResponse;
 import io.canvass.proto.kv.v1.WriteResponse.Refusal;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.runtime.Applied;
-import io.canvass.raft.runtime.RaftException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import org.slf4j.Logger;
@@ -34,9 +29,8 @@ import org.slf4j.LoggerFactory;
 final class ForwardSession implements StreamObserver<WriteRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardSession.class);
 
-    private final Optional<RaftAccess> raft;
+    private final ServiceGate<RaftAccess> gate;
     private final SpaceGuard space;
-    private final Optional<UUID> clusterId;
     private final ServerCallStreamObserver<WriteResponse> responses;
     private final VersionGate versions;
     private final KeepAlives keepAlives;
@@ -60,9 +54,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         Optional<ResultMemory.Hold> reserve(Command command);
     }
 
-    /** @param raft empty while this node is starting */
     ForwardSession(
-            Optional<RaftAccess> raft,
+            ServiceGate<RaftAccess> gate,
             ServerCallStreamObserver<WriteResponse> responses,
             int maxInFlight,
             VersionGate versions,
@@ -70,13 +63,12 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             KeepAlives keepAlives,
             Spans spans,
             Results results) {
-        this.raft = raft;
+        this.gate = gate;
         this.results = results;
         this.keepAlives = keepAlives;
         this.spans = spans;
         this.versions = versions;
         this.space = space;
-        this.clusterId = raft.map(access -> access.status().clusterId());
         this.responses = responses;
         responses.disableAutoRequest();
         responses.setOnCancelHandler(this::close);
@@ -93,9 +85,11 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     }
 
     private void take(WriteRequest request, Spans.Work work) {
-        Optional<WriteResponse> misdirected = refusal(request);
-        if (misdirected.isPresent()) {
-            ended(misdirected.get(), work, ResultMemory.NOTHING);
+        Optional<RaftAccess> raft = gate.admit(
+                request.getClusterId(),
+                why -> ended(refused(request, Refusal.STOPPING, why), work, ResultMemory.NOTHING),
+                why -> ended(refused(request, Refusal.INVALID, why), work, ResultMemory.NOTHING));
+        if (raft.isEmpty()) {
             return;
         }
         Bytes bytes = Bytes.wrap(request.getCommand().toByteArray());
@@ -109,9 +103,9 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         }
         if (needsDisk(command)) {
             // Leave gRPC's thread: it also carries heartbeats, and the disk may hang.
-            Thread.ofVirtual().name("kv-forwarded").start(RequestScope.carried(() -> admit(request, command, bytes, work)));
+            Thread.ofVirtual().name("kv-forwarded").start(RequestScope.carried(() -> admit(raft.get(), request, command, bytes, work)));
         } else {
-            admit(request, command, bytes, work);
+            admit(raft.get(), request, command, bytes, work);
         }
     }
 
@@ -124,11 +118,11 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
                 || command.getDelete().getReturnPrevious();
     }
 
-    private void admit(WriteRequest request, Command command, Bytes bytes, Spans.Work work) {
+    private void admit(RaftAccess raft, WriteRequest request, Command command, Bytes bytes, Spans.Work work) {
         Optional<WriteResponse> refused;
         Optional<ResultMemory.Hold> hold;
         try {
-            refused = refusal(request, command);
+            refused = refusal(raft, request, command);
             hold = refused.isPresent() ? Optional.empty() : results.reserve(command);
         } catch (RuntimeException e) {
             ended(failed(request, e), work, ResultMemory.NOTHING);
@@ -145,7 +139,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             return;
         }
         LOG.debug("A peer hands over a write ({})", command.getKindCase());
-        raft.ifPresent(access -> propose(access, request, command, bytes, work, hold.get()));
+        propose(raft, request, command, bytes, work, hold.get());
     }
 
     @Override
@@ -199,37 +193,15 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         }
     }
 
-    /** The refusals that do not depend on the command. */
-    private Optional<WriteResponse> refusal(WriteRequest request) {
-        if (clusterId.isEmpty()) {
-            return Optional.of(refused(request, Refusal.STOPPING, "The node starts and takes no writes yet"));
-        }
-        if (!clusterIdOf(request.getClusterId()).equals(clusterId)) {
-            return Optional.of(refused(
-                    request,
-                    Refusal.INVALID,
-                    "The node belongs to cluster " + clusterId.get() + " and takes no writes of another one; nothing was written"));
-        }
-        return Optional.empty();
-    }
-
-    private Optional<WriteResponse> refusal(WriteRequest request, Command command) {
+    private Optional<WriteResponse> refusal(RaftAccess raft, WriteRequest request, Command command) {
         int required = versions.requiredVersion(command);
-        return raft.flatMap(access -> VersionGate.refusal(required, access.configuration()))
+        return VersionGate.refusal(required, raft.configuration())
                 .map(tooNew -> refused(request, tooNew.passing() ? Refusal.VERSIONS_UNKNOWN : Refusal.TOO_NEW, tooNew.why()))
                 .or(() -> space.refusalOf(command)
                         .map(shortage -> refused(request, Refusal.QUOTA_EXCEEDED, "On the leader " + shortage.why())
                                 .toBuilder()
                                 .setReadOnly(shortage.ofVoters())
                                 .build()));
-    }
-
-    private static Optional<UUID> clusterIdOf(ByteString bytes) {
-        if (bytes.size() != 2 * Long.BYTES) {
-            return Optional.empty();
-        }
-        ByteBuffer buffer = bytes.asReadOnlyByteBuffer();
-        return Optional.of(new UUID(buffer.getLong(), buffer.getLong()));
     }
 
     private static WriteResponse applied(WriteRequest request, Applied<Result> applied) {
@@ -242,18 +214,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     }
 
     private static WriteResponse failed(WriteRequest request, Throwable failure) {
-        return switch (failure) {
-            case RaftException.NotLeader e ->
-                refused(request, Refusal.NOT_LEADER, Failures.messageOf(e)).toBuilder().setEpoch(e.epoch()).build();
-            case RaftException.Overloaded e -> refused(request, Refusal.OVERLOADED, Failures.messageOf(e));
-            case RaftException.Superseded e -> refused(request, Refusal.SUPERSEDED, Failures.messageOf(e));
-            case RaftException.Stopped e -> refused(request, Refusal.STOPPING, Failures.messageOf(e));
-            case RaftException.OutcomeUnknown e -> refused(request, Refusal.OUTCOME_UNKNOWN, Failures.messageOf(e));
-            case TimeoutException _ ->
-                refused(request, Refusal.OUTCOME_UNKNOWN, "The leader did not commit the write in time; it may or may not be applied");
-            case Throwable e ->
-                refused(request, Refusal.OUTCOME_UNKNOWN, "The write ended in an error that says nothing of its outcome: " + e);
-        };
+        return Failures.responseTo(failure).toBuilder().setId(request.getId()).build();
     }
 
     private static WriteResponse refused(WriteRequest request, Refusal refusal, String detail) {

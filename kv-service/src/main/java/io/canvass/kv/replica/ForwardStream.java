@@ -46,7 +46,7 @@ final class ForwardStream {
 
     private record Waiting(ForwardCall call, long sinceNanos) {}
 
-    private record Ending(ForwardCall call, Forwarded how) {}
+    private record Ending(ForwardCall call, PeerReply<WriteResponse> how) {}
 
     ForwardStream(
             String peer, PeerAccess peers, ByteString clusterId, ForwardClient.Bounds bounds, Delays delays) {
@@ -61,7 +61,7 @@ final class ForwardStream {
         ByteString bytes = UnsafeByteOperations.unsafeWrap(command.array());
         String requestId = RequestScope.current();
         ForwardCall call;
-        Optional<Forwarded> refused;
+        Optional<PeerReply<WriteResponse>> refused;
         lock.lock();
         try {
             call = new ForwardCall(this, ++lastId, bytes, deadlineNanos, requestId, traceparent);
@@ -119,25 +119,29 @@ final class ForwardStream {
         open.ifPresent(Connection::cancel);
     }
 
-    private Optional<Forwarded> admit(ForwardCall call) {
+    private Optional<PeerReply<WriteResponse>> admit(ForwardCall call) {
         if (waiting.size() + sent.size() >= bounds.maxInFlight()) {
-            return Optional.of(new Forwarded.Overloaded(bounds.maxInFlight() + " writes are under way to " + peer
+            return Optional.of(overloaded(bounds.maxInFlight() + " writes are under way to " + peer
                     + " (kv.forward.max-in-flight); this one was not sent"));
         }
         if (bytesInFlight > 0 && bytesInFlight + call.command().size() > bounds.maxInFlightBytes()) {
-            return Optional.of(new Forwarded.Overloaded(bytesInFlight + " bytes of writes are under way to " + peer
+            return Optional.of(overloaded(bytesInFlight + " bytes of writes are under way to " + peer
                     + " (kv.forward.max-in-flight-size); this one was not sent"));
         }
         if (current.isEmpty()) {
             try {
                 dial();
             } catch (RuntimeException e) {
-                return Optional.of(new Forwarded.NotSent(peer + " cannot be dialled: " + Failures.messageOf(e)));
+                return Optional.of(new PeerReply.NotSent<>(peer + " cannot be dialled: " + Failures.messageOf(e)));
             }
         }
         bytesInFlight += call.command().size();
         waiting.add(new Waiting(call, delays.nanoTime()));
         return Optional.empty();
+    }
+
+    private static PeerReply<WriteResponse> overloaded(String why) {
+        return new PeerReply.NotSent<>(Status.RESOURCE_EXHAUSTED.withDescription(why));
     }
 
     private void dial() {
@@ -181,7 +185,7 @@ final class ForwardStream {
             while (!waiting.isEmpty() && now - waiting.element().sinceNanos() >= MAX_WAIT_NANOS) {
                 ForwardCall call = waiting.remove().call();
                 release(call);
-                endings.add(new Ending(call, new Forwarded.NotSent(peer + " takes no requests at the moment")));
+                endings.add(new Ending(call, new PeerReply.NotSent<>(peer + " takes no requests at the moment")));
             }
         } finally {
             lock.unlock();
@@ -211,7 +215,7 @@ final class ForwardStream {
         } finally {
             lock.unlock();
         }
-        call.ifPresent(it -> it.end(new Forwarded.Answered(response)));
+        call.ifPresent(it -> it.end(new PeerReply.Answered<>(response)));
     }
 
     private void broken(Connection connection, String why) {
@@ -222,9 +226,9 @@ final class ForwardStream {
                 return;
             }
             current = Optional.empty();
-            sent.values().forEach(call -> endings.add(new Ending(call, new Forwarded.Lost(why))));
+            sent.values().forEach(call -> endings.add(new Ending(call, new PeerReply.Lost<>(why))));
             sent.clear();
-            waiting.forEach(item -> endings.add(new Ending(item.call(), new Forwarded.NotSent(why))));
+            waiting.forEach(item -> endings.add(new Ending(item.call(), new PeerReply.NotSent<>(why))));
             waiting.clear();
             bytesInFlight = 0;
         } finally {

@@ -1,5 +1,6 @@
 package io.canvass.kv.replica;
 
+import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -12,13 +13,12 @@ import io.canvass.proto.kv.v1.RemainingRequest;
 import io.canvass.proto.kv.v1.RemainingResponse;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Leadership;
-import io.grpc.StatusRuntimeException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Reads the local lease clock on the leader, and otherwise asks the leader. Blocks the calling thread. */
 final class LeaderLeaseDeadlines implements LeaseDeadlines {
-    private static final long TIMEOUT_MILLIS = 1000;
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLeaseDeadlines.class);
 
     private final LeaseTimes times;
@@ -30,7 +30,7 @@ final class LeaderLeaseDeadlines implements LeaseDeadlines {
         this.times = times;
         this.raft = raft;
         this.peers = peers;
-        this.clusterId = CheckService.bytes(clusterId);
+        this.clusterId = Uuids.bytes(clusterId);
     }
 
     @Override
@@ -60,17 +60,12 @@ final class LeaderLeaseDeadlines implements LeaseDeadlines {
                 .setClusterId(clusterId)
                 .addAllLease(leases)
                 .build();
-        RemainingResponse response;
-        try {
-            response = LeasesGrpc.newBlockingStub(peers.channelTo(leader))
-                    .withDeadlineAfter(TIMEOUT_MILLIS, TimeUnit.MILLISECONDS)
-                    .remaining(request);
-        } catch (StatusRuntimeException | IllegalArgumentException e) {
-            LOG.debug("{} does not say how long leases have left: {}", leader, e.toString());
-            return Map.of();
-        }
         Map<Long, Long> remaining = new HashMap<>();
-        response.getLeasesList().forEach(lease -> remaining.put(lease.getLease(), lease.getMillis()));
+        switch (peers.ask(leader, LeasesGrpc.getRemainingMethod(), request, TIMEOUT).reply().join()) {
+            case PeerReply.Answered<RemainingResponse> answered ->
+                answered.response().getLeasesList().forEach(lease -> remaining.put(lease.getLease(), lease.getMillis()));
+            case PeerReply.Failed<RemainingResponse> failed -> LOG.debug("Cannot get lease deadlines from {}: {}", leader, failed.why());
+        }
         return remaining;
     }
 }

@@ -1,5 +1,9 @@
 package io.canvass.kv.replica;
 
+import java.util.Optional;
+
+import io.canvass.kv.replica.ReplicationException.Reason;
+
 /** Tracks whether this node accepts requests. Thread-safe. */
 public final class NodeGate {
     private volatile State state = State.STARTING;
@@ -38,6 +42,18 @@ public final class NodeGate {
      */
     public void remove(String why) {
         whyNoMember = why;
+    }
+
+    /** Why this node rejects requests; empty if it accepts them. */
+    public Optional<ReplicationException> refusal() {
+        if (isRemoved()) {
+            return Optional.of(new ReplicationException(Reason.REMOVED, whyRemoved()));
+        }
+        return switch (state) {
+            case OPEN -> Optional.empty();
+            case STARTING -> Optional.of(new ReplicationException(Reason.STARTING, "This node starts"));
+            case DRAINING -> Optional.of(new ReplicationException(Reason.DRAINING, "This node stops"));
+        };
     }
 
     void open() {

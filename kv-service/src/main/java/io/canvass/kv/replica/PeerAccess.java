@@ -1,8 +1,10 @@
 package io.canvass.kv.replica;
 
+import java.time.Duration;
 import java.util.Map;
 
 import io.grpc.Channel;
+import io.grpc.MethodDescriptor;
 
 /** The service's view of the peer transport. Thread-safe and non-blocking. */
 public interface PeerAccess {
@@ -12,6 +14,11 @@ public interface PeerAccess {
      * @throws IllegalArgumentException if the peer is unknown
      */
     Channel channelTo(String nodeId);
+
+    /** Sends a request to a peer. A request to an unknown peer ends as not sent. */
+    default <Q, T> PeerCall<T> ask(String nodeId, MethodDescriptor<Q, T> method, Q request, Duration timeout) {
+        return PeerCall.start(() -> channelTo(nodeId), method, request, timeout);
+    }
 
     /** The total number of refusals on the peer port, by reason. */
     Map<String, Long> refusals();

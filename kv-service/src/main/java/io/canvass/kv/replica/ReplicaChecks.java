@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -20,9 +19,7 @@ import io.canvass.proto.kv.v1.LookRequest;
 import io.canvass.proto.kv.v1.LookResponse;
 import io.canvass.proto.kv.v1.StateSample;
 import io.canvass.proto.kv.v1.TellRequest;
-import io.canvass.proto.kv.v1.TellResponse;
 import io.canvass.raft.runtime.RaftStatus;
-import io.grpc.stub.StreamObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -104,56 +101,26 @@ final class ReplicaChecks implements AutoCloseable {
 
     private Map<String, LookResponse> ask(RaftStatus status, long index) {
         LookRequest request = LookRequest.newBuilder()
-                .setClusterId(CheckService.bytes(status.clusterId()))
+                .setClusterId(Uuids.bytes(status.clusterId()))
                 .setIndex(index)
                 .build();
-        Map<String, CompletableFuture<LookResponse>> asked = new TreeMap<>();
+        Map<String, PeerCall<LookResponse>> asked = new TreeMap<>();
         for (RaftStatus.Peer peer : status.peers()) {
             if (peer.connected()) {
-                Reply<LookResponse> reply = new Reply<>();
-                call(peer.key().nodeId(), reply, stub -> stub.look(request, reply));
-                asked.put(peer.key().nodeId(), reply.answer);
+                asked.put(peer.key().nodeId(), peers.ask(peer.key().nodeId(), CheckGrpc.getLookMethod(), request, timeout()));
             }
         }
         Map<String, LookResponse> answers = new TreeMap<>();
-        asked.forEach((node, answer) -> answer
-                // Every call has a deadline, so this cannot block forever.
-                .handle((response, failure) -> Optional.ofNullable(failure == null ? response : null))
-                .join()
-                .ifPresent(response -> answers.put(node, response)));
+        asked.forEach((node, call) -> {
+            if (call.reply().join() instanceof PeerReply.Answered<LookResponse> answered) {
+                answers.put(node, answered.response());
+            }
+        });
         return answers;
     }
 
-    private interface Call {
-        void on(CheckGrpc.CheckStub stub);
-    }
-
-    private void call(String node, StreamObserver<?> reply, Call call) {
-        try {
-            call.on(CheckGrpc.newStub(peers.channelTo(node))
-                    .withDeadlineAfter(Math.min(MAX_WAIT_NANOS, interval.toNanos()), TimeUnit.NANOSECONDS));
-        } catch (RuntimeException e) {
-            reply.onError(e);
-        }
-    }
-
-    private static final class Reply<T> implements StreamObserver<T> {
-        final CompletableFuture<T> answer = new CompletableFuture<>();
-
-        @Override
-        public void onNext(T value) {
-            answer.complete(value);
-        }
-
-        @Override
-        public void onError(Throwable failure) {
-            answer.completeExceptionally(failure);
-        }
-
-        @Override
-        public void onCompleted() {
-            answer.completeExceptionally(new IllegalStateException("no answer"));
-        }
+    private Duration timeout() {
+        return Duration.ofNanos(Math.min(MAX_WAIT_NANOS, interval.toNanos()));
     }
 
     // ---- disks
@@ -244,7 +211,7 @@ final class ReplicaChecks implements AutoCloseable {
 
     private static TellRequest.Builder told(RaftStatus status, long index, long hash, String finding) {
         return TellRequest.newBuilder()
-                .setClusterId(CheckService.bytes(status.clusterId()))
+                .setClusterId(Uuids.bytes(status.clusterId()))
                 .setFrom(status.self().nodeId())
                 .setYours(OwnState.message(index, hash))
                 .setFinding(finding);
@@ -253,8 +220,7 @@ final class ReplicaChecks implements AutoCloseable {
     private void tell(RaftStatus status, String node, TellRequest request) {
         if (!node.equals(status.self().nodeId())) {
             // No retry is needed: the next round repeats the finding.
-            Reply<TellResponse> reply = new Reply<>();
-            call(node, reply, stub -> stub.tell(request, reply));
+            peers.ask(node, CheckGrpc.getTellMethod(), request, timeout());
         } else if (request.hasMajority()) {
             own.judged(request);
         } else {

@@ -131,7 +131,7 @@ final class ReplicatedStore implements Replication {
 
     /** Returns why the request is rejected. Otherwise takes an in-flight slot, which {@link #counted} frees. */
     private Optional<ReplicationException> refusal() {
-        Optional<ReplicationException> closed = closed();
+        Optional<ReplicationException> closed = context.gate().refusal();
         if (closed.isPresent()) {
             return closed;
         }
@@ -170,17 +170,6 @@ final class ReplicatedStore implements Replication {
 
     private ReplicationException removed() {
         return new ReplicationException(Reason.REMOVED, context.gate().whyRemoved());
-    }
-
-    private Optional<ReplicationException> closed() {
-        if (context.gate().isRemoved()) {
-            return Optional.of(removed());
-        }
-        return switch (context.gate().state()) {
-            case OPEN -> Optional.empty();
-            case STARTING -> Optional.of(new ReplicationException(Reason.STARTING, "This node starts"));
-            case DRAINING -> Optional.of(new ReplicationException(Reason.DRAINING, "This node stops"));
-        };
     }
 
     private void count(@Nullable Throwable failure) {

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.canvass.kv.disk.FreeSpace;
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
 
@@ -71,9 +72,9 @@ public final class SpaceGuard {
         voters = shortage;
     }
 
-    List<String> alarms() {
-        List<String> alarms = new ArrayList<>(own.alarms());
-        voters.ifPresent(why -> alarms.add("DISK_LOW: " + why + "; writes that grow are refused"));
+    List<Alarm> alarms() {
+        List<Alarm> alarms = new ArrayList<>(own.alarms());
+        voters.ifPresent(why -> alarms.add(Alarms.of("DISK_LOW", why + "; writes that grow are refused")));
         return alarms;
     }
 }

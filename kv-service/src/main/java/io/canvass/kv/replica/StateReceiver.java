@@ -41,7 +41,7 @@ final class StateReceiver {
 
     StateReceiver(StoreInspection log, int maxMessageBytes, HealingTrace trace, PeerSecurity security) {
         this.security = security;
-        this.clusterId = CheckService.bytes(log.identity().clusterId());
+        this.clusterId = Uuids.bytes(log.identity().clusterId());
         this.leastIndex = log.begin().index();
         this.maxMessageBytes = maxMessageBytes;
         this.trace = trace;

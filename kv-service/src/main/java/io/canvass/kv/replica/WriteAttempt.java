@@ -19,6 +19,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Leadership;
 import io.canvass.raft.runtime.RaftException;
+import io.grpc.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -203,12 +204,8 @@ final class WriteAttempt {
     private void refused(HandedOver handedOver, Throwable failure) {
         switch (Failures.causeOf(failure)) {
             case RaftException.NotLeader notLeader -> goToLeader(handedOver, notLeader.leader(), Failures.messageOf(notLeader));
-            case RaftException.Superseded superseded -> tryAgain(handedOver, Failures.messageOf(superseded));
-            case RaftException.Overloaded overloaded -> fail(handedOver, Reason.OVERLOADED, Failures.messageOf(overloaded));
             case RaftException.Stopped stopped -> fail(handedOver, Failures.ofStopped(context.raft()), Failures.messageOf(stopped));
-            case RaftException.OutcomeUnknown unknown -> fail(handedOver, Reason.OUTCOME_UNKNOWN, Failures.messageOf(unknown));
-            case Throwable other ->
-                fail(handedOver, Reason.OUTCOME_UNKNOWN, "The write ended in an error that says nothing of its outcome: " + other);
+            case Throwable other -> answered(handedOver, Failures.responseTo(other));
         }
     }
 
@@ -229,31 +226,25 @@ final class WriteAttempt {
         }
     }
 
-    private void forwarded(HandedOver handedOver, Forwarded end) {
+    private void forwarded(HandedOver handedOver, PeerReply<WriteResponse> end) {
         switch (end) {
-            case Forwarded.Answered answered -> answered(handedOver, answered.response());
-            case Forwarded.NotSent notSent -> tryAgain(handedOver, notSent.why());
-            case Forwarded.Overloaded overloaded -> fail(handedOver, Reason.OVERLOADED, overloaded.bound());
-            case Forwarded.Lost lost ->
+            case PeerReply.Answered<WriteResponse> answered -> answered(handedOver, answered.response());
+            case PeerReply.NotSent<WriteResponse> full when full.status().getCode() == Status.Code.RESOURCE_EXHAUSTED ->
+                fail(handedOver, Reason.OVERLOADED, full.why());
+            case PeerReply.NotSent<WriteResponse> notSent -> tryAgain(handedOver, notSent.why());
+            case PeerReply.Lost<WriteResponse> lost ->
                 fail(handedOver, Reason.OUTCOME_UNKNOWN, lost.why() + "; the write may or may not be applied");
         }
     }
 
     private void answered(HandedOver handedOver, WriteResponse response) {
-        String detail = response.getDetail();
-        switch (response.getRefusal()) {
-            case NONE -> parsed(handedOver, response);
-            case NOT_LEADER, SUPERSEDED, STOPPING -> tryAgain(handedOver, detail);
-            case OVERLOADED -> fail(handedOver, Reason.OVERLOADED, detail);
-            case QUOTA_EXCEEDED ->
-                fail(handedOver, response.getReadOnly() ? Reason.READ_ONLY : Reason.QUOTA_EXCEEDED, detail);
-            // Nothing was written, and a retry would be refused too.
-            case INVALID -> fail(handedOver, Reason.NO_QUORUM, detail);
-            case TOO_NEW -> fail(handedOver, Reason.UNSUPPORTED, detail);
-            case VERSIONS_UNKNOWN -> again(handedOver, Reason.UNSUPPORTED, detail);
-            case OUTCOME_UNKNOWN -> fail(handedOver, Reason.OUTCOME_UNKNOWN, detail);
-            case UNRECOGNIZED ->
-                fail(handedOver, Reason.OUTCOME_UNKNOWN, "The leader answered in a way that this version does not know");
+        if (response.getRefusal() == WriteResponse.Refusal.NONE) {
+            parsed(handedOver, response);
+            return;
+        }
+        switch (Failures.actionFor(response)) {
+            case Failures.Retry(Reason reason) -> again(handedOver, reason, response.getDetail());
+            case Failures.Fail(Reason reason) -> fail(handedOver, reason, response.getDetail());
         }
     }
 

@@ -1,58 +1,48 @@
 package io.canvass.kv.replica;
 
-import java.util.EnumMap;
 import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.ToDoubleFunction;
+
+import io.canvass.kv.replica.ReplicationException.Reason;
 
 /** Counts the outcomes of the writes that this node has received since startup. Thread-safe. */
 public final class WriteOutcomes {
-    private final Map<Outcome, LongAdder> counts = new EnumMap<>(Outcome.class);
+    private final LongAdder applied = new LongAdder();
+    private final Map<Reason, LongAdder> failed = new ConcurrentHashMap<>();
 
-    public enum Outcome {
-        /** The command was applied, even if its precondition failed. */
-        APPLIED,
-        NO_QUORUM,
-        OVERLOADED,
-        QUOTA_EXCEEDED,
-        READ_ONLY,
-        DAMAGED,
-        STARTING,
-        DRAINING,
-        REMOVED,
-        UNSUPPORTED,
-        OUTCOME_UNKNOWN
-    }
+    WriteOutcomes() {}
 
-    WriteOutcomes() {
-        for (Outcome outcome : Outcome.values()) {
-            counts.put(outcome, new LongAdder());
+    /** The counters by the name of their outcome: {@code APPLIED} or a {@link Reason}. */
+    public static Map<String, ToDoubleFunction<WriteOutcomes>> counters() {
+        Map<String, ToDoubleFunction<WriteOutcomes>> counters = new TreeMap<>();
+        counters.put("APPLIED", WriteOutcomes::countApplied);
+        for (Reason reason : Reason.values()) {
+            counters.put(reason.name(), outcomes -> outcomes.count(reason));
         }
+        return counters;
     }
 
-    public long count(Outcome outcome) {
-        return adder(outcome).sum();
+    /** Includes writes whose precondition failed. */
+    long countApplied() {
+        return applied.sum();
+    }
+
+    long count(Reason reason) {
+        return adder(reason).sum();
     }
 
     void applied() {
-        adder(Outcome.APPLIED).increment();
+        applied.increment();
     }
 
-    void failed(ReplicationException.Reason reason) {
-        adder(switch (reason) {
-            case NO_QUORUM -> Outcome.NO_QUORUM;
-            case OVERLOADED -> Outcome.OVERLOADED;
-            case QUOTA_EXCEEDED -> Outcome.QUOTA_EXCEEDED;
-            case READ_ONLY -> Outcome.READ_ONLY;
-            case DAMAGED -> Outcome.DAMAGED;
-            case STARTING -> Outcome.STARTING;
-            case DRAINING -> Outcome.DRAINING;
-            case REMOVED -> Outcome.REMOVED;
-            case UNSUPPORTED -> Outcome.UNSUPPORTED;
-            case OUTCOME_UNKNOWN -> Outcome.OUTCOME_UNKNOWN;
-        }).increment();
+    void failed(Reason reason) {
+        adder(reason).increment();
     }
 
-    private LongAdder adder(Outcome outcome) {
-        return counts.computeIfAbsent(outcome, _ -> new LongAdder());
+    private LongAdder adder(Reason reason) {
+        return failed.computeIfAbsent(reason, _ -> new LongAdder());
     }
 }

@@ -10,8 +10,8 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import java.util.function.Supplier;
 
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Ticket;
@@ -245,7 +245,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     }
 
     /** Alarms about entries that were skipped because of a bug. May be called from any thread. */
-    public List<String> alarms() {
+    public List<Alarm> alarms() {
         return refusedEntries.alarms();
     }
 

@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.util.List;
 import java.util.Optional;
 
+import io.canvass.proto.kv.v1.Alarm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,11 +24,11 @@ final class RefusedEntries {
         seen = Optional.of(new Seen(first.count() + 1, first.firstIndex(), index, String.valueOf(fault.getCause())));
     }
 
-    /** Returns the alarm in the format of {@link io.canvass.kv.replica.Alarms}. */
-    List<String> alarms() {
-        return seen.map(entries -> "ENTRY_REFUSED: " + entries.count() + " log entries could not be applied because of a fault in"
+    List<Alarm> alarms() {
+        return seen.map(entries -> entries.count() + " log entries could not be applied because of a fault in"
                         + " Canvass, and all replicas left them out: first index " + entries.firstIndex() + ", last index "
                         + entries.lastIndex() + " (" + entries.lastCause() + ")")
+                .map(detail -> Alarm.newBuilder().setCode("ENTRY_REFUSED").setDetail(detail).build())
                 .stream().toList();
     }
 }

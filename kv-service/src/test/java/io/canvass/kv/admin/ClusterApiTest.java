@@ -9,6 +9,7 @@ import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.MemberPromotion;

@@ -7,6 +7,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.AddMember;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;

@@ -97,7 +97,7 @@ class MemberAlarmsTest {
     @Test
     void whoCannotBeAskedIsSilentAndSaysWhy() throws InterruptedException {
         peers.serve("kv-2", new AlarmService());
-        assertThat(of(ask(false), "kv-2").silent()).contains("The node starts");
+        assertThat(of(ask(false), "kv-2").silent()).contains("The node is starting");
         assertThat(of(ask(false), "kv-4").silent()).contains("no peer kv-4");
     }
 

@@ -145,7 +145,7 @@ class RoutedAdminTest {
     @Test
     void aLeaderThatStartsIsAskedAgain() {
         peers.serve("kv-2", new AdminService());
-        assertFails(SHORT, Reason.NO_QUORUM, "starts");
+        assertFails(SHORT, Reason.NO_QUORUM, "is starting");
     }
 
     @Test
@@ -188,7 +188,7 @@ class RoutedAdminTest {
 
     private RoutedAdmin admin(NodeGate gate) {
         return new RoutedAdmin(
-                kv1, gate, new LeaderAdmin(kv1, Map.of(), Situations.CURRENCY, Situations.NO_FAULTS), new AdminClient(peers), Map.of());
+                kv1, gate, new LeaderAdmin(kv1, Map.of(), Situations.CURRENCY, Situations.NO_FAULTS), peers, Map.of());
     }
 
     private static AdminService service(FakeLeader raft, UUID cluster) {

@@ -7,7 +7,7 @@ import java.util.UUID;
 import java.util.function.Supplier;
 
 import io.canvass.kv.admin.ClusterAdmin;
-import io.canvass.kv.admin.Uuids;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.ClusterDescription;

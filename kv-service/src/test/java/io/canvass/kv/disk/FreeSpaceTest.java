@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.canvass.kv.replica.AlarmTexts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -45,7 +46,7 @@ class FreeSpaceTest {
     void anAlarmNamesTheDirectoryAndTheNumbers() {
         FreeSpace space = space(RESERVE);
         assertThat(shortAt(space, 12)).isTrue();
-        assertThat(space.alarms())
+        assertThat(AlarmTexts.of(space.alarms()))
                 .singleElement()
                 .asString()
                 .startsWith("DISK_LOW: ")
@@ -58,7 +59,7 @@ class FreeSpaceTest {
         assertThat(shortAt(space, 1)).isTrue();
         failure.set("Input/output error");
         assertThat(shortAt(space, TOTAL)).as("still low").isTrue();
-        assertThat(space.alarms()).anyMatch(alarm -> alarm.startsWith("DISK_UNKNOWN") && alarm.contains("Input/output"));
+        assertThat(AlarmTexts.of(space.alarms())).anyMatch(alarm -> alarm.startsWith("DISK_UNKNOWN") && alarm.contains("Input/output"));
         failure.set("");
         assertThat(shortAt(space, TOTAL)).isFalse();
         assertThat(space.alarms()).isEmpty();
@@ -84,7 +85,7 @@ class FreeSpaceTest {
         Thread measuring = Thread.ofPlatform().daemon(true).start(space::measure);
         await().until(() -> measuring.getState() == Thread.State.WAITING);
         now.set(Duration.ofSeconds(3).toNanos());
-        assertThat(space.alarms()).singleElement().asString().contains("has not said for 3 s");
+        assertThat(AlarmTexts.of(space.alarms())).singleElement().asString().contains("has not said for 3 s");
         space.close();
         never.countDown();
     }

@@ -8,6 +8,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Removal;
+import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Gates;
 import io.canvass.kv.replica.NodeGate;
@@ -173,7 +174,7 @@ class ProbeTableTest {
         String why = "Another process runs on a copy of this node's data directory";
         RaftStatus halted = Statuses.follower().damaged(why).get();
         Condition condition = new Condition(halted, Gates.open().state(), new MemberState.Member(), LIMITS);
-        assertThat(AlarmList.of(condition, 0, List.of("DUPLICATE_NODE: " + why)))
+        assertThat(AlarmList.of(condition, 0, List.of(Alarms.of("DUPLICATE_NODE", why))))
                 .map(Alarm::getCode)
                 .containsExactly("DUPLICATE_NODE");
     }

@@ -6,7 +6,9 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.canvass.kv.replica.AlarmTexts;
 import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinReply.Answer;
 import io.canvass.proto.kv.v1.JoinRequest;
@@ -88,7 +90,7 @@ class ApplicantsTest {
         assertThat(reply.getAnswer()).isEqualTo(Answer.WAITS);
         assertThat(reply.getBesideMember()).isTrue();
         assertThat(reply.getDetail()).contains("two nodes have the same id");
-        assertThat(applicants.alarms()).singleElement().asString().startsWith("SAME_NODE_ID: Node kv-2/").contains(LOST.key().toString());
+        assertThat(AlarmTexts.of(applicants.alarms())).singleElement().asString().startsWith("SAME_NODE_ID: Node kv-2/").contains(LOST.key().toString());
         assertThat(applicants.wanted(leader, false)).isEmpty();
         ReplicaKey asLeader = new ReplicaKey("kv-1", new UUID(9, 9));
         assertThat(applicants.join(request(asLeader), leader).getDetail()).contains("leads: two nodes have the same id");
@@ -106,7 +108,7 @@ class ApplicantsTest {
         assertThat(reply.getAnswer()).isEqualTo(Answer.REFUSED);
         assertThat(reply.getDetail()).contains("two nodes have the same id", "kvctl member remove kv-2");
         assertThat(applicants.wanted(restarts, false)).isEmpty();
-        assertThat(applicants.alarms()).singleElement().asString().startsWith("SAME_NODE_ID: ");
+        assertThat(AlarmTexts.of(applicants.alarms())).singleElement().asString().startsWith("SAME_NODE_ID: ");
         assertThat(applicants.join(again, removed()).getAnswer()).as("an operator removed the member").isEqualTo(Answer.ACCEPTED);
     }
 
@@ -119,7 +121,7 @@ class ApplicantsTest {
         assertThat(reply.getDetail())
                 .contains("is not connected", "900 s", "kv.cluster.replace-after")
                 .contains("kvctl member replace kv-2 --directory-id " + NEW_DISK.directoryId());
-        assertThat(applicants.alarms()).singleElement().asString().startsWith("DISK_REPLACED: ");
+        assertThat(AlarmTexts.of(applicants.alarms())).singleElement().asString().startsWith("DISK_REPLACED: ");
         RaftStatus lost = leader(gone(LOST, REPLACE_AFTER.toMillis(), replica(2)));
         assertThat(applicants.join(request(NEW_DISK), lost).getAnswer()).isEqualTo(Answer.ACCEPTED);
         applicants.verify();
@@ -129,7 +131,7 @@ class ApplicantsTest {
         applicants.refused(replace, "no majority");
         assertThat(applicants.join(request(NEW_DISK), lost).getDetail()).isEqualTo("not now: no majority");
         applicants.done(replace);
-        assertThat(applicants.alarms()).singleElement().asString().startsWith("MEMBER_REPLACED: ");
+        assertThat(AlarmTexts.of(applicants.alarms())).singleElement().asString().startsWith("MEMBER_REPLACED: ");
     }
 
     @Test
@@ -140,7 +142,7 @@ class ApplicantsTest {
         applicants.verify();
         assertThat(applicants.wanted(leader, false)).isEmpty();
         assertThat(applicants.join(copy, leader).getDetail()).contains("runs at kv-2:9080 and at kv-9:9080", "was copied");
-        assertThat(applicants.alarms()).singleElement().asString().startsWith("DUPLICATE_NODE: ");
+        assertThat(AlarmTexts.of(applicants.alarms())).singleElement().asString().startsWith("DUPLICATE_NODE: ");
         told.says("kv-9:9080", process(1));
         applicants.verify();
         assertThat(applicants.wanted(leader, false)).as("one process with two addresses").hasSize(1);
@@ -214,7 +216,7 @@ class ApplicantsTest {
 
     @Test
     void anotherClusterAndALeaderThatLeavesItToItsOperatorRefuse() {
-        JoinRequest foreign = request(NEW).toBuilder().setClusterId(Standings.encode(new UUID(6, 6))).build();
+        JoinRequest foreign = request(NEW).toBuilder().setClusterId(Uuids.bytes(new UUID(6, 6))).build();
         assertThat(applicants.join(foreign, leader).getAnswer()).isEqualTo(Answer.REFUSED);
         Applicants off = new Applicants(told::ask, false, REPLACE_AFTER, now::get);
         assertThat(off.join(request(NEW), leader).getDetail()).contains("kv.cluster.auto-join is off");
@@ -255,9 +257,9 @@ class ApplicantsTest {
     private static JoinRequest request(ReplicaKey key) {
         About about = Told.about(key.nodeId());
         return JoinRequest.newBuilder()
-                .setClusterId(Standings.encode(Statuses.CLUSTER))
+                .setClusterId(Uuids.bytes(Statuses.CLUSTER))
                 .setNodeId(key.nodeId())
-                .setDirectoryId(Standings.encode(key.directoryId()))
+                .setDirectoryId(Uuids.bytes(key.directoryId()))
                 .setAddress(Told.address(key.nodeId()))
                 .setUrl(about.url())
                 .setMinVersion(about.minVersion())

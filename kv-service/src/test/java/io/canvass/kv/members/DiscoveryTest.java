@@ -16,6 +16,7 @@ import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.raft.bootstrap.BootstrapDecision;
@@ -30,6 +31,7 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.transport.GrpcTransport;
 import io.canvass.raft.transport.PeerSecurity;
 import io.canvass.raft.transport.Ports;
+import io.canvass.raft.transport.ServicePort;
 import io.canvass.raft.transport.Transport;
 import io.canvass.raft.transport.TransportConfig;
 import org.junit.jupiter.api.AfterEach;
@@ -115,7 +117,7 @@ class DiscoveryTest {
                         new NodeStanding.Unformed(plan("kv-1", "kv-1").bootstrap(), new UUID(4, 4)), Told.about("kv-1")),
                 calls);
         open.add(one);
-        open.add(new DiscoveryServer(
+        open.add(new ServicePort(
                 "127.0.0.1", port("kv-1"), PeerSecurity.plain(), List.of(new StrangerGreetings(one::greeted))));
         one.start();
         ReplicaKey old = new ReplicaKey("kv-1", new UUID(5, 5));
@@ -155,9 +157,9 @@ class DiscoveryTest {
         assertThat(standing.replica()).isEqualTo(Statuses.replica(1));
         assertThat(standing.state()).isEqualTo(new NodeStanding.Formed(Statuses.CONFIGURATION, 1, true, false, true));
         JoinReply reply = calls.join(address("kv-2"), JoinRequest.newBuilder()
-                        .setClusterId(Standings.encode(Statuses.CLUSTER))
+                        .setClusterId(Uuids.bytes(Statuses.CLUSTER))
                         .setNodeId("kv-3")
-                        .setDirectoryId(Standings.encode(new UUID(3, 3)))
+                        .setDirectoryId(Uuids.bytes(new UUID(3, 3)))
                         .setAddress("127.0.0.1:1")
                         .build())
                 .get(20, TimeUnit.SECONDS);
@@ -188,7 +190,7 @@ class DiscoveryTest {
     }
 
     private void serve(String nodeId, MembersService service) {
-        open.add(new DiscoveryServer("127.0.0.1", port(nodeId), PeerSecurity.plain(), List.of(service)));
+        open.add(new ServicePort("127.0.0.1", port(nodeId), PeerSecurity.plain(), List.of(service)));
     }
 
     private Discovery begin(String nodeId, String... voters) {

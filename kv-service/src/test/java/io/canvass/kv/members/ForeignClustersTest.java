@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 
+import io.canvass.kv.replica.AlarmTexts;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
@@ -45,7 +46,7 @@ class ForeignClustersTest {
         NodeStanding self = standing(replica(1), Statuses.CLUSTER, lostKv2.configuration(), true, 0);
         foreign.tick(lostKv2, self);
         assertThat(heard).as("only who is not connected is asked, and is told what this node is").containsExactly(self);
-        assertThat(foreign.alarms()).singleElement().asString().startsWith("FOREIGN_CLUSTER: Node " + NEW_DISK).contains(OTHER.toString());
+        assertThat(AlarmTexts.of(foreign.alarms())).singleElement().asString().startsWith("FOREIGN_CLUSTER: Node " + NEW_DISK).contains(OTHER.toString());
         foreign.tick(lostKv2, self);
         assertThat(heard).as("not more often").hasSize(1);
         now.addAndGet(ForeignClusters.REMEMBERED.toNanos());
@@ -68,7 +69,7 @@ class ForeignClustersTest {
     @Test
     void aClusterGivesWayToNoneThatIsYoungerOrHasNoLeaderOrKnowsItsDirectory() {
         assertThat(foreign.heard(claim(false, 0), lostKv2, Optional.of(FORMED_AT))).isEmpty();
-        assertThat(foreign.alarms()).singleElement().asString().startsWith("FOREIGN_CLUSTER: ");
+        assertThat(AlarmTexts.of(foreign.alarms())).singleElement().asString().startsWith("FOREIGN_CLUSTER: ");
         assertThat(foreign.heard(claim(true, FORMED_AT), lostKv2, Optional.of(FORMED_AT))).as("younger").isEmpty();
         assertThat(foreign.heard(claim(true, 0), lostKv2, Optional.empty())).as("restored, or joined").isEmpty();
         NodeStanding member = standing(replica(0), Statuses.CLUSTER, lostKv2.configuration(), true, 0);

@@ -7,6 +7,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinReply.Answer;
 import io.canvass.proto.kv.v1.JoinRequest;
@@ -72,9 +73,9 @@ class JoinerTest {
         assertThat(asked).containsExactly("kv-0:9080", "kv-2:9080", "kv-7:9080", "kv-7:9080", "kv-0:9080");
         assertThat(joiner.answer()).isEqualTo("kv-7:9080: Connection refused");
         assertThat(requests.getFirst()).isEqualTo(JoinRequest.newBuilder()
-                .setClusterId(Standings.encode(Statuses.CLUSTER))
+                .setClusterId(Uuids.bytes(Statuses.CLUSTER))
                 .setNodeId("kv-1")
-                .setDirectoryId(Standings.encode(replica(1).directoryId()))
+                .setDirectoryId(Uuids.bytes(replica(1).directoryId()))
                 .setAddress("kv-1:9080")
                 .setUrl("http://kv-1:8080")
                 .setMaxVersion(2)

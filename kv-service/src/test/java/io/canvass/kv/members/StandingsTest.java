@@ -6,6 +6,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.Joining;
 import io.canvass.proto.kv.v1.Standing;
 import io.canvass.proto.kv.v1.Unformed;
@@ -49,7 +50,7 @@ class StandingsTest {
     static Stream<Standing> whatCannotBeIsRefused() {
         Standing sound = Standing.newBuilder()
                 .setNodeId("kv-2")
-                .setClusterId(Standings.encode(CLUSTER))
+                .setClusterId(Uuids.bytes(CLUSTER))
                 .setUnformed(Unformed.getDefaultInstance())
                 .build();
         return Stream.of(
@@ -82,14 +83,14 @@ class StandingsTest {
     void theListOfAnEarlierReleaseIsUnderstood() {
         Standing standing = Standing.newBuilder()
                 .setNodeId("kv-2")
-                .setClusterId(Standings.encode(CLUSTER))
+                .setClusterId(Uuids.bytes(CLUSTER))
                 .setUnformed(Unformed.newBuilder().addVoters("kv-1@a:1").addVoters("kv-2@b:2"))
                 .build();
         Configuration list = Configuration.ofVoters(List.of(
                 new Configuration.Member(ReplicaKey.ofNode("kv-1"), "a:1"), new Configuration.Member(ReplicaKey.ofNode("kv-2"), "b:2")));
         assertThat(Standings.decode(standing).report())
                 .isEqualTo(new NodeReport.Empty(list, Optional.empty(), ReplicaKey.UNASSIGNED));
-        Standing formatted = standing.toBuilder().setDirectoryId(Standings.encode(new UUID(3, 4))).build();
+        Standing formatted = standing.toBuilder().setDirectoryId(Uuids.bytes(new UUID(3, 4))).build();
         assertThat(Standings.decode(formatted).report()).isEqualTo(new NodeReport.Formatted(CLUSTER, list));
     }
 }

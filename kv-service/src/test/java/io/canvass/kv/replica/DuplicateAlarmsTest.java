@@ -41,8 +41,8 @@ class DuplicateAlarmsTest {
 
         found.put(Statuses.follower().get().self().toString(), "This node was refused");
         found.put(Statuses.replica(3).toString(), "Two processes run as kv-3");
-        assertThat(alarms.current()).containsExactly("DUPLICATE_NODE: This node was refused");
-        assertThat(alarms.remembered()).containsExactly("DUPLICATE_NODE: Two processes run as kv-3");
+        assertThat(AlarmTexts.of(alarms.current())).containsExactly("DUPLICATE_NODE: This node was refused");
+        assertThat(AlarmTexts.of(alarms.remembered())).containsExactly("DUPLICATE_NODE: Two processes run as kv-3");
 
         alarms.forget();
         assertThat(alarms.current()).hasSize(1);

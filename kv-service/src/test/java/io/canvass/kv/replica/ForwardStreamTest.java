@@ -41,7 +41,7 @@ class ForwardStreamTest {
     void aRequestThatTheStreamDoesNotTakeGoesBackToItsSenderAsNeverSent() {
         List<ForwardCall> calls = sendAll();
         delays.pass(Duration.ofNanos(ForwardStream.MAX_WAIT_NANOS));
-        assertThat(calls.getLast().result()).isCompletedWithValueMatching(Forwarded.NotSent.class::isInstance);
+        assertThat(calls.getLast().result()).isCompletedWithValueMatching(PeerReply.NotSent.class::isInstance);
         assertThat(calls.getFirst().result()).as("that one may have left").isNotDone();
     }
 
@@ -50,8 +50,8 @@ class ForwardStreamTest {
         List<ForwardCall> calls = sendAll();
         peers.kill("kv-0");
         await().until(() -> calls.stream().allMatch(call -> call.result().isDone()));
-        assertThat(calls.getFirst().result().resultNow()).isInstanceOf(Forwarded.Lost.class);
-        assertThat(calls.getLast().result().resultNow()).isInstanceOf(Forwarded.NotSent.class);
+        assertThat(calls.getFirst().result().resultNow()).isInstanceOf(PeerReply.Lost.class);
+        assertThat(calls.getLast().result().resultNow()).isInstanceOf(PeerReply.NotSent.class);
     }
 
     @Test

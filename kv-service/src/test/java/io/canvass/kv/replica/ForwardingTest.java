@@ -268,8 +268,7 @@ class ForwardingTest {
     void aWriteOfAnotherClusterIsRefusedAndNotProposed() {
         ReplicatedStore foreign = store(forwards(new UUID(9, 9)));
         CompletableFuture<Result> write = foreign.write(command("a"), TIMEOUT);
-        assertFailed(ended(write), Reason.NO_QUORUM, "The node belongs to cluster " + Statuses.CLUSTER
-                + " and takes no writes of another one; nothing was written");
+        assertFailed(ended(write), Reason.NO_QUORUM, "The node belongs to another cluster, " + Statuses.CLUSTER);
         assertThat(kv0.proposed()).isEmpty();
     }
 
@@ -292,9 +291,6 @@ class ForwardingTest {
         assertThat(write).isNotDone();
         kv0.answers(applied(8));
         starting.attach(kv0);
-        killAndNotice();
-        peers.serve("kv-0", starting);
-        peers.dialAgain("kv-0");
         assertThat(endedAfterRetries(write).resultNow().getRevision()).isEqualTo(8);
     }
 

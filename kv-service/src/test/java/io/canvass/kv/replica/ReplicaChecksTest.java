@@ -102,7 +102,7 @@ class ReplicaChecksTest {
         Asked odd = serve("kv-2").says(APPLIED, hash + 1);
         checks.round();
         TellRequest told = odd.awaitTold();
-        assertThat(told.getClusterId()).isEqualTo(CheckService.bytes(Statuses.CLUSTER));
+        assertThat(told.getClusterId()).isEqualTo(Uuids.bytes(Statuses.CLUSTER));
         assertThat(told.getFrom()).isEqualTo("kv-1");
         assertThat(told.getYours()).isEqualTo(OwnState.message(APPLIED, hash + 1));
         assertThat(told.getMajority()).isEqualTo(OwnState.message(APPLIED, hash));
@@ -140,7 +140,7 @@ class ReplicaChecksTest {
         TellRequest doubt = differs.awaitTold();
         assertThat(doubt.hasMajority()).isFalse();
         assertThat(doubt.getFinding()).contains("after log index 3", "kv-0 ", "kv-1 ", "no majority");
-        assertThat(service.alarms()).singleElement().asString().startsWith("STATES_DIFFER: after log index 3");
+        assertThat(AlarmTexts.of(service.alarms())).singleElement().asString().startsWith("STATES_DIFFER: after log index 3");
         assertThat(own().damage()).isEmpty();
         assertThat(third.asked).as("what one that is not connected is asked").isEmpty();
 
@@ -160,7 +160,7 @@ class ReplicaChecksTest {
         checks.round();
         checks.round();
         assertThat(peer.asked).extracting(LookRequest::getIndex).containsExactly(0L, APPLIED, APPLIED + 1);
-        assertThat(peer.asked).allMatch(request -> request.getClusterId().equals(CheckService.bytes(Statuses.CLUSTER)));
+        assertThat(peer.asked).allMatch(request -> request.getClusterId().equals(Uuids.bytes(Statuses.CLUSTER)));
     }
 
     @Test

@@ -54,7 +54,7 @@ class ReplicatedStoreTest {
         raft.answers(applied(17));
         assertThat(write()).isCompletedWithValueMatching(result -> result.getRevision() == 17);
         assertThat(raft.proposed()).containsExactly(Bytes.wrap(COMMAND.toByteArray()));
-        assertThat(outcomes.count(WriteOutcomes.Outcome.APPLIED)).isEqualTo(1);
+        assertThat(outcomes.countApplied()).isEqualTo(1);
         assertThat(delays.waiting()).as("deadlines that are still scheduled").isZero();
     }
 
@@ -65,7 +65,7 @@ class ReplicatedStoreTest {
         assertFailed(write(), Reason.UNSUPPORTED, "It needs protocol version 2 on all members, and these are not known"
                 + " to speak it: kv-0 (0), kv-2 (1).");
         assertThat(raft.proposed()).isEmpty();
-        assertThat(outcomes.count(WriteOutcomes.Outcome.UNSUPPORTED)).isEqualTo(1);
+        assertThat(outcomes.count(Reason.UNSUPPORTED)).isEqualTo(1);
         assertThat(delays.waiting()).as("deadlines that are still scheduled").isZero();
     }
 
@@ -110,7 +110,7 @@ class ReplicatedStoreTest {
         assertFailed(write, Reason.UNSUPPORTED,
                 "It needs protocol version 2 on all members, and these are not known to speak it: kv-2 (0).");
         assertThat(raft.proposed()).isEmpty();
-        assertThat(outcomes.count(WriteOutcomes.Outcome.UNSUPPORTED)).isEqualTo(1);
+        assertThat(outcomes.count(Reason.UNSUPPORTED)).isEqualTo(1);
     }
 
     @Test
@@ -161,7 +161,7 @@ class ReplicatedStoreTest {
     void anErrorThatSaysNothingOfTheOutcomeIsUnknownToo() {
         raft.fails(new IllegalStateException("a fault of ours"));
         assertThat(write()).isCompletedExceptionally();
-        assertThat(outcomes.count(WriteOutcomes.Outcome.OUTCOME_UNKNOWN)).isEqualTo(1);
+        assertThat(outcomes.count(Reason.OUTCOME_UNKNOWN)).isEqualTo(1);
     }
 
     @Test
@@ -331,7 +331,7 @@ class ReplicatedStoreTest {
         assertFailed(write(), Reason.REMOVED, "This node was removed from its cluster");
         assertThat(store.awaitLinearizable(TIMEOUT)).isCompletedExceptionally();
         assertThatThrownBy(store::requireMember).isInstanceOf(ReplicationException.class);
-        assertThat(outcomes.count(WriteOutcomes.Outcome.REMOVED)).isEqualTo(1);
+        assertThat(outcomes.count(Reason.REMOVED)).isEqualTo(1);
         assertThat(raft.proposed()).isEmpty();
     }
 

@@ -35,7 +35,7 @@ class SpaceGuardTest {
             assertThat(shortage.reason()).isEqualTo(ReplicationException.Reason.READ_ONLY);
         });
         assertThat(guard.refusalOf(DELETE)).isEmpty();
-        assertThat(guard.alarms()).singleElement().asString().startsWith("DISK_LOW: ");
+        assertThat(AlarmTexts.of(guard.alarms())).singleElement().asString().startsWith("DISK_LOW: ");
         assertThat(guard.ownShortage()).as("told to a leader").isEmpty();
 
         guard.votersShort(Optional.empty());

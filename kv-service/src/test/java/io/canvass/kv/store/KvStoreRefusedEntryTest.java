@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.replica.AlarmTexts;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.Operation;
@@ -44,7 +45,7 @@ class KvStoreRefusedEntryTest {
             assertThat(whole.get(Bytes.ofUtf8("half")).value()).isEmpty();
             assertThat(whole.get(Bytes.ofUtf8("behind")).value()).isPresent();
             assertThat(whole.damage()).isEmpty();
-            assertThat(whole.alarms()).singleElement().asString()
+            assertThat(AlarmTexts.of(whole.alarms())).singleElement().asString()
                     .startsWith("ENTRY_REFUSED: 1 log entries").contains("first index " + FAULTY_INDEX);
         }
         assertThat(StoreFiles.rows(folder.resolve("whole"))).isEqualTo(StoreFiles.rows(folder.resolve("single")));

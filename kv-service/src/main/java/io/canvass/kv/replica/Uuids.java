@@ -1,4 +1,4 @@
-package io.canvass.kv.admin;
+package io.canvass.kv.replica;
 
 import java.nio.ByteBuffer;
 import java.util.Optional;

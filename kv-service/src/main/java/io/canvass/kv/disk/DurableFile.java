@@ -1,4 +1,4 @@
-package io.canvass.kv.members;
+package io.canvass.kv.disk;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -10,11 +10,11 @@ import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
 /** Writes small text files atomically. */
-final class DurableFile {
+public final class DurableFile {
     private DurableFile() {}
 
     /** Durably replaces the file. A crash leaves either the old or the new text. */
-    static void write(Path file, String text) throws IOException {
+    public static void write(Path file, String text) throws IOException {
         Path unfinished = file.resolveSibling(file.getFileName() + ".writing");
         try (FileChannel out = FileChannel.open(
                 unfinished, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
