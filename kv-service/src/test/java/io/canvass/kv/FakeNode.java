@@ -1,5 +1,6 @@
 package io.canvass.kv;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,7 +12,9 @@ import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Members;
 import io.canvass.kv.replica.ClusterConfiguration;
 import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.LeaseTimes;
 import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.QueueWatch;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.store.KvReader;
 import io.canvass.raft.core.Bytes;
@@ -79,5 +82,15 @@ class FakeNode {
                 return 900;
             }
         };
+    }
+
+    @Bean
+    LeaseTimes leaseTimes() {
+        return new LeaseTimes(System::nanoTime);
+    }
+
+    @Bean
+    QueueWatch queueWatch() {
+        return new QueueWatch(Duration.ofMinutes(1), 1);
     }
 }

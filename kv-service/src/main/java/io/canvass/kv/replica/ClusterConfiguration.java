@@ -48,20 +48,9 @@ public class ClusterConfiguration {
         return space::alarms;
     }
 
-    /** Must not depend on the replica, which needs this bean in order to open. */
-    @Bean
-    CheckService checkService(KvProperties properties) {
-        return new CheckService(properties.check().interval(), System::nanoTime);
-    }
-
     @Bean
     Alarms duplicateAlarms(PeerAccess peers, RaftAccess raft) {
         return new DuplicateAlarms(peers, raft);
-    }
-
-    @Bean
-    Alarms stateAlarms(CheckService checks) {
-        return checks::alarms;
     }
 
     @Bean(destroyMethod = "close")
@@ -72,33 +61,10 @@ public class ClusterConfiguration {
     /** Must not depend on the replica, which needs this bean in order to open. */
     @Bean
     ForwardService forwardService(
-            KvProperties properties, VersionGate versions, SpaceGuard space, LeaseTimes leases,
+            KvProperties properties, VersionGate versions, SpaceGuard space, KeepAlives leases,
             ObjectProvider<Spans> spans) {
         return new ForwardService(
                 properties.forward().maxInFlight(), versions, space, leases, spans.getIfAvailable(() -> Spans.OFF));
-    }
-
-    /** Must not depend on the replica, which needs this bean in order to open. */
-    @Bean
-    LeaseTimes leaseTimes() {
-        return new LeaseTimes(System::nanoTime);
-    }
-
-    /** Must not depend on the replica, which needs this bean in order to open. */
-    @Bean
-    LeaseService leaseService(LeaseTimes leases) {
-        return new LeaseService(leases);
-    }
-
-    /** Registered as a store observer when the store opens. */
-    @Bean
-    QueueWatch queueWatch(KvProperties properties) {
-        return new QueueWatch(properties.lock().maxWait(), properties.lock().maxWaiting());
-    }
-
-    @Bean
-    LeaseDeadlines leaseDeadlines(LeaseTimes leases, RaftAccess raft, PeerAccess peers) {
-        return new LeaderLeaseDeadlines(leases, raft, peers, raft.status().clusterId());
     }
 
     @Bean(destroyMethod = "close")
@@ -119,10 +85,15 @@ public class ClusterConfiguration {
             NodeGate gate,
             ThreadDelays delays,
             VersionGate versions,
-            LeaseTimes leases,
+            KeepAlives leases,
             ObjectProvider<Spans> spans) {
         return new WriteAttempt.Context(
                 plan.nodeId(), raft, forwards, gate, delays, versions, leases, spans.getIfAvailable(() -> Spans.OFF));
+    }
+
+    @Bean
+    BackgroundWrites backgroundWrites(WriteAttempt.Context context, KvProperties properties) {
+        return command -> new WriteAttempt(context, command, properties.request().timeout().toNanos()).start();
     }
 
     /** @param store absent only in tests that replace the replica */

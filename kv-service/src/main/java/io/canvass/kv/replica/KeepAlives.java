@@ -6,7 +6,7 @@ import java.util.function.Supplier;
 import io.canvass.proto.kv.v1.Command;
 
 /** Records when the leader receives keep-alives, because a TTL starts at that time. Thread-safe. */
-interface KeepAlives {
+public interface KeepAlives {
     /** Records nothing. */
     KeepAlives UNHEARD = new KeepAlives() {
         @Override

@@ -32,7 +32,7 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
     private volatile @Nullable KvStore store;
 
     /** @param nanoTime a monotonic clock like {@link System#nanoTime}, never the wall clock */
-    LeaseTimes(LongSupplier nanoTime) {
+    public LeaseTimes(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 

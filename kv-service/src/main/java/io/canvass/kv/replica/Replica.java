@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
@@ -73,7 +72,6 @@ public final class Replica implements RaftAccess, PeerAccess {
      *
      * @param limits the state store's memory limits
      * @param begin called first, and may wait for other nodes
-     * @param beforeApply receives the store before any entry is applied
      * @throws RuntimeException if the data directory or the port is unusable; the message is for the operator
      */
     public static Replica open(
@@ -84,7 +82,7 @@ public final class Replica implements RaftAccess, PeerAccess {
             PeerSecurity security,
             List<BindableService> services,
             RaftListener listener,
-            Consumer<KvStore> beforeApply) {
+            List<StartupHook> hooks) {
         createDataDirectory(properties);
         UnfinishedRestore.refuse(properties.dataDir());
         boolean hasLog = RocksRaftStore.isFormatted(properties.raftDirectory());
@@ -93,12 +91,12 @@ public final class Replica implements RaftAccess, PeerAccess {
                 .of(Math.toIntExact(properties.peer().maxMessageSize().toBytes()), hasLog);
         Map<String, String> peers = addresses(plan);
         peers.remove(plan.nodeId());
-        new StateHealing(properties, formation, peers, security).runIfAsked();
+        hooks.forEach(hook -> hook.beforeOpen(formation, peers));
         RaftStore raftStore = RocksRaftStore.open(properties.raftDirectory(), formation);
         try {
             KvStore store = KvStore.open(properties.stateDirectory(), limits);
             try {
-                beforeApply.accept(store);
+                hooks.forEach(hook -> hook.beforeApply(store));
                 return open(plan, properties, maxMessageBytes, security, services, listener, raftStore, store);
             } catch (RuntimeException e) {
                 store.close();
@@ -204,7 +202,7 @@ public final class Replica implements RaftAccess, PeerAccess {
     }
 
     /** See {@link RaftNode#copyState}. */
-    LogBase copyState(Path empty) throws IOException, InterruptedException {
+    public LogBase copyState(Path empty) throws IOException, InterruptedException {
         return node.copyState(empty);
     }
 

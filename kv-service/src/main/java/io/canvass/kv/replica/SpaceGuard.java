@@ -29,14 +29,14 @@ public final class SpaceGuard {
      * @param why a phrase for the error message
      * @param ofVoters true if too few voters have space, or false if this node's own disk is low
      */
-    record Shortage(String why, boolean ofVoters) {
+    public record Shortage(String why, boolean ofVoters) {
         ReplicationException.Reason reason() {
             return ofVoters ? ReplicationException.Reason.READ_ONLY : ReplicationException.Reason.QUOTA_EXCEEDED;
         }
     }
 
     /** Why this node, as leader, would reject the write; empty if it would not. */
-    Optional<Shortage> refusalOf(Command command) {
+    public Optional<Shortage> refusalOf(Command command) {
         return grows(command) ? shortage() : Optional.empty();
     }
 
@@ -61,14 +61,14 @@ public final class SpaceGuard {
     }
 
     /** Describes a shortage on this node's own disk, if there is one. */
-    Optional<String> ownShortage() {
+    public Optional<String> ownShortage() {
         return own.shortage();
     }
 
     /**
      * @param shortage the leader's view of the voters' disks; empty if they have space or this node is not the leader
      */
-    void votersShort(Optional<String> shortage) {
+    public void votersShort(Optional<String> shortage) {
         voters = shortage;
     }
 

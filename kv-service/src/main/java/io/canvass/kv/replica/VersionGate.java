@@ -17,7 +17,7 @@ import io.canvass.raft.core.RaftConfig;
  * so they are known even while a member is down. A command always follows the configuration that allowed it in the log,
  * so no replica gets the command alone. Thread-safe.
  */
-final class VersionGate {
+public final class VersionGate {
     /** The version of a member for which the configuration records none. */
     private static final int UNKNOWN = 0;
 
@@ -29,7 +29,7 @@ final class VersionGate {
         this.requiredVersion = requiredVersion;
     }
 
-    static VersionGate ofThisRelease() {
+    public static VersionGate ofThisRelease() {
         return new VersionGate(Commands::requiredVersion);
     }
 
@@ -38,7 +38,7 @@ final class VersionGate {
         reusesLease = leases::mayHappenIn;
     }
 
-    int requiredVersion(Command command) {
+    public int requiredVersion(Command command) {
         return reusesLease.test(command) ? RaftConfig.LEASE_REUSE_VERSION : requiredVersion.applyAsInt(command);
     }
 
@@ -49,10 +49,10 @@ final class VersionGate {
      * @param passing true if versions are merely not recorded yet, as in a cluster's first seconds, so a retry may
      *     succeed
      */
-    record Refusal(String why, boolean passing) {}
+    public record Refusal(String why, boolean passing) {}
 
     /** Why the leader cannot accept a command that needs this version; empty if it can. */
-    static Optional<Refusal> refusal(int required, Configuration configuration) {
+    public static Optional<Refusal> refusal(int required, Configuration configuration) {
         if (required <= Commands.FIRST_VERSION) {
             return Optional.empty();
         }

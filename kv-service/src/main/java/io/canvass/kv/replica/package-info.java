@@ -1,6 +1,6 @@
 /**
- * Connects the state machine to the Raft module. It forwards writes to the leader and runs background tasks such as
- * lease expiry, history compaction and replica checks.
+ * This node's replica. It connects the state machine to the Raft module, runs reads and writes, forwards writes to the
+ * leader, and provides the calls that other packages make to peers.
  */
 @NullMarked
 package io.canvass.kv.replica;

@@ -8,11 +8,11 @@ import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.disk.FullDisk;
 
 /** Disks for tests of what is not about disks. */
-final class Disks {
+public final class Disks {
     private Disks() {}
 
     /** One that no write is refused for. */
-    static SpaceGuard withRoom() {
+    public static SpaceGuard withRoom() {
         FreeSpace space = FreeSpace.watch(List.of(Path.of("")), 0, Duration.ofMinutes(1));
         space.close();
         return new SpaceGuard(space);

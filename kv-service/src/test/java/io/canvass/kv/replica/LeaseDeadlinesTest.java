@@ -7,6 +7,7 @@ import java.util.stream.LongStream;
 
 import io.canvass.kv.replica.LeaseDeadlines.Whom;
 import io.canvass.kv.store.LeaseChange;
+import io.canvass.proto.kv.v1.LeasesGrpc;
 import io.grpc.BindableService;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -75,7 +76,7 @@ class LeaseDeadlinesTest {
     /** One of the release before has no such service. */
     @Test
     void aLeaderThatDoesNotKnowTheQuestionKnowsOfNone() {
-        peers.serve("kv-0", new ForwardService(1, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.UNHEARD));
+        peers.serve("kv-0", new LeasesGrpc.LeasesImplBase() {});
         assertThat(deadlines.remainingMillis(List.of(5L), Whom.LEADER)).isEmpty();
     }
 

@@ -1,0 +1,71 @@
+package io.canvass.kv.replica;
+
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.KvStore;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Creates the beans that time and expire leases, and that wake lock waiters. */
+@Configuration(proxyBeanMethods = false)
+class LeaseConfiguration {
+    /** Must not depend on the replica, which needs this bean in order to open. */
+    @Bean
+    LeaseTimes leaseTimes() {
+        return new LeaseTimes(System::nanoTime);
+    }
+
+    /** Must not depend on the replica, which needs this bean in order to open. */
+    @Bean
+    LeaseService leaseService(LeaseTimes leases) {
+        return new LeaseService(leases);
+    }
+
+    /** Registered as a store observer when the store opens. */
+    @Bean
+    QueueWatch queueWatch(KvProperties properties) {
+        return new QueueWatch(properties.lock().maxWait(), properties.lock().maxWaiting());
+    }
+
+    @Bean
+    LeaseDeadlines leaseDeadlines(LeaseTimes leases, RaftAccess raft, PeerAccess peers, LeaseService service) {
+        service.attach(raft.status().clusterId());
+        return new LeaderLeaseDeadlines(leases, raft, peers, raft.status().clusterId());
+    }
+
+    @Bean(destroyMethod = "close")
+    LeaseKeeper leaseKeeper(
+            Replica replica,
+            KvStore store,
+            VersionGate versions,
+            LeaseTimes leases,
+            KvProperties properties,
+            ObjectProvider<ExpiryListener> listeners) {
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
+                1, task -> Thread.ofPlatform().name("kv-leases").daemon(true).unstarted(task));
+        LeaseKeeper keeper = new LeaseKeeper(
+                replica,
+                versions,
+                leases,
+                () -> store.state().appliedEpoch(),
+                new LeaseKeeper.Rhythm(
+                        properties.lease().tick(), properties.raft().electionTimeout()),
+                listeners.getIfAvailable(() -> ExpiryListener.NONE),
+                executor);
+        keeper.start(executor);
+        return keeper;
+    }
+
+    @Bean
+    StartupHook leaseObservers(LeaseTimes leases, QueueWatch queues) {
+        return new StartupHook() {
+            @Override
+            public void beforeApply(KvStore store) {
+                leases.attach(store);
+                store.observe(queues);
+            }
+        };
+    }
+}

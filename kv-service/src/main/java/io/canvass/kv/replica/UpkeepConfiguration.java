@@ -1,0 +1,84 @@
+package io.canvass.kv.replica;
+
+import java.util.Map;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.CompactionPolicy;
+import io.canvass.kv.store.KvStore;
+import io.canvass.raft.storage.Formation;
+import io.canvass.raft.transport.PeerSecurity;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/** Creates the background tasks that check and compact the state, and the startup step that heals it. */
+@Configuration(proxyBeanMethods = false)
+class UpkeepConfiguration {
+    /** History may exceed its revision limit by 1/STEPS before it is compacted. */
+    private static final long STEPS = 100;
+
+    /** Must not depend on the replica, which needs this bean in order to open. */
+    @Bean
+    CheckService checkService(KvProperties properties) {
+        return new CheckService(properties.check().interval(), System::nanoTime);
+    }
+
+    @Bean
+    Alarms stateAlarms(CheckService checks) {
+        return checks::alarms;
+    }
+
+    @Bean(destroyMethod = "close")
+    ReplicaChecks replicaChecks(
+            Replica replica, KvStore store, CheckService service, SpaceGuard space, KvProperties properties) {
+        OwnState own = new OwnState(store, space);
+        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
+                1, task -> Thread.ofPlatform().name("kv-replica-checks").daemon(true).unstarted(task));
+        ReplicaChecks checks = new ReplicaChecks(
+                replica, replica, own, service, space, properties.check().interval(), executor);
+        service.attach(
+                replica.status().clusterId(),
+                own,
+                executor,
+                replica::copyState,
+                properties.snapshotDirectory().resolve("for-healing"));
+        checks.start();
+        return checks;
+    }
+
+    @Bean(destroyMethod = "close")
+    HistoryCompactor historyCompactor(KvStore store, RaftAccess raft, BackgroundWrites writes, KvProperties properties) {
+        KvProperties.History bounds = properties.history();
+        HistoryCompactor compactor = new HistoryCompactor(
+                store,
+                new CompactionPolicy(
+                        bounds.maxAge().toMillis(), bounds.maxRevisions(), bounds.maxRevisions() / STEPS),
+                System::nanoTime,
+                () -> raft.leadership().here(),
+                writes::write,
+                new ScheduledThreadPoolExecutor(
+                        1, task -> Thread.ofPlatform().name("kv-history").daemon(true).unstarted(task)));
+        compactor.start(bounds.interval());
+        return compactor;
+    }
+
+    @Bean(destroyMethod = "close")
+    Scrubber scrubber(KvStore store, KvProperties properties) {
+        Scrubber scrubber = new Scrubber(
+                store,
+                properties.check().scrubInterval(),
+                properties.check().scrubBytesPerSecond().toBytes());
+        scrubber.start();
+        return scrubber;
+    }
+
+    @Bean
+    StartupHook stateHealing(KvProperties properties, PeerSecurity security) {
+        return new StartupHook() {
+            @Override
+            public void beforeOpen(Formation formation, Map<String, String> peers) {
+                new StateHealing(properties, formation, peers, security).runIfAsked();
+            }
+        };
+    }
+}
