@@ -2,7 +2,7 @@ package io.canvass.kv.health;
 
 import java.util.concurrent.TimeUnit;
 
-import io.canvass.kv.replica.ExpiryListener;
+import io.canvass.kv.lease.ExpiryListener;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;

@@ -24,8 +24,6 @@ import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.replica.LeaseDeadlines;
-import io.canvass.kv.replica.QueueWatch;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.Right;

@@ -11,8 +11,6 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Durations;
-import io.canvass.kv.replica.LeaseDeadlines;
-import io.canvass.kv.replica.QueueWatch;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.Need;

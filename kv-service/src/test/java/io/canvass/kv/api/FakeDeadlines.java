@@ -5,7 +5,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
-import io.canvass.kv.replica.LeaseDeadlines;
+import io.canvass.kv.lease.LeaseDeadlines;
 
 /** A leader's clock that says what it was told; this node does not lead. */
 public final class FakeDeadlines implements LeaseDeadlines {

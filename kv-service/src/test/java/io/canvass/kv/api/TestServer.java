@@ -10,7 +10,7 @@ import io.canvass.kv.backup.Backups;
 import io.canvass.kv.http.request.ApiLimits;
 import io.canvass.kv.http.request.WriteLimits;
 import io.canvass.kv.keys.StreamLimits;
-import io.canvass.kv.replica.QueueWatch;
+import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.replica.ResultMemory;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;

@@ -11,8 +11,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.canvass.kv.replica.NodeOnDisk;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.upkeep.NodeOnDisk;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.LogPosition;

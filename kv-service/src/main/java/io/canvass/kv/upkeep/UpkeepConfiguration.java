@@ -1,9 +1,15 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.upkeep;
 
 import java.util.Map;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.replica.BackgroundWrites;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.Replica;
+import io.canvass.kv.replica.SpaceGuard;
+import io.canvass.kv.replica.StartupHook;
 import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
 import io.canvass.raft.storage.Formation;

@@ -1,11 +1,14 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.lease;
 
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.LongStream;
 
-import io.canvass.kv.replica.LeaseDeadlines.Whom;
+import io.canvass.kv.lease.LeaseDeadlines.Whom;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.LoopbackPeers;
+import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.store.LeaseChange;
 import io.canvass.proto.kv.v1.LeasesGrpc;
 import io.grpc.BindableService;

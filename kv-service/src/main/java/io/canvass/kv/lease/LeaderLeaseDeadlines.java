@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.lease;
 
 import java.time.Duration;
 import java.util.Collection;
@@ -8,6 +8,10 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.PeerReply;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.LeasesGrpc;
 import io.canvass.proto.kv.v1.RemainingRequest;
 import io.canvass.proto.kv.v1.RemainingResponse;

@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.lease;
 
 /** Notified when the leader expires leases. Must not block or throw. */
 @FunctionalInterface

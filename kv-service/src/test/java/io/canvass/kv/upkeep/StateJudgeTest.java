@@ -1,9 +1,9 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.upkeep;
 
 import java.util.Map;
 import java.util.Set;
 
-import io.canvass.kv.replica.StateJudge.Verdict;
+import io.canvass.kv.upkeep.StateJudge.Verdict;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,8 +1,13 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.lease;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.Replica;
+import io.canvass.kv.replica.StartupHook;
+import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvStore;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;

@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.upkeep;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -9,6 +9,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
+import io.canvass.kv.replica.Alarms;
+import io.canvass.kv.replica.ServiceGate;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.CheckGrpc;
 import io.canvass.proto.kv.v1.FetchPart;

@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.upkeep;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.CheckGrpc;
 import io.canvass.proto.kv.v1.FetchBase;
 import io.canvass.proto.kv.v1.FetchPart;

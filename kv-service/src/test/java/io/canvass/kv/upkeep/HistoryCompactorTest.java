@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.upkeep;
 
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -8,6 +8,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Command;

@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.upkeep;
 
 /** A test hook that is called at each step of healing, to check what a crash there would leave behind. */
 @FunctionalInterface

@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.lease;
 
 import java.util.List;
 import java.util.OptionalLong;
@@ -6,6 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
+import io.canvass.kv.replica.KeepAlives;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseChange;

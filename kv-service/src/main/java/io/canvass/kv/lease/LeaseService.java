@@ -1,9 +1,10 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.lease;
 
 import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.replica.ServiceGate;
 import io.canvass.proto.kv.v1.LeaseRemaining;
 import io.canvass.proto.kv.v1.LeasesGrpc;
 import io.canvass.proto.kv.v1.RemainingRequest;

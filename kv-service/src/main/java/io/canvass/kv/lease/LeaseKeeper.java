@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.lease;
 
 import java.time.Duration;
 import java.util.Optional;
@@ -10,6 +10,8 @@ import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.LeaseClock;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseExpire;

@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.upkeep;
 
 import java.time.Duration;
 import java.util.ArrayList;
@@ -14,6 +14,12 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.replica.PeerAccess;
+import io.canvass.kv.replica.PeerCall;
+import io.canvass.kv.replica.PeerReply;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.SpaceGuard;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.CheckGrpc;
 import io.canvass.proto.kv.v1.LookRequest;
 import io.canvass.proto.kv.v1.LookResponse;

@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.lease;
 
 import java.time.Duration;
 import java.util.List;

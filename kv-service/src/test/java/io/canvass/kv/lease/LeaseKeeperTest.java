@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.lease;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +11,9 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseExpire;

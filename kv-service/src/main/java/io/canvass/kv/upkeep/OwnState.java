@@ -1,10 +1,11 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.upkeep;
 
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
+import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.StateSample;
 import io.canvass.proto.kv.v1.LookResponse;

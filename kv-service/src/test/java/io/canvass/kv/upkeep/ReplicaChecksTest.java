@@ -1,4 +1,4 @@
-package io.canvass.kv.replica;
+package io.canvass.kv.upkeep;
 
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +12,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.kv.backup.Copies;
+import io.canvass.kv.replica.AlarmTexts;
+import io.canvass.kv.replica.Disks;
+import io.canvass.kv.replica.FakeRaft;
+import io.canvass.kv.replica.LoopbackPeers;
+import io.canvass.kv.replica.SpaceGuard;
+import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.CheckGrpc;
 import io.canvass.proto.kv.v1.Command;
