@@ -46,7 +46,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             return;
         }
         if (!inFlight.tryAcquire()) {
-            answer(responses, refused(Refusal.OVERLOADED, MAX_IN_FLIGHT + " requests of operators are under way"));
+            answer(responses, refused(Refusal.OVERLOADED, MAX_IN_FLIGHT + " admin requests are in progress"));
         } else {
             Thread.ofVirtual().name("kv-admin").start(() -> {
                 try (RequestScope _ = RequestScope.openIfSound(request.getRequestId())) {
@@ -64,9 +64,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             return leader.answer(request, timeout.compareTo(MAX_TIMEOUT) < 0 ? timeout : MAX_TIMEOUT);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            return refused(Refusal.OUTCOME_UNKNOWN, "The leader stopped while it waited");
+            return refused(Refusal.OUTCOME_UNKNOWN, "The leader stopped before the request finished");
         } catch (RuntimeException e) {
-            LOG.error("A request of an operator failed", e);
+            LOG.error("An admin request failed", e);
             return refused(Refusal.OUTCOME_UNKNOWN, "The leader failed; its log says why");
         }
     }
@@ -80,7 +80,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             responses.onNext(reply);
             responses.onCompleted();
         } catch (RuntimeException e) {
-            LOG.debug("Whoever asked has gone", e);
+            LOG.debug("Could not send an admin response; the caller has disconnected", e);
         }
     }
 }

@@ -36,7 +36,7 @@ public final class AlarmService extends AlarmsGrpc.AlarmsImplBase {
     static AlarmsResponse answer(NodeAlarms alarms, boolean disarm) {
         List<Alarm> disarmed = disarm ? alarms.disarm() : List.of();
         if (!disarmed.isEmpty()) {
-            LOG.info("An operator has seen, and this node forgets: {}",
+            LOG.info("An operator cleared these alarms: {}",
                     disarmed.stream().map(alarm -> alarm.getCode() + " (" + alarm.getDetail() + ")").toList());
         }
         return AlarmsResponse.newBuilder()

@@ -35,7 +35,7 @@ final class Changes {
     /** @throws RefusedException if there is no such member */
     Member member(String id) {
         return find(id).orElseThrow(
-                () -> new RefusedException(Refusal.NOT_A_MEMBER, id + " is no member of the cluster"));
+                () -> new RefusedException(Refusal.NOT_A_MEMBER, id + " is not a member of the cluster"));
     }
 
     boolean isVoter(String id) {
@@ -84,7 +84,7 @@ final class Changes {
         if (directory.equals(ReplicaKey.UNASSIGNED)
                 || (replace.getDirectoryId().isEmpty() && directory.equals(lost.key().directoryId()))) {
             throw new RefusedException(
-                    Refusal.DIRECTORY_UNKNOWN, replace.getId() + " has not connected with another directory than "
+                    Refusal.DIRECTORY_UNKNOWN, replace.getId() + " has not connected with any directory other than "
                             + lost.key().directoryId());
         }
         boolean self = lost.key().matches(status.self());
@@ -159,7 +159,7 @@ final class Changes {
             case MEMBER_PROMOTION_MANUAL -> Optional.of(Promotion.MANUAL);
             case MEMBER_PROMOTION_UNSPECIFIED -> Optional.empty();
             case UNRECOGNIZED -> throw new RefusedException(
-                    Refusal.NOT_SUPPORTED, "The leader's version does not know this way of promotion");
+                    Refusal.NOT_SUPPORTED, "The leader's version does not support this promotion mode");
         };
     }
 
@@ -175,25 +175,25 @@ final class Changes {
     String explain(MemberChange.Refusal refusal, MemberChange change, Currency currency) {
         String id = nodeOf(change);
         return switch (refusal) {
-            case CHANGE_PENDING -> "The change before is not committed yet: at index " + status.configurationIndex()
-                    + " the members are to be " + describe(status.configuration());
+            case CHANGE_PENDING -> "The previous change is not committed yet: index " + status.configurationIndex()
+                    + " sets the members to " + describe(status.configuration());
             case NO_COMMIT_IN_EPOCH ->
-                status.self().nodeId() + " has just come to lead and has committed nothing of epoch " + status.epoch() + " yet";
+                status.self().nodeId() + " was just elected and has not committed an entry in epoch " + status.epoch() + " yet";
             case TRANSFERRING -> status.self().nodeId() + " is handing leadership over";
             case WOULD_LOSE_QUORUM -> currency.missing(status, votersAfter(change));
             case ALREADY_A_MEMBER -> id + " is " + (isVoter(id) ? "a voter" : "an observer") + " of the cluster already";
-            case NOT_A_MEMBER -> id + " is no member of the cluster";
+            case NOT_A_MEMBER -> id + " is not a member of the cluster";
             case NOTHING_TO_DO -> switch (change) {
                 case MemberChange.Promote _ -> id + " is a voter already";
                 case MemberChange.Demote _ -> id + " is an observer already";
                 case MemberChange.Replace _ -> id + " has this directory already";
-                case MemberChange.Update _, MemberChange.Add _, MemberChange.Remove _ -> id + " is so already";
+                case MemberChange.Update _, MemberChange.Add _, MemberChange.Remove _ -> id + " already has these settings";
             };
             case TOO_FAR_BEHIND -> currency.faultOf(status, id)
                     .orElse(id + " was not within " + currency.maxLag() + " entries of the log's end");
             case TOO_MANY_MEMBERS -> "The cluster has " + Configuration.MAX_MEMBERS + " members";
-            case OLD_VERSION -> "A member speaks an older version of the peer protocol, or has not been heard from, and might not"
-                    + " read it";
+            case OLD_VERSION -> "A member uses an older version of the peer protocol, or has not been heard from, so it may not"
+                    + " support this change";
         };
     }
 

@@ -7,7 +7,7 @@ import io.canvass.proto.kv.v1.Alarm;
 /** Collects the alarms of all members. Thread-safe. */
 public interface ClusterAlarms {
     /** The {@code silent} reason for a member whose release cannot report alarms. That member may well be healthy. */
-    String OLDER_RELEASE = "its version tells no alarms over the peer port";
+    String OLDER_RELEASE = "its version does not report alarms to peers";
 
     /**
      * Queries all members in parallel, including this node, and waits at most two seconds.

@@ -66,7 +66,7 @@ record Currency(Duration electionTimeout, long maxLag) {
             }
             long lag = Descriptions.lag(status, peer);
             return lag > maxLag
-                    ? Optional.of(id + " is " + lag + " entries behind, and " + maxLag + " may be")
+                    ? Optional.of(id + " is " + lag + " entries behind, and the limit is " + maxLag)
                     : Optional.empty();
         });
     }
@@ -97,12 +97,12 @@ record Currency(Duration electionTimeout, long maxLag) {
     /** Explains which of these voters are unreachable, for refusing a change that would lose the quorum. */
     String missing(RaftStatus status, List<String> voters) {
         if (voters.isEmpty()) {
-            return "It is the last voter; a cluster without one cannot be";
+            return "It is the last voter, and a cluster needs at least one";
         }
         List<String> silent = silent(status, voters);
         int needed = voters.size() / 2 + 1;
         String who = voters.size() == 1 ? "the voter would be " : "the voters would be ";
-        return "After it " + who + String.join(", ", voters) + ", of which " + needed + " must answer"
+        return "After the change " + who + String.join(", ", voters) + ", of which " + needed + " must answer"
                 + (silent.isEmpty() ? "" : "; but " + String.join("; ", silent));
     }
 

@@ -47,7 +47,7 @@ final class LeaderAdmin {
         Deadline deadline = new Deadline(System.nanoTime() + timeout.toNanos());
         try {
             if (!raft.leadership().here()) {
-                throw new RefusedException(Refusal.NOT_LEADER, raft.status().self().nodeId() + " does not lead");
+                throw new RefusedException(Refusal.NOT_LEADER, raft.status().self().nodeId() + " is not the leader");
             }
             return done(request, deadline);
         } catch (RefusedException e) {
@@ -77,7 +77,7 @@ final class LeaderAdmin {
             case TRANSFER -> transfer(changes, request.getTransfer(), request, deadline);
             case SAFE_TO_STOP -> safeToStop(changes.member(request.getSafeToStop().getId()).key().nodeId());
             case KIND_NOT_SET ->
-                throw new RefusedException(Refusal.NOT_SUPPORTED, "The leader's version does not know this kind of request");
+                throw new RefusedException(Refusal.NOT_SUPPORTED, "The leader's version does not support this request");
         };
     }
 
@@ -114,7 +114,7 @@ final class LeaderAdmin {
             await(raft.transfer(successor, deadline.atMost(currency.electionTimeout())), deadline, Refusal.NOT_READY);
             return true;
         } catch (RefusedException e) {
-            LOG.info("{} does not take leadership over ({}); this node leaves as the leader", successor.nodeId(), e.detail());
+            LOG.info("Could not transfer leadership to {} ({}); making the change while still the leader", successor.nodeId(), e.detail());
             return false;
         }
     }
@@ -184,7 +184,7 @@ final class LeaderAdmin {
             throw new RefusedException(Refusal.NOT_A_VOTER, id + " is an observer");
         }
         if (target.matches(status.self())) {
-            throw new RefusedException(Refusal.NOTHING_TO_DO, id + " leads already");
+            throw new RefusedException(Refusal.NOTHING_TO_DO, id + " is already the leader");
         }
         Optional<String> fault = currency.faultOf(status, id);
         if (fault.isPresent()) {
@@ -236,14 +236,14 @@ final class LeaderAdmin {
         try {
             return future.get(deadline.leftNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
-            throw new RefusedException(late, "The leader had no answer in time");
+            throw new RefusedException(late, "The request timed out on the leader");
         } catch (ExecutionException e) {
             switch (e.getCause()) {
                 case RaftException.ChangeRefused refused -> throw refused;
                 case RaftException failure ->
                     throw new RefusedException(Refusals.of(failure), String.valueOf(failure.getMessage()));
                 case null, default -> throw new RefusedException(
-                        Refusal.OUTCOME_UNKNOWN, "It ended in an error that says nothing of its outcome: " + e.getCause());
+                        Refusal.OUTCOME_UNKNOWN, "The request failed unexpectedly: " + e.getCause());
             }
         }
     }

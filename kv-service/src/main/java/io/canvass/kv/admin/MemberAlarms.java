@@ -43,7 +43,7 @@ final class MemberAlarms implements ClusterAlarms {
     public List<Member> ask(boolean disarm) throws InterruptedException {
         if (!inFlight.tryAcquire()) {
             throw new ReplicationException(
-                    Reason.OVERLOADED, MAX_IN_FLIGHT + " requests for alarms are under way on this node");
+                    Reason.OVERLOADED, MAX_IN_FLIGHT + " alarm requests are in progress on this node");
         }
         try {
             return answers(disarm);

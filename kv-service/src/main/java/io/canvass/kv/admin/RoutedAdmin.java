@@ -58,7 +58,7 @@ final class RoutedAdmin implements ClusterAdmin {
         requireOpen();
         if (!inFlight.tryAcquire()) {
             throw new ReplicationException(
-                    Reason.OVERLOADED, MAX_IN_FLIGHT + " requests of operators are under way on this node");
+                    Reason.OVERLOADED, MAX_IN_FLIGHT + " admin requests are in progress on this node");
         }
         try {
             return untilAnswered(request, timeout.toNanos());
@@ -112,7 +112,7 @@ final class RoutedAdmin implements ClusterAdmin {
         if (last.isPresent() && last.get().getRefusal() == Refusal.NOT_READY) {
             return last.get();
         }
-        throw new ReplicationException(Reason.NO_QUORUM, "No leader took the request in time: " + why);
+        throw new ReplicationException(Reason.NO_QUORUM, "No leader accepted the request in time: " + why);
     }
 
     private PeerReply<AdminReply> tried(AdminRequest request, long leftNanos) throws InterruptedException {

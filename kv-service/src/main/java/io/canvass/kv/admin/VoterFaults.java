@@ -36,7 +36,7 @@ final class VoterFaults {
         if (!member.silent().isEmpty()) {
             return member.silent().equals(ClusterAlarms.OLDER_RELEASE)
                     ? Optional.empty()
-                    : Optional.of(id + " does not say how it is: " + member.silent());
+                    : Optional.of(id + " did not report its health: " + member.silent());
         }
         Optional<Alarm> alarm = member.alarms().stream()
                 .filter(raised -> DISQUALIFYING.contains(raised.getCode()))

@@ -45,8 +45,7 @@ public final class Backups {
     public record Limits(long bytesPerSecond, Duration maxDuration, long maxCheckedBytes) {
         public Limits {
             if (bytesPerSecond < 0 || maxDuration.isNegative() || maxDuration.isZero() || maxCheckedBytes < 1) {
-                throw new IllegalArgumentException("Limits of backups are above zero; only the rate may be 0, for"
-                        + " none");
+                throw new IllegalArgumentException("Backup limits must be positive. Only the rate may be 0, for unlimited");
             }
         }
     }
@@ -78,7 +77,7 @@ public final class Backups {
      */
     public Backup begin() throws BackupRunningException, IOException, InterruptedException {
         if (!making.tryAcquire()) {
-            throw new BackupRunningException("This node makes another snapshot already.");
+            throw new BackupRunningException("This node is already creating a snapshot.");
         }
         Turn turn = new Turn();
         try {
@@ -91,7 +90,7 @@ public final class Backups {
             }
         } catch (CancellationException e) {
             making.release();
-            throw new BrokenOffException("The node stops; no snapshot is made any more");
+            throw new BrokenOffException("Cannot create a snapshot, because the node is stopping");
         } catch (IOException | InterruptedException | RuntimeException | Error e) {
             making.release();
             throw e;
@@ -113,8 +112,8 @@ public final class Backups {
                 state.keyCount(),
                 files);
         if (!header.describes(state)) {
-            throw new IOException("The copy of the state holds the log up to " + state.appliedIndex() + "@"
-                    + state.appliedEpoch() + ", and not up to " + copy.base().position() + " as it should");
+            throw new IOException("The copy of the state ends at " + state.appliedIndex() + "@" + state.appliedEpoch()
+                    + " instead of " + copy.base().position());
         }
         MessageDigest digest = SnapshotFormat.sha256();
         SnapshotWriter writer = new SnapshotWriter(header, copy.directory(), turn::await);
@@ -186,12 +185,12 @@ public final class Backups {
             long now = System.nanoTime();
             long wait = rate.waitNanos(now, bytes);
             if (now + wait - startNanos > limits.maxDuration().toNanos()) {
-                throw new BrokenOffException("The snapshot takes longer than " + limits.maxDuration().toSeconds()
-                        + " s and is broken off");
+                throw new BrokenOffException("The snapshot took longer than " + limits.maxDuration().toSeconds()
+                        + " s and was aborted");
             }
             TimeUnit.NANOSECONDS.sleep(wait);
             if (closed) {
-                throw new BrokenOffException("The node stops; the snapshot is broken off");
+                throw new BrokenOffException("The snapshot was aborted, because the node is stopping");
             }
         }
     }
@@ -207,7 +206,7 @@ public final class Backups {
     public SnapshotCheck.Verified verify(InputStream snapshot)
             throws BackupRunningException, InvalidSnapshotException, SnapshotTooLargeException, IOException {
         if (!checking.tryAcquire()) {
-            throw new BackupRunningException("This node checks another snapshot already.");
+            throw new BackupRunningException("This node is already verifying a snapshot.");
         }
         try {
             return check.run(snapshot, limits.maxCheckedBytes());

@@ -104,8 +104,8 @@ public final class Restore {
         if (Files.notExists(dataDir, LinkOption.NOFOLLOW_LINKS)) {
             Path parent = dataDir.getParent();
             if (parent == null || !Files.isDirectory(parent)) {
-                throw new IOException("The directory " + dataDir + " cannot be made, as " + parent
-                        + " is no directory. Nothing was written. Check that the volume is mounted.");
+                throw new IOException("The directory " + dataDir + " cannot be created, because " + parent
+                        + " is not a directory. Nothing was written. Check that the volume is mounted.");
             }
             return;
         }
@@ -117,8 +117,7 @@ public final class Restore {
                     .toList();
             if (!found.isEmpty()) {
                 throw new IOException("The directory " + dataDir + " is not empty (" + String.join(", ", found)
-                        + "). Nothing was written. Restore into an empty directory; move this one away if it is of"
-                        + " no use.");
+                        + "). Nothing was written. Restore into an empty directory, or move this one away.");
             }
         }
     }
@@ -129,7 +128,7 @@ public final class Restore {
         try {
             verified = new SnapshotCheck(copy).extract(in, Long.MAX_VALUE);
         } catch (SnapshotTooLargeException e) {
-            throw new AssertionError("No size is too large here", e);
+            throw new AssertionError("A restore has no size limit", e);
         }
         SnapshotHeader header = verified.header();
         Revisions.requireRoom(header.revision(), raise);

@@ -76,10 +76,9 @@ public final class SnapshotCheck {
             throw new InvalidSnapshotException("the state in it cannot be used: " + e.getMessage(), e);
         }
         if (!header.describes(state)) {
-            throw new InvalidSnapshotException("the state in it is of log index " + state.appliedIndex() + " and"
-                    + " revision "
-                    + state.revision() + ", but its header says index " + header.base().position().index()
-                    + " and revision " + header.revision());
+            throw new InvalidSnapshotException("its state has log index " + state.appliedIndex() + " and revision "
+                    + state.revision() + ", but its header says index " + header.base().position().index() + " and revision "
+                    + header.revision());
         }
     }
 }

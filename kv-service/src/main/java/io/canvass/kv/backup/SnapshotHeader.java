@@ -55,7 +55,7 @@ public record SnapshotHeader(
         files = List.copyOf(files);
         SnapshotPaths.require(files.stream().map(File::path).toList());
         if (revision < 0 || compactRevision < 0 || compactRevision > revision || keyCount < 0) {
-            throw new IllegalArgumentException("No store has revision " + revision + ", compact revision "
+            throw new IllegalArgumentException("Inconsistent counters: revision " + revision + ", compact revision "
                     + compactRevision + " and " + keyCount + " keys");
         }
         long total = 0;
@@ -139,7 +139,7 @@ public record SnapshotHeader(
         } catch (BufferUnderflowException e) {
             throw new InvalidSnapshotException("its header is cut short", e);
         } catch (IllegalArgumentException | ArithmeticException e) {
-            throw new InvalidSnapshotException("its header says what no snapshot can be: " + e.getMessage(), e);
+            throw new InvalidSnapshotException("its header is invalid: " + e.getMessage(), e);
         }
     }
 

@@ -66,7 +66,7 @@ final class SnapshotReader {
         }
         contentDigest = Bytes.wrap(found);
         if (source.read() >= 0) {
-            throw new InvalidSnapshotException("something follows its end, after " + position + " bytes");
+            throw new InvalidSnapshotException("it has extra data after " + position + " bytes");
         }
         for (Path made : directories) {
             sync(made);
@@ -80,7 +80,7 @@ final class SnapshotReader {
         byte[] magic = source.readNBytes(SnapshotFormat.magic().length);
         took(magic, magic.length);
         if (!Arrays.equals(magic, SnapshotFormat.magic())) {
-            throw new InvalidSnapshotException("it does not begin as a snapshot of Canvass does");
+            throw new InvalidSnapshotException("it is not a Canvass snapshot");
         }
         ByteBuffer fixed = ByteBuffer.wrap(read(2 * Integer.BYTES, "its version"));
         int version = fixed.getInt();

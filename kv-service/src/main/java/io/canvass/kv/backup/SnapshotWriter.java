@@ -74,8 +74,7 @@ final class SnapshotWriter {
                 pace.await(wanted);
                 int read = in.readNBytes(chunk, 0, wanted);
                 if (read < wanted) {
-                    throw new EOFException("The file " + file.path() + " of the copy ends before its " + file.size()
-                            + " bytes");
+                    throw new EOFException("The file " + file.path() + " of the copy is shorter than " + file.size() + " bytes");
                 }
                 digest.update(chunk, 0, read);
                 out.write(chunk, 0, read);

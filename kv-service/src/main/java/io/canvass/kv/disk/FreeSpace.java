@@ -15,16 +15,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Watches how much room the disks of this node have, on a thread of its own: a disk that hangs holds up that thread and nobody
- * else. Below the reserve the disk is low, until there is a quarter more than the reserve again, so that the answer does not
- * flap. All else answers from memory. Thread-safe.
+ * Monitors free disk space on a dedicated thread, so that a hung disk blocks no caller. A disk is low when its free
+ * space falls below the reserve. To avoid flapping, it recovers only at 125% of the reserve. Thread-safe.
  */
 public final class FreeSpace implements AutoCloseable {
-    /** A disk keeps free so much of itself at most, whatever the setting: a small one would be low from the start. */
+    /** The reserve is at most the disk size divided by this. Otherwise a small disk would always be low. */
     static final int MAX_SHARE = 10;
-    /** The reserve, and one part in so many of it, has to be free before writes are taken again. */
+    /** A low disk recovers when its free space exceeds the reserve by 1/HYSTERESIS. */
     static final int HYSTERESIS = 4;
-    /** A measurement that is so many intervals late is an alarm: the disk does not even say how full it is. */
+    /** An alarm is raised if no measurement finishes within this many intervals. */
     private static final int LATE_INTERVALS = 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(FreeSpace.class);
@@ -45,16 +44,13 @@ public final class FreeSpace implements AutoCloseable {
         Room measure(Path directory) throws IOException;
     }
 
-    /**
-     * @param usableBytes that this process may still write
-     * @param totalBytes of the whole disk
-     */
+    /** @param usableBytes the space available to this process */
     record Room(long usableBytes, long totalBytes) {}
 
     /**
-     * One of the directories, when it was last measured.
+     * The last measurement of one directory.
      *
-     * @param reserveBytes below this it is low
+     * @param reserveBytes the free space below which the disk is low
      */
     public record Disk(Path directory, long freeBytes, long totalBytes, long reserveBytes, boolean low) {}
 
@@ -71,10 +67,10 @@ public final class FreeSpace implements AutoCloseable {
     }
 
     /**
-     * Measures once, and then each interval until it is closed.
+     * Measures immediately, and then periodically until closed.
      *
-     * @param directories need not exist yet: then what is above them is measured
-     * @param reserveBytes is to stay free on each of their disks, but never more than a tenth of it
+     * @param directories for one that does not exist yet, its nearest existing parent is measured
+     * @param reserveBytes the space to keep free on each disk, limited to a tenth of the disk
      */
     public static FreeSpace watch(List<Path> directories, long reserveBytes, Duration interval) {
         FreeSpace space = new FreeSpace(directories, reserveBytes, interval, FreeSpace::measureDisk, System::nanoTime);
@@ -83,34 +79,35 @@ public final class FreeSpace implements AutoCloseable {
         return space;
     }
 
-    /** Each directory as it was last measured; empty if none ever could be. */
+    /** The latest measurements; empty if none has succeeded. */
     public List<Disk> disks() {
         return reading.disks();
     }
 
-    /** Why writes that grow are to be refused if this node leads, a clause; empty while there is room. */
+    /** A phrase that describes a low disk; empty if there is none. */
     public Optional<String> shortage() {
         return reading.disks().stream().filter(Disk::low).findFirst().map(FreeSpace::describe);
     }
 
-    /** What an operator should look at. */
     public List<Alarm> alarms() {
         Reading last = reading;
         List<Alarm> alarms = new ArrayList<>();
         last.disks().stream()
                 .filter(Disk::low)
-                .forEach(disk -> alarms.add(alarm("DISK_LOW", describe(disk) + "; while this node leads, writes that grow are refused")));
+                .forEach(disk -> alarms.add(alarm("DISK_LOW", describe(disk) + "; while this node is the leader, writes that need"
+                        + " space are rejected")));
         last.failure().ifPresent(why -> alarms.add(alarm("DISK_UNKNOWN", "free space could not be measured: " + why)));
         long age = clock.getAsLong() - last.atNanos();
         if (age > LATE_INTERVALS * interval.toNanos()) {
-            alarms.add(alarm("DISK_UNKNOWN", "the disk has not said for " + age / 1_000_000_000 + " s how much room it has"));
+            alarms.add(alarm("DISK_UNKNOWN", "free space has not been measured for " + age / 1_000_000_000
+                    + " s, because the disk is not responding"));
         }
         return alarms;
     }
 
     private static String describe(Disk disk) {
         return "the disk of " + disk.directory() + " has " + disk.freeBytes() + " of " + disk.totalBytes()
-                + " bytes free, less than the " + disk.reserveBytes() + " that are kept (kv.disk.min-free)";
+                + " bytes free, less than the reserve of " + disk.reserveBytes() + " (kv.disk.min-free)";
     }
 
     private void run() {
@@ -135,7 +132,7 @@ public final class FreeSpace implements AutoCloseable {
         }
     }
 
-    /** For one thread at a time. */
+    /** Not thread-safe. */
     void measure() {
         Reading before = reading;
         List<Disk> disks = new ArrayList<>();
@@ -149,7 +146,7 @@ public final class FreeSpace implements AutoCloseable {
             if (before.failure().isEmpty()) {
                 LOG.warn("Free space could not be measured", e);
             }
-            // What was known last still holds: low stays low.
+            // Keep the last measurement, so that a low disk stays low.
             reading = new Reading(before.disks(), Optional.of(e.toString()), clock.getAsLong());
         }
     }
@@ -161,9 +158,9 @@ public final class FreeSpace implements AutoCloseable {
         boolean low = room.usableBytes() < enough;
         Disk disk = new Disk(directory, room.usableBytes(), room.totalBytes(), reserve, low);
         if (low && !wasLow) {
-            LOG.warn("Low disk space. While this node leads, writes that grow are refused: {}", describe(disk));
+            LOG.warn("Low disk space. While this node is the leader, writes that need space are rejected: {}", describe(disk));
         } else if (wasLow && !low) {
-            LOG.info("The disk of {} has {} bytes free again: writes are taken", directory, room.usableBytes());
+            LOG.info("The disk of {} has {} bytes free again; accepting writes", directory, room.usableBytes());
         }
         return disk;
     }
@@ -177,7 +174,7 @@ public final class FreeSpace implements AutoCloseable {
         }
     }
 
-    /** Of a directory that is not there yet, the disk that it would be made on. */
+    /** Measures the nearest existing parent if the directory does not exist yet. */
     static Room measureDisk(Path directory) throws IOException {
         Path existing = directory.toAbsolutePath().normalize();
         while (Files.notExists(existing) && existing.getParent() != null) {

@@ -1,4 +1,4 @@
-/** The disks that this node's data lies on: how much room they have. Knows nothing of what is stored there. */
+/** Monitors free disk space and writes small files durably. Does not depend on what is stored. */
 @NullMarked
 package io.canvass.kv.disk;
 

@@ -40,7 +40,7 @@ final class LeaderLeaseDeadlines implements LeaseDeadlines {
     @Override
     public Map<Long, Long> remainingMillis(Collection<Long> leases, Whom whom) {
         if (leases.size() > MAX_LEASES) {
-            throw new IllegalArgumentException(leases.size() + " leases are asked for at once, at most " + MAX_LEASES + " may be");
+            throw new IllegalArgumentException(leases.size() + " leases were requested, but the limit is " + MAX_LEASES);
         }
         Leadership leadership = raft.leadership();
         ReplicaKey leader = leadership.leader();

@@ -12,7 +12,7 @@ import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JsonGenerator;
 
-/** How leases look. */
+/** Writes leases as JSON. */
 final class LeaseJson {
     private LeaseJson() {}
 
@@ -27,7 +27,7 @@ final class LeaseJson {
         end(json, page.leases().size(), next);
     }
 
-    /** @param left milliseconds, of leases of which it is known */
+    /** @param left the remaining milliseconds by lease ID, where known */
     static void lease(JsonGenerator json, LeaseInfo lease, Map<Long, Long> left) {
         json.writeStringProperty("id", KvJson.lease(lease.getId()));
         json.writeStringProperty("ttl", Durations.format(Duration.ofMillis(lease.getTtlMillis())));
@@ -37,7 +37,7 @@ final class LeaseJson {
         json.writeBooleanProperty("ending", lease.getEnding());
     }
 
-    /** Null where nobody who was asked knows. */
+    /** Writes null if the remaining time is unknown. */
     static void expiresIn(JsonGenerator json, long lease, Map<Long, Long> left) {
         Long millis = left.get(lease);
         if (millis == null) {

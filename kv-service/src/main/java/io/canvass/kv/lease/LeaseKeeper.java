@@ -102,7 +102,7 @@ final class LeaseKeeper implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             // An uncaught exception would silently cancel the periodic task.
-            LOG.warn("Leases whose time is over are not ended: {}", e.toString());
+            LOG.warn("Lease expiry failed: {}", e.toString());
         }
     }
 
@@ -141,7 +141,7 @@ final class LeaseKeeper implements AutoCloseable {
         Optional<VersionGate.Refusal> tooNew = VersionGate.refusal(versions.requiredVersion(command(LeaseExpire.getDefaultInstance())),
                 raft.configuration());
         if (tooNew.isPresent()) {
-            LOG.debug("No lease is ended: {}", tooNew.get().why());
+            LOG.debug("Lease expiry is suspended: {}", tooNew.get().why());
             return;
         }
         Optional<LeaseExpire> due = clock.due(now, MAX_DUE);
@@ -167,7 +167,7 @@ final class LeaseKeeper implements AutoCloseable {
             try {
                 executor.execute(() -> ended(deadlineNanos, applied, failure));
             } catch (RejectedExecutionException _) {
-                LOG.debug("The node is closed; how its last leases ended is not told");
+                LOG.debug("Dropped the result of a lease expiry during shutdown");
             }
         });
     }
@@ -176,7 +176,7 @@ final class LeaseKeeper implements AutoCloseable {
         underWay = false;
         if (applied == null) {
             // The expiry is retried after an election timeout, if this node is still the leader.
-            LOG.debug("Leases whose time is over were not ended", failure);
+            LOG.debug("A lease expiry was not applied", failure);
             return;
         }
         int leases = applied.result().getLeasesExpired().getLeaseCount();

@@ -5,16 +5,16 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.proto.kv.v1.Refused;
 
-/** What apply has against a lease, as a problem. */
+/** Converts refused lease commands to HTTP problems. */
 final class LeaseProblems {
     private LeaseProblems() {}
 
     static Problem of(Refused refused) {
         return switch (refused.getReason()) {
             case LEASE_NOT_FOUND -> Problem.of(ProblemType.LEASE_NOT_FOUND, refused.getDetail()
-                    + " Nothing was done. Grant another one by POST /v1/leases, and attach again what should live with it.");
-            case TOO_MANY_LEASES -> Problem.of(ProblemType.TOO_MANY_LEASES, refused.getDetail()
-                            + " Nothing was done. Let leases end, or attach several keys to one.")
+                    + " Nothing was done. Create a new lease with POST /v1/leases, and attach your keys and locks to it.");
+            case TOO_MANY_LEASES -> Problem.of(ProblemType.TOO_MANY_LEASES,
+                            "Too many leases. Nothing was done. Revoke unused leases, or attach several keys to one lease.")
                     .withMembers(json -> {
                         json.writeNumberProperty("limit", refused.getLimit());
                         json.writeNumberProperty("actual", refused.getActual());
@@ -25,6 +25,6 @@ final class LeaseProblems {
 
     static Problem notFound(long id) {
         return Problem.of(ProblemType.LEASE_NOT_FOUND, "There is no lease " + KvJson.lease(id)
-                + ": it was never granted, was revoked, or has expired. What was attached to it is gone.");
+                + ": it was never granted, was revoked, or has expired. Any attached keys and locks were deleted.");
     }
 }

@@ -42,7 +42,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** Leases: granted, kept alive, looked at, revoked (KV-API.md, section 6). */
+/** The endpoints that grant, renew, read and revoke leases. */
 @Component
 final class LeaseRequests implements Endpoints {
     static final String ROOT = "/v1/leases";
@@ -50,7 +50,7 @@ final class LeaseRequests implements Endpoints {
     static final Duration LEAST_TTL = Duration.ofMillis(1);
     static final Duration MOST_TTL = Duration.ofMillis(ApplyLimits.MAX_TTL_MILLIS);
 
-    /** Of leases each sees only its own. */
+    /** A principal sees only its own leases. */
     private static final Access HOLDERS = Access.to(Right.WRITE, Right.LOCK);
 
     private static final String KEEP_ALIVE = "/keepalive";
@@ -58,7 +58,7 @@ final class LeaseRequests implements Endpoints {
     private static final String KEYS = "keys";
     private static final String LIMIT = "limit";
     private static final String CURSOR = "cursor";
-    /** As {@link KvJson#lease} writes it, and as nothing else. */
+    /** Matches only the canonical hexadecimal form. */
     private static final Pattern ID = Pattern.compile("[1-9a-f][0-9a-f]{0,15}");
 
     private final KvQueries reader;
@@ -99,9 +99,9 @@ final class LeaseRequests implements Endpoints {
         standing(request, response, lease, beganNanos);
     }
 
-    /** What the client is told to be the body's or a parameter's TTL. */
+    /** Parses the {@code ttl} field of a request body. */
     static Duration ttl(String text) {
-        return Durations.parse("The body's member 'ttl'", text, LEAST_TTL, MOST_TTL);
+        return Durations.parse("The field 'ttl'", text, LEAST_TTL, MOST_TTL);
     }
 
     private void keepAlive(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -113,7 +113,7 @@ final class LeaseRequests implements Endpoints {
         Command command = Command.newBuilder()
                 .setLeaseKeepAlive(LeaseKeepAlive.newBuilder().setLease(id))
                 .build();
-        // Again is not the same again: an answer that is kept would keep nothing alive.
+        // Ignore any idempotency key, because a stored result would not renew the lease.
         LeaseInfo lease = granted(cluster.write(command, Problem.Repeat.SAFE));
         standing(request, response, lease, beganNanos);
     }
@@ -122,11 +122,11 @@ final class LeaseRequests implements Endpoints {
         return switch (result.getOutcomeCase()) {
             case LEASE -> result.getLease();
             case REFUSED -> throw LeaseProblems.of(result.getRefused()).asException();
-            default -> throw new IllegalStateException("The store answered for a lease with " + result.getOutcomeCase());
+            default -> throw new IllegalStateException("Unexpected result of a lease command: " + result.getOutcomeCase());
         };
     }
 
-    /** The leader received the request after this node did, and counts from then: so much is left at least. */
+    /** The remaining time is a lower bound, because the leader starts the TTL after this node received the request. */
     private void standing(HttpServletRequest request, HttpServletResponse response, LeaseInfo lease, long beganNanos)
             throws IOException {
         long left = Math.max(
@@ -160,7 +160,7 @@ final class LeaseRequests implements Endpoints {
         }));
     }
 
-    /** What is attached is deleted with the lease: the right to that is judged by what the leader knew when this was asked. */
+    /** Revoking deletes the attached keys and locks, so the caller needs rights to all of them. */
     private void requireMayEnd(long id) {
         if (security.isAdmin()) {
             return;
@@ -168,7 +168,7 @@ final class LeaseRequests implements Endpoints {
         cluster.awaitFreshness(Consistency.LINEARIZABLE);
         Caller caller = security.current().caller();
         if (reader.lease(id).isPresent() && !reader.mayEnd(id, need -> security.may(caller, need))) {
-            throw security.forbidden("Keys or locks that would end with the lease are beyond the rights of the principal.");
+            throw security.forbidden("Revoking the lease would delete keys or locks that the principal may not change.");
         }
     }
 
@@ -178,8 +178,7 @@ final class LeaseRequests implements Endpoints {
                 QueryParameters.parse(request.getQueryString(), List.of(KEYS, LIMIT, CURSOR, Consistency.PARAMETER));
         boolean withKeys = query.flag(KEYS);
         if (!withKeys && (query.text(LIMIT).isPresent() || query.text(CURSOR).isPresent())) {
-            throw QueryParameters.invalid("The query parameters 'limit' and 'cursor' are for the keys of the lease, and these"
-                    + " are not asked for. Add keys=true.");
+            throw QueryParameters.invalid("The query parameters 'limit' and 'cursor' apply only to the lease's keys. Add keys=true.");
         }
         int limit = (int) query.count(LIMIT, limits.defaultPageItems(), limits.maxPageItems());
         Optional<Bytes> after = query.text(CURSOR).map(PageCursors::key);
@@ -230,7 +229,7 @@ final class LeaseRequests implements Endpoints {
         reply(response, KvJson.object(json -> LeaseJson.page(json, page, left, next)));
     }
 
-    /** A read that does without the leader does not wait for it here either. */
+    /** A local read never waits for the leader. */
     private Map<Long, Long> remaining(List<Long> leases, Consistency consistency) {
         return deadlines.remainingMillis(
                 leases,
@@ -246,11 +245,11 @@ final class LeaseRequests implements Endpoints {
         return id(RawPath.of(request).substring(ROOT.length() + 1));
     }
 
-    /** @throws ProblemException 400 {@code invalid-request} if it is no lease's id */
+    /** @throws ProblemException 400 {@code invalid-request} if the text is not a lease ID */
     static long id(String text) {
         if (!ID.matcher(text).matches()) {
-            throw QueryParameters.invalid("'" + Excerpt.of(text) + "' is no id of a lease. That is a hexadecimal number in"
-                    + " small letters, such as 7f3a, as it was given when the lease was granted.");
+            throw QueryParameters.invalid("'" + Excerpt.of(text) + "' is not a lease ID. Use the lower-case hexadecimal ID that"
+                    + " was returned with the lease, such as 7f3a.");
         }
         return Long.parseUnsignedLong(text, 16);
     }

@@ -121,7 +121,7 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
             return leaseOf(opened, ask);
         } catch (StoreException e) {
             // Propose it anyway. Applying the command will report the error.
-            LOG.debug("Whose lock is to be renewed cannot be read", e);
+            LOG.debug("Cannot read the lease of the lock that is being renewed", e);
             return OptionalLong.empty();
         }
     }

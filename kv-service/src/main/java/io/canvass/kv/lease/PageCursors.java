@@ -9,7 +9,7 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletResponse;
 
-/** Where the next page of a list begins: behind its last item. Opaque to clients. */
+/** Encodes the last item of a page as an opaque cursor. */
 final class PageCursors {
     private PageCursors() {}
 
@@ -42,6 +42,6 @@ final class PageCursors {
 
     private static ProblemException invalid(String cursor) {
         return QueryParameters.invalid("The query parameter 'cursor' is '" + Excerpt.of(cursor)
-                + "', which is none that an answer of this list gave as 'next'. Begin without it.");
+                + "', which is not valid for this list. Use 'next' from the previous page, or leave it out.");
     }
 }

@@ -26,11 +26,11 @@ import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * What a {@code PUT} of a lock or election asks for.
+ * A parsed {@code PUT} request for a lock or election.
  *
- * @param lease the life of what is claimed; empty: a lease of its own, of {@code ttl}
- * @param ttl zero where a lease is given
- * @param patience how long to wait for it; zero: not at all
+ * @param lease an existing lease; if empty, an anonymous lease is created with {@code ttl}
+ * @param ttl zero if a lease is given
+ * @param patience how long to wait in the queue; may be zero
  */
 record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong lease, Duration ttl, Duration patience) {
     private static final String WAIT = "wait";
@@ -51,8 +51,8 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
         Optional<String> ttl = body.text(TTL);
         Optional<String> lease = body.text(LEASE);
         if (ttl.isPresent() == lease.isPresent()) {
-            throw QueryParameters.invalid("The body must have either 'ttl', for a lease of the " + kind.noun()
-                    + "'s own, or 'lease', for one that exists; it has " + (ttl.isPresent() ? "both." : "neither."));
+            throw QueryParameters.invalid("The body must have either 'ttl', to create a lease for the " + kind.noun()
+                    + ", or 'lease', to use an existing one; it has " + (ttl.isPresent() ? "both." : "neither."));
         }
         return new QueueClaim(
                 kind,
@@ -70,8 +70,8 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
 
     private static void requireUnconditional(QueueKind kind, HttpServletRequest request) {
         if (!(Condition.of(request) instanceof Condition.None)) {
-            throw QueryParameters.invalid("If-Match and If-None-Match are not for taking the " + kind.noun() + ": 201 says that it"
-                    + " was taken, 200 that the same " + kind.claimant() + " has it still, by the same token.");
+            throw QueryParameters.invalid("If-Match and If-None-Match cannot be used to acquire the " + kind.noun()
+                    + ". Status 201 means acquired, and 200 means that the same " + kind.claimant() + " renewed it.");
         }
     }
 
@@ -80,11 +80,11 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
         try {
             bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(claimant)).remaining();
         } catch (CharacterCodingException e) {
-            throw QueryParameters.invalid("The body's member '" + kind.claimant() + "' holds half of a character.");
+            throw QueryParameters.invalid("The field '" + kind.claimant() + "' contains an unpaired Unicode surrogate.");
         }
         if (bytes < 1 || bytes > ApplyLimits.MAX_NAME_BYTES) {
-            throw QueryParameters.invalid("The body's member '" + kind.claimant() + "' has " + bytes + " bytes of UTF-8. It must"
-                    + " have 1 to " + ApplyLimits.MAX_NAME_BYTES + ".");
+            throw QueryParameters.invalid("The field '" + kind.claimant() + "' has " + bytes
+                    + " bytes of UTF-8. It must have 1 to " + ApplyLimits.MAX_NAME_BYTES + ".");
         }
     }
 

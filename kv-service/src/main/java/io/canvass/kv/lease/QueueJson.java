@@ -8,24 +8,24 @@ import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JsonGenerator;
 
-/** How locks and elections look. */
+/** Writes locks and elections as JSON. */
 final class QueueJson {
     private QueueJson() {}
 
-    /** What who holds it is told. */
+    /** The response to a successful acquire. */
     static void held(JsonGenerator json, QueueKind kind, Bytes name, Ticket ticket, Map<Long, Long> left) {
         json.writeStringProperty("name", name.toUtf8());
         ticket(json, kind, ticket);
         LeaseJson.expiresIn(json, ticket.getLease(), left);
     }
 
-    /** The same, with those behind. */
+    /** The holder and the waiters. */
     static void queue(JsonGenerator json, QueueKind kind, Bytes name, LockQueue queue, Ticket holder, Map<Long, Long> left) {
         held(json, kind, name, holder, left);
         waiters(json, kind, queue);
     }
 
-    /** Who waits, as far as the queue was read. */
+    /** The count covers all waiters, but the list may be truncated. */
     static void waiters(JsonGenerator json, QueueKind kind, LockQueue queue) {
         json.writeNumberProperty("waiters", queue.waiters());
         json.writeArrayPropertyStart("waiting");
@@ -37,7 +37,6 @@ final class QueueJson {
         json.writeEndArray();
     }
 
-    /** A member of a problem. */
     static void holder(JsonGenerator json, QueueKind kind, Ticket holder, Map<Long, Long> left) {
         json.writeObjectPropertyStart("holder");
         ticket(json, kind, holder);

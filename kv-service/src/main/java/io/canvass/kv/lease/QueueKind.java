@@ -2,7 +2,7 @@ package io.canvass.kv.lease;
 
 import io.canvass.proto.kv.v1.LockSpace;
 
-/** Locks and elections: the same queue under two names, in the words of each. */
+/** Locks and elections use the same kind of queue, with different paths and field names. */
 public enum QueueKind {
     LOCK("/v1/locks/", "lock", "owner", LockSpace.LOCK),
     ELECTION("/v1/elections/", "election", "candidate", LockSpace.ELECTION);
@@ -19,7 +19,7 @@ public enum QueueKind {
         this.space = space;
     }
 
-    /** The path in front of the name. */
+    /** The path prefix before the name. */
     public String root() {
         return root;
     }
@@ -28,7 +28,7 @@ public enum QueueKind {
         return noun;
     }
 
-    /** What who holds it, or waits for it, is called: also the name of a member. */
+    /** The JSON field that names a holder or waiter. */
     String claimant() {
         return claimant;
     }

@@ -11,20 +11,20 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Ticket;
 import org.jspecify.annotations.Nullable;
 
-/** Why a lock or an election was not taken or released. */
+/** The HTTP problems of locks and elections. */
 final class QueueProblems {
-    /** Nobody is kept away longer: who holds it may be done before. */
+    /** Caps {@code Retry-After}, because the holder may release early. */
     private static final long MAX_RETRY_SECONDS = 30;
 
-    /** Without an example: a number here was taken for the caller's own token. */
-    static final String TOKEN = "Send the 'token' of the answer to your PUT in the header If-Match, in double quotes.";
+    /** Has no example, because users would mistake the number for their own token. */
+    static final String TOKEN = "Send the 'token' from the PUT response in If-Match, in double quotes.";
 
     private QueueProblems() {}
 
-    /** @param left milliseconds that leases have left, where it is known */
+    /** @param left the remaining milliseconds by lease ID, where known */
     static Problem held(QueueKind kind, Optional<Ticket> holder, Map<Long, Long> left, String why) {
-        Problem problem = Problem.of(ProblemType.LOCK_HELD, why + " Nothing was taken. Ask again after Retry-After, or wait in"
-                + " the queue with ?wait=30s.");
+        Problem problem = Problem.of(ProblemType.LOCK_HELD, why + " Nothing was acquired. Retry after Retry-After, or wait in the"
+                + " queue with ?wait=30s.");
         return holder.map(ticket -> problem
                         .withHeader("Retry-After", Long.toString(retrySeconds(left.get(ticket.getLease()))))
                         .withMembers(json -> QueueJson.holder(json, kind, ticket, left)))
@@ -38,8 +38,8 @@ final class QueueProblems {
     }
 
     static Problem full(QueueKind kind, Refused refused, Map<Long, Long> left) {
-        return Problem.of(ProblemType.QUEUE_FULL, "As many wait for the " + kind.noun() + " as may: " + refused.getActual()
-                        + ". Nothing was done. Ask again later.")
+        return Problem.of(ProblemType.QUEUE_FULL, "The queue of the " + kind.noun() + " is full (" + refused.getActual()
+                + " waiters). Nothing was done. Retry later.")
                 .withHeader("Retry-After", "1")
                 .withMembers(json -> {
                     json.writeNumberProperty("limit", refused.getLimit());
@@ -49,16 +49,16 @@ final class QueueProblems {
     }
 
     static Problem tooManyWait(int limit) {
-        return Problem.of(ProblemType.OVERLOADED, limit + " requests wait for locks and elections on this node, which is as many"
-                + " as may (kv.lock.max-waiting). Nothing was done. Ask again without wait, later, or on another node.")
+        return Problem.of(ProblemType.OVERLOADED, limit + " requests are waiting for locks and elections on this node, which is"
+                + " the limit (kv.lock.max-waiting). Nothing was done. Retry later, on another node, or without wait.")
                 .ofLimit("kv.lock.max-waiting");
     }
 
-    /** Whoever claimed it may be in the queue. */
+    /** The caller may still be in the queue. */
     static Problem standingUnknown(QueueKind kind, String why) {
-        return Problem.of(ProblemType.OUTCOME_UNKNOWN, "The " + kind.claimant() + " took a place in the queue of the "
-                        + kind.noun() + "; what became of it is not known. " + why + " Send the request again: the same "
-                        + kind.claimant() + " goes on in its place. Otherwise the place ends with its lease.")
+        return Problem.of(ProblemType.OUTCOME_UNKNOWN, "The " + kind.claimant() + " joined the queue of the " + kind.noun()
+                + " and may still be in it. " + why + " Send the request again: the same " + kind.claimant()
+                + " keeps its place. Otherwise the place ends with its lease.")
                 .whenRepeated(Problem.Repeat.SAFE);
     }
 
@@ -73,15 +73,13 @@ final class QueueProblems {
     }
 
     static Problem notHolder(QueueKind kind, Ticket holder, Map<Long, Long> left) {
-        return Problem.of(ProblemType.PRECONDITION_FAILED, "The token is not, or no longer, in the queue of the " + kind.noun()
-                        + ", which somebody else holds. Nothing was released. If it was yours, you lost it: do nothing more"
-                        + " in its name.")
+        return Problem.of(ProblemType.PRECONDITION_FAILED, "The token is not in the queue of the " + kind.noun()
+                + ", which has another holder. Nothing was released. If you held it, you have lost it: stop the work that it protects.")
                 .withHeader("ETag", EntityTags.format(holder.getToken()))
                 .withMembers(json -> QueueJson.holder(json, kind, holder, left));
     }
 
     static Problem nobody(QueueKind kind) {
-        return Problem.of(ProblemType.LOCK_NOT_FOUND, "Nobody holds the " + kind.noun() + ", and nobody waits for it. Take it by"
-                + " PUT.");
+        return Problem.of(ProblemType.LOCK_NOT_FOUND, "The " + kind.noun() + " has no holder and no waiters. Acquire it with PUT.");
     }
 }

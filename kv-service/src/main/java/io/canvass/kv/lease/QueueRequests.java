@@ -37,7 +37,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** Locks and elections: taken, renewed, waited for, looked at, released (KV-API.md, section 6). */
+/** The endpoints that acquire, renew, read and release locks and elections. */
 @Component
 final class QueueRequests implements Endpoints {
     private static final String LIMIT = "limit";
@@ -79,7 +79,7 @@ final class QueueRequests implements Endpoints {
         Ticket ticket = taken.ticket();
         Map<Long, Long> left = claim.lease().isPresent()
                 ? deadlines.remainingMillis(List.of(ticket.getLease()), LeaseDeadlines.Whom.LEADER)
-                // The leader heard of it later, and counts from then: so much is left at least.
+                // A lower bound, because the leader started the TTL after the command was sent.
                 : Map.of(ticket.getLease(), Math.max(0, claim.ttl().toMillis() - millisSince(taken.askedNanos())));
         response.setStatus(taken.renewed() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_CREATED);
         Replies.stamp(request, response, cluster.view());
@@ -117,7 +117,7 @@ final class QueueRequests implements Endpoints {
         Bytes name = QueueClaim.name(kind, request);
         QueryParameters.parse(request.getQueryString(), List.of());
         OptionalLong token = token(kind, request);
-        // Zero is nobody's: it is answered like any other that is not in the queue.
+        // No ticket has token 0, so it is treated like any unknown token.
         Command release = Command.newBuilder()
                 .setLockRelease(QueueClaim.release(kind, name, token.orElse(0)))
                 .build();
@@ -163,7 +163,7 @@ final class QueueRequests implements Endpoints {
         }));
     }
 
-    /** Empty for a tag that no token has: it is compared strongly, so a weak one never matches. */
+    /** Empty if the entity tag cannot be a token, for example because it is weak. */
     private static OptionalLong token(QueueKind kind, HttpServletRequest request) {
         return switch (Condition.of(request)) {
             case Condition.AnyOf any when any.revisions().size() <= 1 ->

@@ -25,14 +25,14 @@ import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * One claim of a lock or election, from its first place in the queue to its end. It is taken only when the log says so: a request
- * that waited claims it again and believes {@code LockTaken}, never what a queue looked like. For the request's own thread.
+ * Runs one request for a lock or election on the request's thread. The local queue may be stale, so a waiter acquires
+ * again when it reaches the front, and trusts only that result.
  *
- * <p>A place that has a lease of its own outlives its TTL by {@link #PLACE_TIME} at most, and is renewed while its request waits: the
- * places of a node that crashed are free soon.
+ * <p>A waiter's anonymous lease is extended by up to {@link #PLACE_TIME} and renewed during the wait. If this node
+ * crashes, its waiters therefore expire soon.
  */
 final class QueueWait {
-    /** So much longer than its TTL the lease of a place runs while it waits. */
+    /** Added to the TTL of a waiter's anonymous lease. */
     static final Duration PLACE_TIME = Duration.ofSeconds(30);
 
     private static final long RENEWAL_NANOS = PLACE_TIME.dividedBy(3).toNanos();
@@ -45,22 +45,22 @@ final class QueueWait {
     private final Parts parts;
     private final Waits.Wait rule;
     private final long deadlineNanos;
-    /** What the claimant has in the queue: from then on a failure is not a sure "nothing happened". */
+    /** The request's place in the queue. Once it is set, a failure has an unknown outcome. */
     private Optional<Place> place = Optional.empty();
 
     /** Identifies this request in the log. 0 if it does not wait, or if some members do not support claims. */
     private long claimId;
 
     private long askedNanos;
-    /** When the lease of the place is to be renewed. */
+    /** When to renew the lease next. */
     private long renewNanos;
 
-    /** What claims need. */
+    /** The dependencies shared by all requests. */
     record Parts(ClusterCalls cluster, KvQueries reader, QueueWatch watch, LeaseDeadlines deadlines, Waits waits) {}
 
     /**
-     * @param renewed whether the claimant had it before this request
-     * @param askedNanos when the last claim was sent: its lease runs at least from then
+     * @param renewed whether the owner held the lock before this request
+     * @param askedNanos when the last acquire was sent; the TTL starts no earlier
      */
     record Taken(Ticket ticket, boolean renewed, long revision, long askedNanos) {}
 
@@ -92,7 +92,7 @@ final class QueueWait {
     }
 
     private Taken waited(QueueWatch.Waiting waiting) throws InterruptedException {
-        // Of a place that waits, the lease runs longer.
+        // A waiter needs a longer lease than a holder.
         Duration longer = looksFree() ? Duration.ZERO : placeTime();
         Result result = acquire(longer);
         boolean renewed = result.getLockTaken().getRenewed();
@@ -120,11 +120,11 @@ final class QueueWait {
 
     private ProblemException notTaken(Result result) {
         if (result.hasLockQueued()) {
-            // It was taken a moment ago, and the lease has ended since.
-            return QueueProblems.standingUnknown(claim.kind(), "It waits again.").asException();
+            // The lock was acquired, but its lease expired before the next command.
+            return QueueProblems.standingUnknown(claim.kind(), "Its lease expired, and it is waiting again.").asException();
         }
         if (!result.hasRefused()) {
-            throw new IllegalStateException("The store answered a claim with " + result.getOutcomeCase());
+            throw new IllegalStateException("Unexpected result of a lock command: " + result.getOutcomeCase());
         }
         Refused refused = result.getRefused();
         Optional<Ticket> holder = refused.hasHolder() ? Optional.of(refused.getHolder()) : Optional.empty();
@@ -157,7 +157,7 @@ final class QueueWait {
         return result;
     }
 
-    /** With a place in the queue, also a command that surely was not applied leaves the claim's outcome unknown. */
+    /** The request is already queued, so its outcome is unknown even if this command was not applied. */
     private ProblemException afterFailure(ProblemException failure) {
         if (isDenial(failure)) {
             giveUp();
@@ -175,7 +175,7 @@ final class QueueWait {
         return status == ProblemType.FORBIDDEN.status() || status == ProblemType.UNAUTHENTICATED.status();
     }
 
-    /** Without an answer the place stays as it is: while there is no leader, no lease ends. */
+    /** Keeps waiting if the renewal fails, because leases do not expire while there is no leader. */
     private Result renew(Duration longer, Result before) {
         try {
             return acquire(longer);
@@ -188,7 +188,7 @@ final class QueueWait {
         }
     }
 
-    /** By what this node has applied, which may be old: wrong is only slower. */
+    /** Reads local state, which may be stale. A wrong guess only costs an extra write. */
     private boolean looksFree() {
         return parts.reader().lock(claim.kind().space(), claim.name(), 1).holder()
                 .map(holder -> holder.getOwner().toStringUtf8().equals(claim.claimant()))
@@ -196,14 +196,14 @@ final class QueueWait {
     }
 
     /**
-     * Waits with a place in the queue.
+     * Waits in the queue.
      *
-     * @return whether it seems to be this place's turn; if not, its lease must be renewed
-     * @throws ProblemException when the waiting is over; the place is given up then
+     * @return true if this request appears to be first, or false if its lease needs renewing
+     * @throws ProblemException if the wait has ended; the request has then withdrawn
      */
     private boolean awaitTurn(QueueWatch.Waiting waiting) throws InterruptedException {
         while (true) {
-            // Before the queue is read, which asks for the right.
+            // Check first, because reading the queue throws if the caller has lost its right.
             Optional<Waits.End> end = rule.end();
             if (end.isPresent()) {
                 throw over(end.get());
@@ -227,7 +227,7 @@ final class QueueWait {
         }
     }
 
-    /** @throws ProblemException if the place is gone */
+    /** @throws ProblemException if the place was removed */
     private boolean isTurn() {
         Place own = place.orElseThrow();
         LockQueue queue = parts.reader().lock(claim.kind().space(), claim.name(), 1);
@@ -244,13 +244,13 @@ final class QueueWait {
         return queue.holder().filter(holder -> holder.getToken() == token).isPresent();
     }
 
-    /** Its lease has ended, which a client that brought one is told, or it was released by its token. */
+    /** Reports 404 if the client's own lease has ended, and otherwise 409. */
     private ProblemException placeIsGone(Optional<Ticket> holder) {
         if (claim.lease().isPresent() && !isUsable(claim.lease().getAsLong())) {
             return LeaseProblems.notFound(claim.lease().getAsLong()).asException();
         }
         return QueueProblems.held(claim.kind(), holder, left(holder),
-                        "The place in the queue is gone: it was released by its token, or its lease was revoked.")
+                        "The place in the queue was removed: it was released by its token, or its lease was revoked.")
                 .asException();
     }
 
@@ -308,7 +308,7 @@ final class QueueWait {
         return QueueProblems.held(claim.kind(), holder, left(holder), why).asException();
     }
 
-    /** At most as long as the request may wait. */
+    /** The lease extension, limited to the remaining wait. */
     private Duration placeTime() {
         Duration left = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
         return left.compareTo(PLACE_TIME) < 0 ? left : PLACE_TIME;

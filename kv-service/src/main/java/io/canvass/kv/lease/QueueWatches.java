@@ -38,14 +38,14 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code GET /v1/locks/{name}/watch} and {@code GET /v1/elections/{name}/watch}: how the queue stands, at once and after
- * each change. Who reads slowly is told the newest state and not all between, so nothing is kept for it.
+ * Streams the state of a lock or election, first immediately and then after each change. A slow client skips to the
+ * newest state, so nothing is buffered for it.
  */
 @Component
 final class QueueWatches implements Endpoints {
     private static final String SUFFIX = "/watch";
     private static final String REQUIRE_LEADER = "require-leader";
-    /** Of those who wait, so many are named. */
+    /** Maximum number of waiters listed in an event. */
     private static final int SHOWN = 100;
 
     private final KvQueries queries;
@@ -112,7 +112,7 @@ final class QueueWatches implements Endpoints {
         } catch (WatchRefusedException e) {
             throw WatchProblems.refused(hub, e);
         } catch (InterruptedException e) {
-            // Nobody but the server's end does that.
+            // The server is shutting down.
             Thread.currentThread().interrupt();
         }
     }
@@ -160,7 +160,7 @@ final class QueueWatches implements Endpoints {
         }
     }
 
-    /** Of one store at two revisions. */
+    /** Ignores the revision. */
     private static boolean differs(LockQueue one, LockQueue other) {
         return !one.holder().equals(other.holder())
                 || one.waiters() != other.waiters()

@@ -1,6 +1,4 @@
-/**
- * Leases, and the locks and elections that live on them (KV-API.md, section 6).
- */
+/** Leases, locks and elections: their endpoints, waiting in a queue, and expiry on the leader. */
 @NullMarked
 package io.canvass.kv.lease;
 

@@ -23,7 +23,7 @@ record About(String url, short minVersion, short maxVersion) {
             throw new IllegalArgumentException("its URL has more than " + MAX_URL + " characters");
         }
         if (minVersion < 0 || maxVersion < minVersion || maxVersion > Short.MAX_VALUE) {
-            throw new IllegalArgumentException("it speaks no protocol version from " + minVersion + " to " + maxVersion);
+            throw new IllegalArgumentException("its protocol version range " + minVersion + " to " + maxVersion + " is invalid");
         }
         return new About(url, (short) minVersion, (short) maxVersion);
     }

@@ -41,8 +41,8 @@ final class ApplicantAlarms {
     }
 
     void replaced(ReplicaKey lost, ReplicaKey by) {
-        raise(by, Alarms.of("MEMBER_REPLACED", "Node " + by + " has taken the place of " + lost
-                + ", which was not connected. If that disk was not lost, keep it until the new member has caught up"), REPLACEMENT);
+        raise(by, Alarms.of("MEMBER_REPLACED", "Node " + by + " has replaced " + lost + ", which was not connected. If the old"
+                + " disk still exists, keep it until the new member has caught up"), REPLACEMENT);
     }
 
     private synchronized void raise(ReplicaKey applicant, Alarm alarm, Duration lasting) {

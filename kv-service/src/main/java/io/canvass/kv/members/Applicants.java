@@ -29,7 +29,7 @@ final class Applicants {
     static final Duration OBSERVER_GONE = Duration.ofSeconds(10);
 
     private static final int MAX_ADDRESS = 512;
-    private static final String TAKEN_UP = "its request was taken up";
+    private static final String TAKEN_UP = "its request was accepted";
 
     private final Function<String, CompletableFuture<NodeStanding>> ask;
     private final boolean autoJoin;
@@ -123,7 +123,7 @@ final class Applicants {
             return notLeader(status);
         }
         if (!autoJoin) {
-            return reply(JoinReply.Answer.REFUSED, "kv.cluster.auto-join is off at the leader: an operator adds nodes");
+            return reply(JoinReply.Answer.REFUSED, "kv.cluster.auto-join is off at the leader: an operator must add nodes");
         }
         return removal(request, status)
                 .map(why -> reply(JoinReply.Answer.REFUSED, why))
@@ -146,7 +146,7 @@ final class Applicants {
         }
         Applicant known = applicants.get(request.key());
         if (known == null && applicants.size() >= Configuration.MAX_MEMBERS) {
-            return reply(JoinReply.Answer.WAITS, applicants.size() + " other nodes ask to be added");
+            return reply(JoinReply.Answer.WAITS, applicants.size() + " other nodes are waiting to join");
         }
         Applicant next = known == null ? new Applicant(request, oldAddress(request, status), now, false, TAKEN_UP) : known.asked(request, now);
         applicants.put(request.key(), next);
@@ -199,14 +199,14 @@ final class Applicants {
             return Optional.empty();
         }
         if (status.hasNamed(request.key())) {
-            return Optional.of("it was removed from the cluster: an operator adds it");
+            return Optional.of("it was removed from the cluster: an operator must add it");
         }
         boolean holdsAll = request.lastIndex() == 0 || status.log().firstIndex() <= request.committedIndex() + 1;
         return holdsAll
                 ? Optional.empty()
-                : Optional.of("it has entries up to " + request.lastIndex() + ", of which it knows those up to "
-                        + request.committedIndex() + " to be committed, and the log here begins with "
-                        + status.log().firstIndex() + ": whether it was removed meanwhile is not known. An operator adds it");
+                : Optional.of("it has entries up to " + request.lastIndex() + " (committed up to " + request.committedIndex()
+                        + "), but the leader's log begins with " + status.log().firstIndex()
+                        + ", so it may have been removed in between. An operator must add it");
     }
 
     /**
@@ -222,7 +222,7 @@ final class Applicants {
         ReplicaKey old = member.get().key();
         String both = "Node " + request.key() + " at " + request.address() + " asks to join, and " + old + " at " + member.get().address();
         if (old.matches(status.self())) {
-            return Optional.of(new Objection(both + " leads: two nodes have the same id. Stop one, or give it another id", true, false));
+            return Optional.of(new Objection(both + " is the leader: two nodes have the same id. Stop one, or give it another id", true, false));
         }
         Optional<RaftStatus.Peer> peer = MemberKeeper.peer(status, member.get());
         if (peer.filter(RaftStatus.Peer::connected).isPresent()) {
@@ -231,8 +231,8 @@ final class Applicants {
         }
         if (request.besideMember()) {
             return Optional.of(new Objection(
-                    both + " was connected when it asked first: two nodes have the same id. If the member's disk is lost, run `kvctl"
-                            + " member remove " + old.nodeId() + "`, and the new node is added", false, true));
+                    both + " was connected at its first request: two nodes have the same id. If the member's disk is lost, run"
+                            + " `kvctl member remove " + old.nodeId() + "` to let the new node join", false, true));
         }
         return isGone(request, peer, status.configuration().isVoter(old))
                 ? Optional.empty()
@@ -265,7 +265,7 @@ final class Applicants {
                 if (failure != null) {
                     told(request, false, "it does not answer at " + request.address() + ": " + MemberCalls.reason(failure));
                 } else if (!standing.replica().equals(request.key())) {
-                    told(request, false, "there is " + standing.replica() + " at " + request.address());
+                    told(request, false, "a different node, " + standing.replica() + ", answers at " + request.address());
                 } else {
                     CompletableFuture<?> _ = old.thenAccept(other -> move(applicant, standing, other));
                 }
@@ -339,7 +339,8 @@ final class Applicants {
     }
 
     synchronized void refused(MemberChange change, String why) {
-        keyOf(change).ifPresent(key -> applicants.computeIfPresent(key, (_, known) -> known.told(known.verified(), "not now: " + why)));
+        keyOf(change).ifPresent(key -> applicants.computeIfPresent(key, (_, known) -> known.told(known.verified(), "postponed: "
+                + why)));
     }
 
     List<Alarm> alarms() {

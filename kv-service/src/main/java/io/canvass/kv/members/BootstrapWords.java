@@ -28,7 +28,7 @@ final class BootstrapWords {
             case BootstrapRefusal.DifferentList(String nodeId, var theirs) ->
                 new InvalidSettingException(
                         VOTERS, ours, nodeId + " was started with \"" + String.join(",", Bootstrap.list(theirs)) + "\"",
-                        "give all nodes the same list, and an empty data directory to each that was formatted with another one");
+                        "give all nodes the same list, and empty any data directory that was formatted with a different list");
             case BootstrapRefusal.DifferentClusterId(String nodeId, Optional<UUID> theirs) ->
                 new InvalidSettingException(
                         CLUSTER_ID, settings.clusterId().map(UUID::toString).orElse(""),
@@ -37,7 +37,7 @@ final class BootstrapWords {
                 new InvalidSettingException(
                         VOTERS, ours,
                         two.first() + " belongs to cluster " + two.firstCluster() + " and " + two.second() + " to " + two.secondCluster(),
-                        "list the nodes of one cluster only; stop and empty what is left of an old one");
+                        "list the nodes of one cluster only; stop the nodes of the old cluster and empty their data directories");
             case BootstrapRefusal.OtherCluster(String nodeId, UUID clusterId) ->
                 new InvalidSettingException(
                         CLUSTER_ID, settings.clusterId().map(UUID::toString).orElse(""),
@@ -45,15 +45,14 @@ final class BootstrapWords {
             case BootstrapRefusal.OnlyVoterLost(UUID clusterId) ->
                 new InvalidSettingException(
                         "kv.node.id", settings.nodeId(),
-                        "it was the only voter of cluster " + clusterId
-                                + ", which nobody can go on without what its data directory held",
-                        "give it that directory back, or a backup");
+                        "it was the only voter of cluster " + clusterId + ", which cannot continue without this node's data",
+                        "put its data directory back, or restore a backup");
             case BootstrapRefusal.MemberOfOldCluster(Greeting heard) ->
                 new InvalidSettingException(
                         DATA_DIR, dataDirectory.toString(),
-                        "it is empty, and " + settings.nodeId() + " is a member of cluster " + heard.clusterId() + ", as "
-                                + heard.from().nodeId() + " says, with data directory " + heard.to().directoryId()
-                                + ". No second cluster was formed",
+                        "it is empty, and " + settings.nodeId() + " is a member of cluster " + heard.clusterId()
+                                + ", according to " + heard.from().nodeId() + ", with data directory "
+                                + heard.to().directoryId() + ". No second cluster was formed",
                         "if a volume is not mounted, mount it; if the data is lost, set " + VOTERS + " to " + heard.from().nodeId()
                                 + " or another running member, and this node joins that cluster; if this is to be a new cluster, first run"
                                 + " `kvctl member remove " + settings.nodeId() + "` there, or stop the old members");
@@ -78,10 +77,10 @@ final class BootstrapWords {
             case NodeReport.Silent(String why) -> why;
             case NodeReport.Empty _ -> "it has not formed its cluster yet";
             case NodeReport.Formatted _ ->
-                "it forms its cluster with an earlier data directory of this node, which joins when that cluster has a leader. If none is"
-                        + " elected, empty the data directories of all nodes on the list";
+                "it is forming a cluster that lists an earlier data directory of this node. This node joins once that cluster has"
+                        + " a leader. If none is elected, empty the data directories of all initial voters";
             case NodeReport.Formed _ -> "it is a member of a cluster";
-            case NodeReport.Joining _ -> "it waits to join a cluster itself";
+            case NodeReport.Joining _ -> "it is also waiting to join a cluster";
         };
     }
 }

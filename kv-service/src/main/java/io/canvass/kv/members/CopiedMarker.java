@@ -39,8 +39,8 @@ final class CopiedMarker implements RaftListener {
             throw new InvalidSettingException(
                     "kv.data-dir", dataDirectory.toString(),
                     "the members refused it, because another process ran as " + nodeId + " on a copy of it",
-                    "delete this directory. To keep it instead, stop the other process for good, run `kvctl alarms --disarm`, delete the"
-                            + " file " + file.getFileName() + " in this directory, and start this node");
+                    "delete this directory. To keep it instead, stop the other process permanently, run `kvctl alarms --disarm`,"
+                            + " delete the file " + file.getFileName() + " in this directory, and start this node");
         }
     }
 }

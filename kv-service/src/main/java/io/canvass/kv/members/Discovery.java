@@ -64,9 +64,9 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     void start() {
         String others = settings.others().stream().map(Discovery::text).collect(Collectors.joining(", "));
         if (!settings.isInitialVoter()) {
-            LOG.info("{} has no data yet and is not on its list: it looks for the cluster of {}", settings.nodeId(), others);
+            LOG.info("{} has no data yet and is not an initial voter. Looking for the cluster of {}", settings.nodeId(), others);
         } else if (!others.isEmpty()) {
-            LOG.info("{} has no data yet: before it begins it asks every other node on its list, {}", settings.nodeId(), others);
+            LOG.info("{} has no data yet. Contacting the other initial voters: {}", settings.nodeId(), others);
         }
         onThread(this::decide);
         every(ASK_EVERY, 0, this::ask);
@@ -123,7 +123,7 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     public JoinReply join(JoinRequest request) {
         return JoinReply.newBuilder()
                 .setAnswer(JoinReply.Answer.WAITS)
-                .setDetail(settings.nodeId() + " has not begun itself")
+                .setDetail(settings.nodeId() + " has not started yet")
                 .build();
     }
 
@@ -156,7 +156,7 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     private static NodeReport answer(Member asked, NodeStanding standing) {
         return isNamed(asked, standing)
                 ? standing.report()
-                : new NodeReport.Silent("there is " + standing.nodeId() + " at " + asked.address());
+                : new NodeReport.Silent("a different node, " + standing.nodeId() + ", answers at " + asked.address());
     }
 
     private void learn(String id, NodeReport what) {

@@ -64,8 +64,9 @@ final class ForeignClusters {
     private void ask(Member member, String address, RaftStatus status, NodeStanding self) {
         CompletableFuture<?> _ = ask.apply(address, self).thenAccept(answer -> {
             if (answer.nodeId().equals(member.key().nodeId()) && isForeign(answer, status)) {
-                see(answer.nodeId(), "Node " + answer.replica() + " at " + address + " belongs to another cluster, " + id(answer)
-                        + ", and is a member of this one by its node id. Stop it and empty its data directory, or remove it here");
+                see(answer.nodeId(), "Node " + answer.replica() + " at " + address + " belongs to another cluster, "
+                        + id(answer) + ", but has the node ID of a member of this one. Stop it and empty its data directory, or"
+                        + " remove it from this cluster");
             }
         });
     }
@@ -109,12 +110,12 @@ final class ForeignClusters {
             String leader = MemberKeeper.memberOf(formed.configuration(), other.nodeId())
                     .map(member -> other.nodeId() + "@" + member.address())
                     .orElse(other.nodeId());
-            return Optional.of("This node formed cluster " + status.clusterId() + " on an empty data directory, while its old cluster "
-                    + id(other) + " goes on. It takes no requests. Move its data directory away, set kv.cluster.voters to " + leader
-                    + ", and start it: it joins its old cluster");
+            return Optional.of("This node formed cluster " + status.clusterId() + " on an empty data directory, but its old cluster "
+                    + id(other) + " is still running. It rejects all requests. To rejoin the old cluster, move its data directory"
+                    + " away, set kv.cluster.voters to " + leader + ", and restart it");
         }
-        see(other.nodeId(), "Node " + other.replica() + " of cluster " + id(other) + " takes this node for its member " + meant.get()
-                + ". Stop the members of the cluster that is to go, and empty their data directories");
+        see(other.nodeId(), "Node " + other.replica() + " of cluster " + id(other) + " lists this node as its member "
+                + meant.get() + ". Stop the members of the unwanted cluster, and empty their data directories");
         return Optional.empty();
     }
 

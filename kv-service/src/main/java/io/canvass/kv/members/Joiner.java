@@ -78,7 +78,7 @@ final class Joiner {
             return;
         }
         if (!autoJoin) {
-            heard("kv.cluster.auto-join is off here: an operator adds this node");
+            heard("kv.cluster.auto-join is off here: an operator must add this node");
             return;
         }
         nextToAsk(status).ifPresent(to -> ask(to, status));
@@ -98,13 +98,13 @@ final class Joiner {
             return false;
         }
         if (status.hasNamed(status.self())) {
-            heard("this node was a member by its own log and is none any more: an operator adds it");
+            heard("this node's log shows that it was removed: an operator must add it");
             return false;
         }
         long silence = status.leaderContactAgeMillis();
         boolean isSentTheLog = status.log().lastIndex() > 0 && silence >= 0 && silence < SILENCE.toMillis();
         if (isSentTheLog) {
-            heard("it is sent the log");
+            heard("it is receiving the log");
         }
         return !isSentTheLog;
     }
@@ -158,18 +158,18 @@ final class Joiner {
             try {
                 notes.refusedBesideMember();
             } catch (IOException e) {
-                LOG.warn("That another node has this node's id could not be written down; the next request says so again", e);
+                LOG.warn("Could not record that another node has this node's ID; will retry", e);
             }
         }
     }
 
     private static String told(String by, JoinReply reply) {
         return switch (reply.getAnswer()) {
-            case ACCEPTED -> "the leader at " + by + " adds it: " + reply.getDetail();
+            case ACCEPTED -> "the leader at " + by + " is adding it: " + reply.getDetail();
             case NOT_LEADER -> reply.getDetail();
-            case WAITS -> "the leader at " + by + " waits: " + reply.getDetail();
+            case WAITS -> "the leader at " + by + " is waiting: " + reply.getDetail();
             case REFUSED -> "refused by " + by + ": " + reply.getDetail();
-            case UNKNOWN, UNRECOGNIZED -> by + " answered in a way that this version does not know: " + reply.getDetail();
+            case UNKNOWN, UNRECOGNIZED -> by + " sent an unknown kind of response: " + reply.getDetail();
         };
     }
 
@@ -182,7 +182,7 @@ final class Joiner {
     private synchronized void heard(String words) {
         if (!answer.equals(words)) {
             answer = words;
-            LOG.info("To become a member: {}", words);
+            LOG.info("Joining the cluster: {}", words);
         }
     }
 }

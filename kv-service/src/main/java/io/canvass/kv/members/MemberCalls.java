@@ -61,7 +61,7 @@ final class MemberCalls implements AutoCloseable {
     private NodeStanding certified(NodeStanding standing, Shown shown) {
         if (!security.speaksFor(shown.attributes, standing.nodeId())) {
             throw new IllegalStateException(
-                    "what answers says that it is " + standing.nodeId() + ", and its certificate does not name that node");
+                    "the peer claims to be " + standing.nodeId() + ", but its certificate does not name that node");
         }
         return standing;
     }
@@ -146,7 +146,7 @@ final class MemberCalls implements AutoCloseable {
             return "it does not answer within " + TIMEOUT.toMillis() + " ms";
         }
         if (status.getCode() == Status.Code.UNIMPLEMENTED) {
-            return "it runs a version that does not know this question";
+            return "it runs a version that does not support this request";
         }
         String reason = "";
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {

@@ -211,7 +211,7 @@ final class MemberKeeper {
             MemberChange change, @Nullable Long index, @Nullable Throwable failure) {
         underWay = Optional.empty();
         if (failure == null) {
-            LOG.info("{}, at index {}", Words.done(change), index);
+            LOG.info("{} (log index {})", Words.done(change), index);
             applicants.done(change);
             return;
         }
@@ -223,12 +223,12 @@ final class MemberKeeper {
                 return;
             }
             if (refusedAt.put(change, now) == null) {
-                LOG.info("{}: not now, {}", Words.wanted(change), Words.why(refused.refusal()));
+                LOG.info("{} is postponed: {}", Words.wanted(change), Words.why(refused.refusal()));
             }
             applicants.refused(change, Words.why(refused.refusal()));
         } else if (epoch != -1) {
             refusedAt.put(change, now);
-            LOG.info("{}: its outcome is not known here, {}", Words.wanted(change), cause.getMessage());
+            LOG.info("{} has an unknown outcome: {}", Words.wanted(change), cause.getMessage());
         }
     }
 

@@ -104,7 +104,7 @@ public class MembersConfiguration {
         try {
             notes.formatted();
         } catch (IOException e) {
-            throw new UncheckedIOException("The notes of this node's membership cannot be written", e);
+            throw new UncheckedIOException("Cannot write this node's membership file", e);
         }
     }
 }

@@ -88,7 +88,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         try {
             tick();
         } catch (RuntimeException e) {
-            LOG.error("A look at the members failed", e);
+            LOG.error("The periodic membership check failed", e);
         }
         if (!thread.isShutdown()) {
             schedule();
@@ -114,8 +114,8 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     private void removed(Removal removal) {
         if (parts.board().removed().isEmpty()) {
             LOG.warn(
-                    "{} was removed from its cluster (known by the configuration at index {}): it takes no requests any more, and will"
-                            + " not start again with this data",
+                    "{} was removed from its cluster (configuration at index {}). It rejects all requests and will not start again"
+                            + " with this data",
                     parts.plan().nodeId(),
                     removal.index());
             parts.board().removed(removal);
@@ -125,7 +125,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
             parts.marker().write(parts.board().removed().orElse(removal));
         } catch (IOException e) {
             if (!markerFailed) {
-                LOG.error("That this node was removed could not be written down; it is tried again", e);
+                LOG.error("Could not record this node's removal on disk; will retry", e);
             }
             markerFailed = true;
         }
@@ -146,7 +146,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         try {
             parts.notes().outside(why);
         } catch (IOException e) {
-            LOG.error("That this node is outside its cluster could not be written down; after a restart it has to find out again", e);
+            LOG.error("Could not record on disk that this node is outside its cluster. After a restart it must detect this again", e);
         }
     }
 

@@ -68,7 +68,7 @@ public final class MembersService extends MembersGrpc.MembersImplBase implements
 
     private Node answering() {
         return node.orElseThrow(
-                () -> Status.UNAVAILABLE.withDescription("this node starts; ask again").asRuntimeException());
+                () -> Status.UNAVAILABLE.withDescription("this node is starting; retry later").asRuntimeException());
     }
 
     private static <T> void answer(StreamObserver<T> responses, Supplier<T> answer) {
@@ -80,7 +80,7 @@ public final class MembersService extends MembersGrpc.MembersImplBase implements
             return;
         } catch (RuntimeException e) {
             if (Status.fromThrowable(e).getCode() == Status.Code.UNKNOWN) {
-                LOG.error("A question about members was not answered", e);
+                LOG.error("A membership request failed", e);
             }
             responses.onError(e);
             return;

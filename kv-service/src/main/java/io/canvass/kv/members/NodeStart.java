@@ -72,7 +72,7 @@ final class NodeStart implements Begin {
                 yield Formation.joining(plan.nodeId(), join.clusterId(), join.known(), Optional.of(directoryId));
             }
             case BootstrapDecision.Refuse refuse -> throw BootstrapWords.refused(refuse.reason(), settings, dataDirectory());
-            case BootstrapDecision.Wait _ -> throw new IllegalStateException("To wait is no end of a discovery");
+            case BootstrapDecision.Wait _ -> throw new IllegalStateException("Discovery ended without a decision");
         };
     }
 
@@ -113,7 +113,7 @@ final class NodeStart implements Begin {
             Thread.currentThread().interrupt();
             throw new InvalidSettingException(
                     "kv.cluster.voters", String.join(",", Bootstrap.list(plan.bootstrap())),
-                    "the start was ended before all of them answered", "start this node again, and the others");
+                    "startup was interrupted before all of them answered", "start this node again, and the others");
         } catch (ExecutionException e) {
             throw new IllegalStateException("The other nodes could not be asked", e.getCause());
         }

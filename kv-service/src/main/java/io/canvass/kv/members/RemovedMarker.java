@@ -30,7 +30,7 @@ final class RemovedMarker {
             throw new InvalidSettingException(
                     "kv.data-dir", dataDirectory.toString(),
                     "it says that " + nodeId + " was removed from its cluster (" + content() + ")",
-                    "`kvctl member rejoin --wipe` empties it, so that this node can join anew; or give it another directory");
+                    "run `kvctl member rejoin --wipe` to empty it, so that this node can join again; or use another directory");
         }
     }
 

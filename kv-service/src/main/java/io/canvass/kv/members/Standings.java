@@ -61,7 +61,7 @@ final class Standings {
             case UNFORMED -> unformed(wire.getUnformed());
             case FORMED -> formed(wire.getFormed());
             case JOINING -> new NodeStanding.Joining();
-            case STATE_NOT_SET -> throw new IllegalArgumentException("it does not say what it is, in words that this version knows");
+            case STATE_NOT_SET -> throw new IllegalArgumentException("its state is missing or unknown to this version");
         };
         if (cluster.isEmpty() && !(state instanceof NodeStanding.Joining)) {
             throw new IllegalArgumentException("it names no cluster");

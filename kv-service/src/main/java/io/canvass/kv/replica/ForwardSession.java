@@ -134,11 +134,11 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         }
         if (hold.isEmpty()) {
             // SUPERSEDED makes the peer retry until its client's deadline.
-            String why = "The results of other requests take all the memory that the leader has for results";
+            String why = "The leader has no memory left for write results";
             ended(refused(request, Refusal.SUPERSEDED, why), work, ResultMemory.NOTHING);
             return;
         }
-        LOG.debug("A peer hands over a write ({})", command.getKindCase());
+        LOG.debug("Received a forwarded write ({})", command.getKindCase());
         propose(raft, request, command, bytes, work, hold.get());
     }
 
@@ -179,7 +179,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     private void ended(WriteResponse response, Spans.Work work, ResultMemory.Hold hold) {
         if (response.getRefusal() != Refusal.NONE) {
             work.fail(response.getRefusal().name());
-            LOG.debug("A write that a peer handed over ends as {}: {}", response.getRefusal(), response.getDetail());
+            LOG.debug("Forwarded write failed with {}: {}", response.getRefusal(), response.getDetail());
         }
         work.end();
         answer(response, hold);

@@ -121,11 +121,11 @@ final class ForwardStream {
 
     private Optional<PeerReply<WriteResponse>> admit(ForwardCall call) {
         if (waiting.size() + sent.size() >= bounds.maxInFlight()) {
-            return Optional.of(overloaded(bounds.maxInFlight() + " writes are under way to " + peer
+            return Optional.of(overloaded(bounds.maxInFlight() + " writes are in flight to " + peer
                     + " (kv.forward.max-in-flight); this one was not sent"));
         }
         if (bytesInFlight > 0 && bytesInFlight + call.command().size() > bounds.maxInFlightBytes()) {
-            return Optional.of(overloaded(bytesInFlight + " bytes of writes are under way to " + peer
+            return Optional.of(overloaded(bytesInFlight + " bytes of writes are in flight to " + peer
                     + " (kv.forward.max-in-flight-size); this one was not sent"));
         }
         if (current.isEmpty()) {
@@ -185,7 +185,7 @@ final class ForwardStream {
             while (!waiting.isEmpty() && now - waiting.element().sinceNanos() >= MAX_WAIT_NANOS) {
                 ForwardCall call = waiting.remove().call();
                 release(call);
-                endings.add(new Ending(call, new PeerReply.NotSent<>(peer + " takes no requests at the moment")));
+                endings.add(new Ending(call, new PeerReply.NotSent<>(peer + " is not accepting requests")));
             }
         } finally {
             lock.unlock();
@@ -271,7 +271,7 @@ final class ForwardStream {
 
         void cancel() {
             if (requests != null) {
-                requests.cancel("This node closes", null);
+                requests.cancel("This node is stopping", null);
             }
         }
 

@@ -77,7 +77,7 @@ final class LeadershipHandover implements SmartLifecycle {
     private CompletableFuture<Void> resign(Throwable transferFailure) {
         LOG.warn("Leadership was not handed over to another voter ({}); this node resigns", reason(transferFailure));
         return within(raft::resign).exceptionally(failure -> {
-            LOG.warn("Leadership was not handed over within {} ms ({}); the peers elect without it",
+            LOG.warn("Leadership was not handed over within {} ms ({}); the other voters will elect a leader",
                     limit.toMillis(), reason(failure));
             return null;
         });

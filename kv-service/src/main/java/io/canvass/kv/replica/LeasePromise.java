@@ -51,7 +51,7 @@ final class LeasePromise {
             Duration last = read();
             // Otherwise no wait is needed, because the replica refuses votes for that long after it starts.
             if (last.compareTo(next) > 0) {
-                LOG.info("This node has promised its vote for {} under the settings that it had: it takes part after that", last);
+                LOG.info("Waiting {} for the leader lease granted under the previous settings to expire", last);
                 pause.of(last);
             }
             if (!last.equals(next)) {
@@ -61,11 +61,11 @@ final class LeasePromise {
             throw new InvalidSettingException(
                     "kv.data-dir",
                     String.valueOf(file.toAbsolutePath().getParent()),
-                    "the file " + file + ", by which lease reads are safe, cannot be read or written (" + e + ")",
+                    "the file " + file + ", which lease reads need, cannot be read or written (" + e + ")",
                     "correct that, and start the node again");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while the node started", e);
+            throw new IllegalStateException("Interrupted during startup", e);
         }
     }
 
@@ -82,9 +82,9 @@ final class LeasePromise {
                 return promised;
             }
         } catch (NumberFormatException e) {
-            LOG.debug("No number", e);
+            LOG.debug("The file does not contain a number", e);
         }
-        LOG.warn("The file {} says nothing that this node would have written; the longest promise is assumed", file);
+        LOG.warn("The file {} is invalid; assuming the longest possible leader lease", file);
         return LONGEST;
     }
 

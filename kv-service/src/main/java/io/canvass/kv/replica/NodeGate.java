@@ -51,8 +51,8 @@ public final class NodeGate {
         }
         return switch (state) {
             case OPEN -> Optional.empty();
-            case STARTING -> Optional.of(new ReplicationException(Reason.STARTING, "This node starts"));
-            case DRAINING -> Optional.of(new ReplicationException(Reason.DRAINING, "This node stops"));
+            case STARTING -> Optional.of(new ReplicationException(Reason.STARTING, "This node is starting"));
+            case DRAINING -> Optional.of(new ReplicationException(Reason.DRAINING, "This node is stopping"));
         };
     }
 

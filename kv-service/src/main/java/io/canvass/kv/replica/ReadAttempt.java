@@ -67,7 +67,7 @@ final class ReadAttempt {
             return;
         }
         if (gate.state() == NodeGate.State.DRAINING) {
-            fail(Reason.DRAINING, "This node stops; the read was not begun");
+            fail(Reason.DRAINING, "This node is stopping; the read was not started");
             return;
         }
         CompletableFuture<?> _ = confirmedHere().whenComplete((byLease, failure) -> {

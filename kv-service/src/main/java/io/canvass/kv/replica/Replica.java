@@ -119,7 +119,7 @@ public final class Replica implements RaftAccess, PeerAccess {
             throw new InvalidSettingException(
                     "kv.data-dir",
                     properties.dataDir(),
-                    "the directory " + directory + " is missing and cannot be made (" + e + ")",
+                    "the directory " + directory + " is missing and cannot be created (" + e + ")",
                     "create it, or check that its volume is mounted, that its path is spelled right and that this user may"
                             + " write there");
         }

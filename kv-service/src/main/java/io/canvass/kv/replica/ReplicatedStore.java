@@ -138,7 +138,7 @@ final class ReplicatedStore implements Replication {
         if (inFlight.incrementAndGet() > maxInFlight) {
             inFlight.decrementAndGet();
             return Optional.of(new ReplicationException(
-                    Reason.OVERLOADED, maxInFlight + " requests are under way on this node (kv.request.max-in-flight)"));
+                    Reason.OVERLOADED, maxInFlight + " requests are in progress on this node (kv.request.max-in-flight)"));
         }
         return Optional.empty();
     }

@@ -74,7 +74,7 @@ public final class SpaceGuard {
 
     List<Alarm> alarms() {
         List<Alarm> alarms = new ArrayList<>(own.alarms());
-        voters.ifPresent(why -> alarms.add(Alarms.of("DISK_LOW", why + "; writes that grow are refused")));
+        voters.ifPresent(why -> alarms.add(Alarms.of("DISK_LOW", why + "; writes that need space are rejected")));
         return alarms;
     }
 }

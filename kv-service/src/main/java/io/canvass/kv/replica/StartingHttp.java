@@ -42,7 +42,7 @@ final class StartingHttp implements AutoCloseable {
         try {
             opened = Optional.of(open(address, tls));
         } catch (IOException e) {
-            LOG.warn("Probes are not answered while this node waits for the others: {} cannot be listened on: {}", address, e.toString());
+            LOG.warn("Health probes will fail until this node has found its cluster. Cannot listen on {}: {}", address, e.toString());
             opened = Optional.empty();
         }
         server = opened;

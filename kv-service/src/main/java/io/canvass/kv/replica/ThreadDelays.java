@@ -95,7 +95,7 @@ final class ThreadDelays implements Delays, AutoCloseable {
             ScheduledFuture<?> scheduled = executor.schedule(guarded(task), nanos, TimeUnit.NANOSECONDS);
             return () -> scheduled.cancel(false);
         } catch (RejectedExecutionException _) {
-            LOG.debug("The node is closed; a delay of replication is dropped");
+            LOG.debug("Dropped a scheduled replication task during shutdown");
             return Delayed.NONE;
         }
     }
@@ -126,7 +126,7 @@ final class ThreadDelays implements Delays, AutoCloseable {
             try {
                 task.run();
             } catch (RuntimeException e) {
-                LOG.error("A task of replication failed", e);
+                LOG.error("A replication task failed", e);
             }
         });
     }

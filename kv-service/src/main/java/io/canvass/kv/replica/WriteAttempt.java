@@ -89,7 +89,7 @@ final class WriteAttempt {
         }
 
         String said(String waited) {
-            return reason == Reason.NO_QUORUM ? "No leader took the write " + waited + ": " + lastRefusal : lastRefusal;
+            return reason == Reason.NO_QUORUM ? "No leader accepted the write " + waited + ": " + lastRefusal : lastRefusal;
         }
     }
 
@@ -136,7 +136,7 @@ final class WriteAttempt {
             return;
         }
         if (context.gate().state() == NodeGate.State.DRAINING) {
-            fail(waiting, Reason.DRAINING, "This node stops; the write was not begun");
+            fail(waiting, Reason.DRAINING, "This node is stopping; the write was not started");
             return;
         }
         if (context.gate().isRemoved()) {
@@ -161,7 +161,7 @@ final class WriteAttempt {
         }
         if (tooNew.isPresent() || full.isPresent()) {
             // Skip the local replica: it could become the leader now and append a write that it must refuse.
-            goToLeader(handedOver, leadership.leader(), "this node does not lead");
+            goToLeader(handedOver, leadership.leader(), "this node is not the leader");
             return;
         }
         CompletableFuture<Applied<Result>> proposal = keepAlive
@@ -213,7 +213,7 @@ final class WriteAttempt {
         if (leader.isNone() || leader.nodeId().equals(context.nodeId())) {
             tryAgain(handedOver, why);
         } else if (stage.get() == handedOver) {
-            LOG.debug("The write goes to {}, which leads", leader.nodeId());
+            LOG.debug("Forwarding the write to the leader {}", leader.nodeId());
             Spans.Work forward = context.spans().ask("forward", span).tag("kv.leader", leader.nodeId());
             ForwardCall call = context.forwards().send(leader.nodeId(), command, deadlineNanos, forward.told());
             handedOver.call = Optional.of(call);
@@ -263,7 +263,7 @@ final class WriteAttempt {
 
     private void again(Stage expected, Reason reason, String why) {
         if (stage.compareAndSet(expected, new Waiting(reason, why))) {
-            LOG.debug("The write is tried again: {}", why);
+            LOG.debug("Retrying the write: {}", why);
             context.delays().after(backoff.nextNanos(), this::propose);
         }
     }

@@ -43,8 +43,7 @@ final class Auth {
         }
         Optional<Principal> author = author(command.getAuthority());
         if (author.isEmpty()) {
-            return Optional.of(forbidden("The principal '" + command.getAuthority().getPrincipal()
-                    + "' was deleted, or is another one by now."));
+            return Optional.of(forbidden("The principal '" + command.getAuthority().getPrincipal() + "' was deleted or replaced."));
         }
         for (Need need : CommandNeeds.of(command)) {
             if (!state.grants(author.get(), need)) {
@@ -88,7 +87,7 @@ final class Auth {
 
     private static Role.Grant grant(io.canvass.proto.kv.v1.Grant grant) {
         Right right = Right.of(grant.getRight())
-                .orElseThrow(() -> new IllegalStateException("Validity lets no unknown right pass"));
+                .orElseThrow(() -> new IllegalStateException("An unknown right passed validation"));
         return new Role.Grant(right, Bytes.wrap(grant.getPrefix().toByteArray()));
     }
 

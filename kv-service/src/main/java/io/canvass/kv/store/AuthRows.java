@@ -131,7 +131,7 @@ final class AuthRows {
             Credential known = switch (withLeaseName ? kind - WITH_LEASE_NAME : kind) {
                 case TOKEN -> new Credential.Token(Bytes.wrap(credential), previous);
                 case CERTIFICATE -> new Credential.Certificate(new String(credential, StandardCharsets.UTF_8));
-                default -> throw StoreException.damaged("a principal is known by the unknown kind " + kind);
+                default -> throw StoreException.damaged("a principal has the unknown credential kind " + kind);
             };
             List<String> roles = new ArrayList<>();
             while (in.hasRemaining()) {
@@ -149,7 +149,7 @@ final class AuthRows {
         try {
             return reading.read(ByteBuffer.wrap(row));
         } catch (BufferUnderflowException | IndexOutOfBoundsException e) {
-            throw StoreException.damaged("a role or a principal ends after " + row.length + " bytes, in the middle");
+            throw StoreException.damaged("a role or principal row is truncated after " + row.length + " bytes");
         }
     }
 

@@ -35,16 +35,16 @@ public final class AuthValidity {
 
     private static Optional<Refused> ofGrants(List<Grant> grants) {
         if (grants.isEmpty() || grants.size() > ApplyLimits.MAX_GRANTS) {
-            return invalid("A role grants 1 to " + ApplyLimits.MAX_GRANTS + " rights.");
+            return invalid("A role must grant 1 to " + ApplyLimits.MAX_GRANTS + " rights.");
         }
         int bytes = 0;
         for (Grant grant : grants) {
             Optional<Right> right = Right.of(grant.getRight());
             if (right.isEmpty()) {
-                return invalid("A role grants a right that is not known.");
+                return invalid("The role grants an unknown right.");
             }
             if (!right.get().isOnNames() && !grant.getPrefix().isEmpty()) {
-                return invalid("The right '" + right.get().word() + "' is on the whole cluster and has no prefix.");
+                return invalid("The right '" + right.get().word() + "' applies to the whole cluster and has no prefix.");
             }
             bytes += grant.getPrefix().size();
         }
@@ -62,15 +62,15 @@ public final class AuthValidity {
         if (roles.isEmpty()
                 || roles.size() > ApplyLimits.MAX_PRINCIPAL_ROLES
                 || new TreeSet<>(roles).size() < roles.size()) {
-            return invalid("A principal has 1 to " + ApplyLimits.MAX_PRINCIPAL_ROLES + " roles, each once.");
+            return invalid("A principal must have 1 to " + ApplyLimits.MAX_PRINCIPAL_ROLES + " distinct roles.");
         }
         if (put.getExpiresMillis() < 0) {
-            return invalid("The time when a principal expires lies after 1970.");
+            return invalid("A principal's expiry time must be after 1970.");
         }
         return switch (put.getCredentialCase()) {
             case TOKEN_HASH -> ofHash(put.getTokenHash());
             case CERTIFICATE -> ofCertificate(put.getCertificate());
-            case CREDENTIAL_NOT_SET -> invalid("A principal is told by a token or by a certificate.");
+            case CREDENTIAL_NOT_SET -> invalid("A principal needs a token or a certificate.");
         };
     }
 
@@ -78,14 +78,14 @@ public final class AuthValidity {
         return ofName(rotate.getName())
                 .or(() -> ofHash(rotate.getTokenHash()))
                 .or(() -> rotate.getExpiresMillis() < 0 || rotate.getPreviousUntilMillis() < 0
-                        ? invalid("The times when a token and the one before it expire lie after 1970.")
+                        ? invalid("The expiry times of the new and the previous token must be after 1970.")
                         : Optional.empty());
     }
 
     private static Optional<Refused> ofHash(ByteString hash) {
         return hash.size() == HASH_BYTES
                 ? Optional.empty()
-                : invalid("The hash of a token has " + HASH_BYTES + " bytes.");
+                : invalid("A token hash must have " + HASH_BYTES + " bytes.");
     }
 
     private static Optional<Refused> ofCertificate(String identity) {
@@ -93,8 +93,8 @@ public final class AuthValidity {
                 .anyMatch(kind -> identity.startsWith(kind) && identity.length() > kind.length());
         return known && identity.getBytes(StandardCharsets.UTF_8).length <= ApplyLimits.MAX_CERTIFICATE_BYTES
                 ? Optional.empty()
-                : invalid("What a certificate must say begins with one of " + String.join(", ", CERTIFICATE_KINDS)
-                        + " and has at most " + ApplyLimits.MAX_CERTIFICATE_BYTES + " bytes.");
+                : invalid("A certificate name must begin with one of " + String.join(", ", CERTIFICATE_KINDS)
+                        + " and have at most " + ApplyLimits.MAX_CERTIFICATE_BYTES + " bytes.");
     }
 
     static Optional<Refused> ofAuthority(Authority authority) {
@@ -104,8 +104,8 @@ public final class AuthValidity {
     static Optional<Refused> ofName(String name) {
         return isName(name)
                 ? Optional.empty()
-                : invalid("A role or a principal is named by 1 to " + ApplyLimits.MAX_AUTH_NAME_BYTES
-                        + " letters, digits, '.', '_' or '-', the first a letter or digit.");
+                : invalid("A role or principal name must have 1 to " + ApplyLimits.MAX_AUTH_NAME_BYTES
+                        + " letters, digits, '.', '_' or '-', and begin with a letter or digit.");
     }
 
     private static Optional<Refused> invalid(String detail) {

@@ -5,6 +5,6 @@ public final class BusyStoreException extends StoreException {
     private static final long serialVersionUID = 1L;
 
     BusyStoreException(int reads) {
-        super(reads + " reads of this node's state are in progress, and its disk may not answer.");
+        super(reads + " reads of this node's state are in progress. Its disk may have stalled.");
     }
 }

@@ -100,8 +100,8 @@ final class CommandBatch implements AutoCloseable {
                     + ". Nothing of this batch was applied.");
         }
         if (entry.epoch() < appliedEpoch) {
-            throw new StoreException("The entry at index " + entry.index() + " is of epoch " + entry.epoch()
-                    + ", but the one before it of epoch " + appliedEpoch + ". Nothing of this batch was applied.");
+            throw new StoreException("The entry at index " + entry.index() + " has epoch " + entry.epoch()
+                    + ", but the previous entry has epoch " + appliedEpoch + ". Nothing of this batch was applied.");
         }
     }
 
@@ -188,7 +188,7 @@ final class CommandBatch implements AutoCloseable {
             case PRINCIPAL_PUT -> auth.put(command.getPrincipalPut());
             case PRINCIPAL_DELETE -> auth.deletePrincipal(command.getPrincipalDelete().getName());
             case TOKEN_ROTATE -> auth.rotate(command.getTokenRotate());
-            case KIND_NOT_SET -> throw new AssertionError("Commands.parse lets no command without a kind pass");
+            case KIND_NOT_SET -> throw new AssertionError("A command without a kind passed parsing");
         };
     }
 

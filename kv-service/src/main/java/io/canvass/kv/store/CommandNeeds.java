@@ -43,7 +43,7 @@ public final class CommandNeeds {
             case COMPACT, RAISE_REVISION, LEASE_EXPIRE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE,
                     TOKEN_ROTATE ->
                 needs.add(Need.of(Right.ADMIN));
-            case KIND_NOT_SET -> throw new IllegalArgumentException("the command says nothing of what to do");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         }
         return needs;
     }
@@ -81,7 +81,7 @@ public final class CommandNeeds {
                 case DELETE -> delete(operation.getDelete().getKey(), operation.getDelete().getReturnPrevious(), needs);
                 case DELETE_RANGE -> needs.add(Need.on(Right.WRITE, Validity.span(operation.getDeleteRange())));
                 case GET -> needs.add(key(Right.READ, operation.getGet().getKey()));
-                case KIND_NOT_SET -> throw new IllegalArgumentException("an operation says nothing of what to do");
+                case KIND_NOT_SET -> throw new IllegalArgumentException("an operation has no kind");
             }
         }
     }

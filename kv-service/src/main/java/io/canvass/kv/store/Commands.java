@@ -59,7 +59,7 @@ public final class Commands {
                 requireKnown(command.getRaiseRevision(), "its raise of the revision");
                 requireRaise(command.getRaiseRevision().getBy());
             }
-            case KIND_NOT_SET -> throw new IllegalArgumentException("the command says nothing of what to do");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
             case COMPACT, DELETE_RANGE, TXN, ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE,
                     LOCK_ACQUIRE, LOCK_RELEASE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE ->
                 requireAllKnown(command);
@@ -97,7 +97,7 @@ public final class Commands {
             case PRINCIPAL_PUT ->
                 command.getPrincipalPut().getOwnLeases() ? RaftConfig.PRINCIPALS_VERSION : RaftConfig.SECURITY_VERSION;
             case TOKEN_ROTATE -> RaftConfig.PRINCIPALS_VERSION;
-            case KIND_NOT_SET -> throw new IllegalArgumentException("the command says nothing of what to do");
+            case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         };
         if (command.getIdempotency().getOfPrincipal()) {
             return Math.max(RaftConfig.PRINCIPALS_VERSION, ofKind);

@@ -12,8 +12,8 @@ import java.util.OptionalLong;
 public record CompactionPolicy(long maxAgeMillis, long maxRevisions, long stepRevisions) {
     public CompactionPolicy {
         if (maxAgeMillis < 1 || maxRevisions < 1 || stepRevisions < 1) {
-            throw new IllegalArgumentException("The bounds of history must be above zero: age " + maxAgeMillis
-                    + " ms, " + maxRevisions + " revisions, steps of " + stepRevisions);
+            throw new IllegalArgumentException("History limits must be positive: age " + maxAgeMillis + " ms, " + maxRevisions
+                    + " revisions, steps of " + stepRevisions);
         }
     }
 

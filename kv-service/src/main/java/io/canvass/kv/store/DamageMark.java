@@ -100,7 +100,7 @@ final class DamageMark {
             channel.force(true);
             syncParent();
         } catch (IOException e) {
-            LOG.warn("{} could not be written: the damage has to be found again after a restart", file, e);
+            LOG.warn("Could not write {}. After a restart the node must detect the damage again", file, e);
         }
     }
 

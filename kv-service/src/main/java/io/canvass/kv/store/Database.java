@@ -230,7 +230,7 @@ final class Database implements AutoCloseable {
     StoreState state(ReadOptions options) {
         return get(meta(), options, KeyLayout.STATE_KEY)
                 .map(StoreState::decode)
-                .orElseThrow(() -> StoreException.damaged("it does not say how far it is"));
+                .orElseThrow(() -> StoreException.damaged("its applied index is missing"));
     }
 
     /** Empty in a store of format 1. */

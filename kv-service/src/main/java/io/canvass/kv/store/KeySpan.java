@@ -16,8 +16,8 @@ public record KeySpan(Bytes start, Optional<Bytes> end, int prefixBytes) {
 
     public KeySpan {
         if (prefixBytes < 0 || prefixBytes > start.size()) {
-            throw new IllegalArgumentException("A span cannot begin with " + start.size() + " bytes of which "
-                    + prefixBytes + " are shared");
+            throw new IllegalArgumentException("A span's start has " + start.size() + " bytes, so its prefix cannot have "
+                    + prefixBytes);
         }
     }
 

@@ -240,7 +240,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             flushAll(database);
             return results;
         } catch (EntryFaultException e) {
-            throw new IllegalStateException("Nothing of a refused entry is applied", e);
+            throw new IllegalStateException("Skipping an entry failed unexpectedly", e);
         }
     }
 
@@ -469,7 +469,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             raiseDurableIndex(index);
             return index;
         } catch (RocksDBException e) {
-            throw soundness.failed("What was applied could not be made durable", e);
+            throw soundness.failed("The applied entries could not be flushed to disk", e);
         }
     }
 
@@ -517,7 +517,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             directories.activate(staged);
         } catch (RuntimeException e) {
             incoming.close();
-            throw soundness.failed("A copy could not be made the state", e);
+            throw soundness.failed("A copy of the state could not be installed", e);
         }
         switchTo(staged, incoming);
         trace.reached(InstallTrace.Step.SWITCHED);
@@ -539,8 +539,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             opened = Optional.of(incoming);
             long index = incoming.state(incoming.latest()).appliedIndex();
             if (index < state.get().appliedIndex()) {
-                throw new StoreException("The copy has applied the log up to index " + index + ", this state store"
-                        + " up to " + state.get().appliedIndex() + ": it would go back. The state is as it was.");
+                throw new StoreException("The copy has applied the log up to index " + index
+                        + ", but this state store is already at " + state.get().appliedIndex() + ". The state is unchanged.");
             }
             return incoming;
         } catch (RuntimeException e) {

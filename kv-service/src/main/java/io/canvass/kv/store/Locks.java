@@ -231,7 +231,7 @@ final class Locks {
         Bytes from = Bytes.wrap(SystemLayout.ticket(lock, token + 1));
         List<byte[]> found = draft.rowsIn(new KeySpan(from, all.end(), 0), 1);
         if (found.isEmpty()) {
-            throw StoreException.damaged("a lock has fewer tickets than it says");
+            throw StoreException.damaged("a lock has fewer tickets than its waiter count");
         }
         return SystemLayout.lastNumber(found.getFirst());
     }

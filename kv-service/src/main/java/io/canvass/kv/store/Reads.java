@@ -57,7 +57,7 @@ final class Reads {
     }
 
     private static StoreException missing(Bytes key, long revision) {
-        return StoreException.damaged("revision " + revision + " is named for a key of " + key.size()
+        return StoreException.damaged("the index lists revision " + revision + " for a key of " + key.size()
                 + " bytes, but there is no such version");
     }
 

@@ -42,7 +42,7 @@ final class Receipts {
                         .setRevision(draft.revision())
                         .setRefused(Refusals.of(
                                 Refused.Reason.IDEMPOTENCY_KEY_REUSED,
-                                "The idempotency key stands for a request with another payload."))
+                                "The idempotency key was already used for a different request."))
                         .build());
     }
 
@@ -101,7 +101,7 @@ final class Receipts {
             Optional<byte[]> key = draft.row(SystemLayout.receiptTurn(system.firstReceipt));
             if (key.isPresent()) {
                 Receipt oldest = find(key.get())
-                        .orElseThrow(() -> StoreException.damaged("an idempotency key has a turn and no result"));
+                        .orElseThrow(() -> StoreException.damaged("an idempotency key is listed for eviction but has no result"));
                 if (!isOneTooMany(oldest)) {
                     return;
                 }
@@ -141,7 +141,7 @@ final class Receipts {
     private static Receipt decode(byte[] row) {
         ByteBuffer in = ByteBuffer.wrap(row);
         if (row.length < FIXED_BYTES || row.length < FIXED_BYTES + row[FIXED_BYTES - 1]) {
-            throw StoreException.damaged("what is kept of an idempotency key has " + row.length + " bytes");
+            throw StoreException.damaged("the stored result of an idempotency key has " + row.length + " bytes");
         }
         long sequence = in.getLong();
         long timeMillis = in.getLong();

@@ -17,17 +17,17 @@ final class RefusedEntries {
 
     /** Called by the applier's thread only. */
     void add(EntryFaultException fault) {
-        LOG.error("{}. All replicas leave it out, and nothing of it was written. This is a fault in Canvass, not in the data: report"
-                + " it with this stack trace", fault.getMessage(), fault);
+        LOG.error("{}. All replicas skip it, and nothing was written. This is a fault in Canvass, not in the data: report it with"
+                + " this stack trace", fault.getMessage(), fault);
         long index = fault.entry().index();
         Seen first = seen.orElse(new Seen(0, index, index, ""));
         seen = Optional.of(new Seen(first.count() + 1, first.firstIndex(), index, String.valueOf(fault.getCause())));
     }
 
     List<Alarm> alarms() {
-        return seen.map(entries -> entries.count() + " log entries could not be applied because of a fault in"
-                        + " Canvass, and all replicas left them out: first index " + entries.firstIndex() + ", last index "
-                        + entries.lastIndex() + " (" + entries.lastCause() + ")")
+        return seen.map(entries -> entries.count() + " log entries could not be applied because of a fault in Canvass, and all"
+                + " replicas skipped them: first index " + entries.firstIndex() + ", last index " + entries.lastIndex() + " ("
+                + entries.lastCause() + ")")
                 .map(detail -> Alarm.newBuilder().setCode("ENTRY_REFUSED").setDetail(detail).build())
                 .stream().toList();
     }

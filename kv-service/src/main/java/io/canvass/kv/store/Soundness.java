@@ -73,8 +73,8 @@ final class Soundness {
         if (cause instanceof RocksDBException e && Database.isDamage(e)) {
             return new DamagedStateException(what + ": " + e.getMessage() + ".", e);
         }
-        String sentence = what + ": " + cause.getMessage() + ". The state store takes no more writes. See to the disk"
-                + " and start the node again: it replays its log.";
+        String sentence = what + ": " + cause.getMessage() + ". The state store takes no more writes. Check the disk and restart"
+                + " the node, which replays its log.";
         failure = Optional.of(sentence);
         return new StoreException(sentence, cause);
     }

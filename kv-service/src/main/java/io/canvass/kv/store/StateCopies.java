@@ -67,7 +67,7 @@ public final class StateCopies {
             Database.requireSound(index);
         }
         if (keys != state.keyCount()) {
-            throw StoreException.damaged("it has " + keys + " keys where it says " + state.keyCount());
+            throw StoreException.damaged("it has " + keys + " keys, but its key count is " + state.keyCount());
         }
     }
 
@@ -98,7 +98,7 @@ public final class StateCopies {
     private static void requireRevision(long revision, StoreState state) {
         if (revision < 1 || revision > state.revision()) {
             throw StoreException.damaged(
-                    "it holds revision " + revision + ", but its own is " + state.revision());
+                    "it contains revision " + revision + ", but its current revision is " + state.revision());
         }
     }
 

@@ -73,8 +73,8 @@ final class StateDirectories {
         }
         Path active = root.resolve(name);
         if (!NAME.matcher(name).matches() || !Files.isDirectory(active)) {
-            throw new StoreException("The file " + root.resolve(ACTIVE) + " names no state store beside it. Nothing"
-                    + " was changed." + StoreException.REMEDY);
+            throw new StoreException("The file " + root.resolve(ACTIVE) + " does not name an existing state store. Nothing was changed."
+                    + StoreException.REMEDY);
         }
         return Optional.of(active);
     }
@@ -83,9 +83,8 @@ final class StateDirectories {
     private void requireNothingButFirst() {
         for (Path state : states()) {
             if (!state.equals(first())) {
-                throw new StoreException("The file " + root.resolve(ACTIVE) + " is missing, and without it nothing"
-                        + " says whether " + state.getFileName() + " is complete. Nothing was changed. Restore the"
-                        + " file, or remove this node's data and let it join again.");
+                throw new StoreException("The file " + root.resolve(ACTIVE) + " is missing, so " + state.getFileName()
+                        + " may be incomplete. Nothing was changed. Restore the file, or remove this node's data and let it join again.");
             }
         }
     }
@@ -105,8 +104,7 @@ final class StateDirectories {
             sync(root);
         } catch (IOException e) {
             StoreException failed = new StoreException(
-                    "The copy in " + source + " could not be brought to " + target
-                            + "; the state is as it was: " + e, e);
+                    "The copy in " + source + " could not be moved to " + target + "; the state is unchanged: " + e, e);
             try {
                 remove(target);
             } catch (StoreException leftOver) {
@@ -188,8 +186,8 @@ final class StateDirectories {
             Files.move(temporary, root.resolve(ACTIVE), StandardCopyOption.ATOMIC_MOVE);
             sync(root);
         } catch (IOException e) {
-            throw new StoreException("The file " + root.resolve(ACTIVE) + " could not be made to name "
-                    + state.getFileName() + ". Stop the node, see to the disk, and start it again: " + e, e);
+            throw new StoreException("The file " + root.resolve(ACTIVE) + " could not be updated to name " + state.getFileName()
+                    + ". Stop the node, check the disk, and start it again: " + e, e);
         }
         trace.reached(InstallTrace.Step.POINTED);
     }
@@ -204,7 +202,7 @@ final class StateDirectories {
                 }
             }
         } catch (IOException e) {
-            throw new StoreException("What an earlier install left over in " + root + " could not be removed: " + e, e);
+            throw new StoreException("The files of an earlier install in " + root + " could not be removed: " + e, e);
         }
     }
 

@@ -5,8 +5,8 @@ public sealed class StoreException extends RuntimeException permits BusyStoreExc
     private static final long serialVersionUID = 1L;
 
     /** The advice for a store whose files are unusable. */
-    static final String REMEDY = " Stop this node, if it runs, and run kvctl heal on its data directory: the state is then"
-            + " built anew from the log or from a peer.";
+    static final String REMEDY = " Stop this node and run kvctl heal on its data directory. The next start rebuilds the state from"
+            + " the log or from a peer.";
 
     StoreException(String message) {
         super(message);

@@ -71,7 +71,7 @@ final class Txns {
             case CREATE_REVISION -> related(compare, Long.compare(state.createRevision(), compare.getCreateRevision()));
             case LEASE -> related(compare, Long.compareUnsigned(state.lease(), compare.getLease()));
             case EXISTS -> related(compare, Boolean.compare(state.exists(), compare.getExists()));
-            case TARGET_NOT_SET -> throw new AssertionError("Validity lets no comparison without a target pass");
+            case TARGET_NOT_SET -> throw new AssertionError("A comparison without a target passed validation");
         };
     }
 
@@ -92,7 +92,7 @@ final class Txns {
             case LESS -> order < 0;
             case LESS_OR_EQUAL -> order <= 0;
             case UNKNOWN, UNRECOGNIZED ->
-                throw new AssertionError("Commands and Validity let no such relation pass");
+                throw new AssertionError("An unknown relation passed validation");
         };
     }
 
@@ -103,7 +103,7 @@ final class Txns {
             case DELETE -> result.setDeleted(delete(operation.getDelete()));
             case DELETE_RANGE -> result.setDeleted(Deleted.newBuilder().setDeleted(deleteAll(range)));
             case GET -> result.setGot(get(operation.getGet().getKey()));
-            case KIND_NOT_SET -> throw new AssertionError("Validity lets no operation without a kind pass");
+            case KIND_NOT_SET -> throw new AssertionError("An operation without a kind passed validation");
         }
         return result.build();
     }
@@ -194,7 +194,7 @@ final class Txns {
                     range.forEach(key -> written.put(key, -1));
                 }
                 case GET -> count(operation.getGet().getKey(), true);
-                case KIND_NOT_SET -> throw new AssertionError("Validity lets no operation without a kind pass");
+                case KIND_NOT_SET -> throw new AssertionError("An operation without a kind passed validation");
             }
         }
 

@@ -43,7 +43,7 @@ public final class Validity {
             case PRINCIPAL_PUT -> AuthValidity.ofPrincipal(command.getPrincipalPut());
             case PRINCIPAL_DELETE -> AuthValidity.ofName(command.getPrincipalDelete().getName());
             case TOKEN_ROTATE -> AuthValidity.ofRotation(command.getTokenRotate());
-            case KIND_NOT_SET -> Optional.of(Refusals.invalid("The command says nothing of what to do."));
+            case KIND_NOT_SET -> Optional.of(Refusals.invalid("The command has no kind."));
         };
         return kind.or(() -> command.hasIdempotency() ? ofIdempotency(command) : Optional.empty())
                 .or(() -> command.hasAuthority() ? AuthValidity.ofAuthority(command.getAuthority()) : Optional.empty());
@@ -60,7 +60,7 @@ public final class Validity {
     private static Optional<Refused> ofTtl(long millis) {
         return unless(
                 millis > 0 && millis <= ApplyLimits.MAX_TTL_MILLIS,
-                "A TTL has from 1 to " + ApplyLimits.MAX_TTL_MILLIS + " milliseconds.");
+                "A TTL must be from 1 to " + ApplyLimits.MAX_TTL_MILLIS + " milliseconds.");
     }
 
     private static Optional<Refused> ofAdd(Add add) {
@@ -73,7 +73,7 @@ public final class Validity {
     private static Optional<Refused> ofIdempotency(Command command) {
         Idempotency idempotency = command.getIdempotency();
         if (idempotency.getOfPrincipal() && !command.hasAuthority()) {
-            return Optional.of(Refusals.invalid("The idempotency key is that of a principal, and the command names none."));
+            return Optional.of(Refusals.invalid("The idempotency key is scoped to a principal, but the command has none."));
         }
         int key = idempotency.getKey().size();
         int digest = idempotency.getDigest().size();
@@ -100,7 +100,7 @@ public final class Validity {
     private static Optional<Refused> ofLock(LockSpace space, ByteString name) {
         return unless(
                 space != LockSpace.LOCK_SPACE_UNKNOWN && isName(name),
-                "A lock is one of a known space, and its name has 1 to " + ApplyLimits.MAX_NAME_BYTES + " bytes.");
+                "A lock needs a known space and a name of 1 to " + ApplyLimits.MAX_NAME_BYTES + " bytes.");
     }
 
     private static boolean isName(ByteString name) {
@@ -111,7 +111,7 @@ public final class Validity {
         return unless(
                 range.hasEnd() || (range.hasUnbounded() && range.getUnbounded())
                         || (range.hasPrefix() && range.getPrefix()),
-                "A range needs an end, or to say that it is unbounded or of a prefix.");
+                "A range must have an end, be unbounded, or be a prefix.");
     }
 
     private static Optional<Refused> ofTxn(Txn txn) {
@@ -131,7 +131,7 @@ public final class Validity {
                 compare.getRelation() != Compare.Relation.UNKNOWN
                         && compare.getTargetCase() != Compare.TargetCase.TARGET_NOT_SET
                         && (equality || !compare.hasExists()),
-                "A comparison needs a relation and a target; whether a key exists is equal or not equal.");
+                "A comparison needs a relation and a target. Existence can only be compared for equality.");
     }
 
     private static Optional<Refused> ofOperations(List<Operation> operations) {
@@ -158,12 +158,14 @@ public final class Validity {
 
     private static Optional<Refused> ofOperation(Operation operation) {
         return switch (operation.getKindCase()) {
-            case PUT -> unless(!operation.getPut().hasPrecondition(), "A transaction has comparisons instead.")
+            case PUT -> unless(!operation.getPut().hasPrecondition(), "An operation in a transaction cannot have a precondition."
+                    + " Use a comparison.")
                     .or(() -> ofPut(operation.getPut()));
-            case DELETE -> unless(!operation.getDelete().hasPrecondition(), "A transaction has comparisons instead.");
+            case DELETE -> unless(!operation.getDelete().hasPrecondition(), "An operation in a transaction cannot have a"
+                    + " precondition. Use a comparison.");
             case DELETE_RANGE -> ofRange(operation.getDeleteRange());
             case GET -> Optional.empty();
-            case KIND_NOT_SET -> Optional.of(Refusals.invalid("An operation says nothing of what to do."));
+            case KIND_NOT_SET -> Optional.of(Refusals.invalid("An operation has no kind."));
         };
     }
 

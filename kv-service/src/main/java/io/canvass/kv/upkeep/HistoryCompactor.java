@@ -80,7 +80,7 @@ final class HistoryCompactor implements AutoCloseable {
             }
         } catch (RuntimeException e) {
             // An uncaught exception would silently cancel the periodic task.
-            LOG.warn("What history may go is not known: {}", e.toString());
+            LOG.warn("Cannot determine which history to compact: {}", e.toString());
         }
     }
 
@@ -131,7 +131,7 @@ final class HistoryCompactor implements AutoCloseable {
         underWay = propose.apply(command).whenComplete((_, failure) -> {
             if (failure != null) {
                 // Expected while members run an older release. The next tick retries.
-                LOG.debug("History up to revision {} was not let go: {}", revision, failure.toString());
+                LOG.debug("Could not compact history up to revision {}: {}", revision, failure.toString());
             }
         });
     }

@@ -63,7 +63,7 @@ final class OwnState {
                 && told.getMajority().getIndex() == index
                 && told.getMajority().getHash() != told.getYours().getHash();
         if (!spokenOf || !differs) {
-            LOG.warn("{} said what does not fit this node's state: {}", told.getFrom(), told.getFinding());
+            LOG.warn("Ignoring a finding from {} that does not match this node's state: {}", told.getFrom(), told.getFinding());
             return false;
         }
         store.condemn(told.getFinding());

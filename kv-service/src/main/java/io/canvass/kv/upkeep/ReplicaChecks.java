@@ -83,7 +83,7 @@ final class ReplicaChecks implements AutoCloseable {
             task.run();
         } catch (RuntimeException e) {
             // An uncaught exception would silently cancel the periodic task.
-            LOG.error("A comparison of the replicas failed", e);
+            LOG.error("Replica comparison failed", e);
         }
     }
 
@@ -163,7 +163,7 @@ final class ReplicaChecks implements AutoCloseable {
         return others < status.quorum().needed()
                 ? Optional.of("the disks of " + String.join(", ", disksLow) + " are nearly full, "
                         + (lost.isEmpty() ? "" : String.join(", ", lost) + " cannot be reached, ") + "and the other " + others
-                        + " voters are no majority")
+                        + " voters are not a majority")
                 : Optional.empty();
     }
 
@@ -199,7 +199,7 @@ final class ReplicaChecks implements AutoCloseable {
         StateSample majority = OwnState.message(odd.index(), odd.majority());
         odd.odd().forEach((node, hash) -> {
             String finding = "After log index " + odd.index() + " the state of " + node + " has the hash " + hex(hash)
-                    + ", where " + String.join(", ", odd.agreed()) + ", a majority, have " + hex(odd.majority()) + ".";
+                    + ", but the majority (" + String.join(", ", odd.agreed()) + ") has " + hex(odd.majority()) + ".";
             LOG.error("{} {} is taken out of service", finding, node);
             tell(status, node, told(status, odd.index(), hash, finding).setMajority(majority).build());
         });
@@ -208,8 +208,8 @@ final class ReplicaChecks implements AutoCloseable {
     private void doubt(RaftStatus status, StateJudge.Verdict.Undecided undecided) {
         List<String> parts = new ArrayList<>();
         undecided.hashes().forEach((node, hash) -> parts.add(node + " " + hex(hash)));
-        String finding = "after log index " + undecided.index() + " the states have different hashes (" + String.join(", ", parts)
-                + "), and no majority of the voters has the same";
+        String finding = "after log index " + undecided.index() + " the states have different hashes ("
+                + String.join(", ", parts) + "), and no majority of the voters agrees";
         LOG.error("States differ: {}", finding);
         undecided.hashes()
                 .forEach((node, hash) -> tell(status, node, told(status, undecided.index(), hash, finding).build()));
@@ -243,7 +243,7 @@ final class ReplicaChecks implements AutoCloseable {
         executor.shutdownNow();
         try {
             if (!executor.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
-                LOG.warn("A comparison of the replicas did not end");
+                LOG.warn("Replica comparison did not stop in time");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

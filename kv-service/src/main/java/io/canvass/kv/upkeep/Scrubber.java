@@ -48,7 +48,7 @@ final class Scrubber implements AutoCloseable {
             store.scrub(bytesPerSecond, () -> closed);
         } catch (StoreException e) {
             // The store has already handled any corruption. The next pass retries after a read error.
-            LOG.warn("The files of the state were not all verified: {}", e.getMessage());
+            LOG.warn("Could not verify all state files: {}", e.getMessage());
         }
     }
 

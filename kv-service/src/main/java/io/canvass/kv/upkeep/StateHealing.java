@@ -109,7 +109,7 @@ final class StateHealing {
             trace.reached(HealingTrace.Step.ENDED);
             LOG.info("The state is healed");
         } catch (IOException e) {
-            throw new StorageException("The state could not be healed: " + e + ". See to the disk and start the node again.", e);
+            throw new StorageException("The state could not be healed: " + e + ". Check the disk and start the node again.", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new StorageException("The node stopped before its state was healed. Start it again.", e);
@@ -131,9 +131,9 @@ final class StateHealing {
     private void requireNoNote(StoreInspection log) {
         if (log.installing() != null) {
             throw new StorageException("The state was not healed: the log in " + properties.raftDirectory()
-                    + " goes with a state up to " + log.installing() + ", and that is not in " + properties.stateDirectory()
-                    + ". Nothing was changed. If it was moved, put it back. If not, replace this node as one that lost its disk"
-                    + " (docs/runbooks/lost-disk.md).");
+                    + " needs a state up to " + log.installing() + ", which is missing from " + properties.stateDirectory()
+                    + ". Nothing was changed. If it was moved, put it back. Otherwise start this node on an empty data directory"
+                    + " and run `kvctl member replace`.");
         }
     }
 
@@ -181,17 +181,17 @@ final class StateHealing {
             for (Peer peer : peers) {
                 StateFiles.prepareEmpty(work);
                 try {
-                    LOG.info("The state is fetched from {}", peer);
+                    LOG.info("Fetching the state from {}", peer);
                     return receiver.receive(peer.nodeId(), peer.address(), work.resolve("copy"));
                 } catch (StatusRuntimeException | IOException | IllegalArgumentException e) {
-                    LOG.warn("{} did not give its state: {}", peer, reason(e));
+                    LOG.warn("Could not fetch the state from {}: {}", peer, reason(e));
                     refusals.add(peer + ": " + reason(e));
                 }
             }
             if (peers.isEmpty() || System.nanoTime() - until >= 0) {
-                throw new StorageException("The state of this node was set aside, and no peer gave its own ("
-                        + (peers.isEmpty() ? "there is none" : String.join("; ", refusals)) + "). Nothing was changed. Start"
-                        + " this node when its peers run, or restore a backup.");
+                throw new StorageException("The state of this node was set aside, and no peer sent a copy ("
+                        + (peers.isEmpty() ? "there are no peers" : String.join("; ", refusals))
+                        + "). Nothing was changed. Start this node when its peers are running, or restore a backup.");
             }
             TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());
         }
@@ -214,6 +214,6 @@ final class StateHealing {
             }
         }
         trace.reached(HealingTrace.Step.NOTED);
-        LOG.info("The state is that of a peer up to {}", base.position());
+        LOG.info("Installed a peer's state up to {}", base.position());
     }
 }

@@ -57,20 +57,20 @@ final class StateSender {
             if (base.position().index() < leastIndex) {
                 parts.onError(Status.FAILED_PRECONDITION
                         .withDescription("This node has applied the log up to " + base.position().index()
-                                + " only, and " + leastIndex + " is asked for")
+                                + " only, but the request needs " + leastIndex)
                         .asRuntimeException());
                 return;
             }
             send(FetchPart.newBuilder().setBase(message(base)).build());
             StateFiles.send(directory, part -> send(part(part)));
             parts.onCompleted();
-            LOG.info("A node was sent the state up to {}", base.position());
+            LOG.info("Sent the state up to {} to a peer", base.position());
         } catch (IOException | RuntimeException e) {
-            LOG.warn("A node was not sent the state: {}", e.getMessage());
+            LOG.warn("Could not send the state to a peer: {}", e.getMessage());
             fail(Status.UNAVAILABLE.withDescription(String.valueOf(e.getMessage())));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            fail(Status.UNAVAILABLE.withDescription("The node stops"));
+            fail(Status.UNAVAILABLE.withDescription("The node is stopping"));
         } finally {
             remove();
         }
@@ -95,7 +95,7 @@ final class StateSender {
             long left = TimeUnit.SECONDS.toNanos(STALLED_SECONDS);
             while (!parts.isReady() && !parts.isCancelled()) {
                 if (left <= 0) {
-                    throw new IOException("It has read nothing for " + STALLED_SECONDS + " s");
+                    throw new IOException("The peer has read nothing for " + STALLED_SECONDS + " s");
                 }
                 left = changed.awaitNanos(left);
             }
@@ -103,7 +103,7 @@ final class StateSender {
             lock.unlock();
         }
         if (parts.isCancelled()) {
-            throw new IOException("It has hung up");
+            throw new IOException("The peer closed the connection");
         }
         parts.onNext(part);
     }

@@ -12,10 +12,10 @@ import static io.canvass.kv.admin.Situations.lost;
 import static io.canvass.kv.admin.Situations.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Whether a node may be stopped: a majority of voters must stay that are there and not far behind. */
+/** A node may stop only if a majority of the voters stays connected and up to date. */
 class CurrencyTest {
     @Test
-    void ofThreeCurrentVotersOneMayStop() {
+    void oneOfThreeHealthyVotersMayStop() {
         Currency.Judgement judgement = CURRENCY.ifStopped(Situations.leader(), "kv-2", Map.of());
         assertThat(judgement.safe()).isTrue();
         assertThat(judgement.reason())
@@ -23,7 +23,7 @@ class CurrencyTest {
     }
 
     @Test
-    void theLeaderMayStopWhereTheOthersAreAMajority() {
+    void theLeaderMayStopIfTheOthersAreAMajority() {
         assertThat(CURRENCY.ifStopped(Situations.leader(), "kv-1", Map.of()).safe()).isTrue();
     }
 
@@ -41,7 +41,7 @@ class CurrencyTest {
     }
 
     @Test
-    void aVoterThatIsNotThereDoesNotCount() {
+    void anUnreachableVoterDoesNotCount() {
         Currency.Judgement judgement = CURRENCY.ifStopped(Situations.leader(lost(0), peer(2, 5120)), "kv-2", Map.of());
         assertThat(judgement.safe()).isFalse();
         assertThat(judgement.reason()).startsWith("kv-0 is not connected (Connection refused); stopping kv-2 leaves 1 of 3");
@@ -54,7 +54,7 @@ class CurrencyTest {
     }
 
     @Test
-    void whoIsMissingAlreadyMayBeStoppedWhereTheRestIsAMajority() {
+    void anUnreachableVoterMayStopIfTheOthersAreAMajority() {
         assertThat(CURRENCY.ifStopped(Situations.leader(lost(0), peer(2, 5120)), "kv-0", Map.of()).safe()).isTrue();
     }
 
@@ -66,7 +66,7 @@ class CurrencyTest {
     }
 
     @Test
-    void anObserverMayStopUnlessTheVotersAreInTroubleWithoutIt() {
+    void anObserverMayStopIfAMajorityOfVotersIsHealthy() {
         assertThat(CURRENCY.ifStopped(Situations.leader(), "kv-4", Map.of()).reason())
                 .isEqualTo("Without kv-4, which does not vote, there are 3 of 3 voters current (kv-0, kv-1, kv-2), and 2 are"
                         + " needed");
@@ -74,7 +74,7 @@ class CurrencyTest {
     }
 
     @Test
-    void aRefusalForWantOfAMajorityNamesThoseWhoAreMissing() {
+    void aQuorumRefusalNamesTheUnreachableVoters() {
         assertThat(CURRENCY.missing(Situations.leader(peer(0, 5120), lost(2)), List.of("kv-1", "kv-2")))
                 .isEqualTo("After it the voters would be kv-1, kv-2, of which 2 must answer; but kv-2 is not connected (Connection"
                         + " refused)");

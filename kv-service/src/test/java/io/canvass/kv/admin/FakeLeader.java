@@ -25,7 +25,7 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.runtime.ReplicaQueues;
 import io.canvass.raft.runtime.RoundOutcome;
 
-/** A replica that takes every change, unless it was told to refuse the next ones, and remembers them. */
+/** A leader that records membership changes, and accepts them unless a failure is scripted. */
 final class FakeLeader implements RaftAccess {
     private final List<String> asked = new ArrayList<>();
     private final List<String> requestIds = new ArrayList<>();
@@ -45,7 +45,7 @@ final class FakeLeader implements RaftAccess {
         return this;
     }
 
-    /** The next check or change, and with more calls those after it. */
+    /** Queues a failure for the next check or change. */
     synchronized FakeLeader fails(RaftException failure) {
         failures.add(failure);
         return this;
@@ -55,7 +55,7 @@ final class FakeLeader implements RaftAccess {
         return fails(new RaftException.ChangeRefused(refusal));
     }
 
-    /** Changes are answered when the test says so. */
+    /** The test completes changes through the returned future. */
     CompletableFuture<Long> changesLater() {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         later = Optional.of(answer);
@@ -68,12 +68,12 @@ final class FakeLeader implements RaftAccess {
         return this;
     }
 
-    /** For which requests the threads worked on which it was asked. */
+    /** The request IDs of the calling threads. */
     synchronized List<String> requestIds() {
         return List.copyOf(requestIds);
     }
 
-    /** In order: check, change and transfer, each with what it was about. */
+    /** The checks, changes and transfers received, in order. */
     synchronized List<String> asked() {
         return List.copyOf(asked);
     }

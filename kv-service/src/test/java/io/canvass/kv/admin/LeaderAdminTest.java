@@ -52,7 +52,7 @@ class LeaderAdminTest {
             new VoterFaults(_ -> told));
 
     @Test
-    void whoDoesNotLeadDoesNothing() {
+    void aFollowerRefusesAdminRequests() {
         raft.status(Situations.led());
         assertThat(ask(promote()).getRefusal()).isEqualTo(Refusal.NOT_LEADER);
         assertThat(raft.asked()).isEmpty();
@@ -70,7 +70,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void aDirectoryThatIsNotToldIsAnyOfTheNode() {
+    void anOmittedDirectoryIdMatchesAnyDirectory() {
         ask(AdminRequest.newBuilder().setAdd(AddMember.newBuilder().setId("kv-5").setAddress("kv-5:9080")));
         assertThat(raft.changes()).containsExactly(new MemberChange.Add(new Member(ReplicaKey.ofNode("kv-5"), "kv-5:9080")));
     }
@@ -84,7 +84,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void whatCannotBeWrittenDownIsInvalid() {
+    void aMemberThatCannotBeEncodedIsInvalid() {
         AdminReply reply = ask(AdminRequest.newBuilder().setAdd(AddMember.newBuilder()
                 .setId("kv-5").setAddress("kv-5:9080").setUrl("http://" + "x".repeat(5000))));
         assertThat(reply.getRefusal()).isEqualTo(Refusal.INVALID);
@@ -102,7 +102,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void whatIsNotToldInAnUpdateStays() {
+    void anUpdateKeepsOmittedFields() {
         ask(AdminRequest.newBuilder().setUpdate(UpdateMember.newBuilder().setId("kv-4").setAddress("elsewhere:9080")));
         ask(AdminRequest.newBuilder().setUpdate(UpdateMember.newBuilder().setId("kv-4").setUrl("")
                 .setPromotion(MemberPromotion.MEMBER_PROMOTION_MANUAL)));
@@ -112,7 +112,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void whoeverIsDemotedStaysAnObserver() {
+    void aDemotedMemberStaysAnObserver() {
         AdminReply reply = ask(AdminRequest.newBuilder().setDemote(DemoteMember.newBuilder().setId("kv-2")));
         assertThat(reply.getRefusal()).isEqualTo(Refusal.NONE);
         assertThat(raft.asked()).containsExactly("check Demote", "change Update", "change Demote");
@@ -140,15 +140,15 @@ class LeaderAdminTest {
 
     @ParameterizedTest
     @EnumSource(value = AdminRequest.KindCase.class, names = {"PROMOTE", "DEMOTE", "REMOVE", "UPDATE", "REPLACE", "TRANSFER", "SAFE_TO_STOP"})
-    void aStrangerIsNoMember(AdminRequest.KindCase kind) {
+    void anUnknownNodeIsNotAMember(AdminRequest.KindCase kind) {
         AdminReply reply = ask(request(kind, "kv-9"));
         assertThat(reply.getRefusal()).isEqualTo(Refusal.NOT_A_MEMBER);
-        assertThat(reply.getDetail()).isEqualTo("kv-9 is no member of the cluster");
+        assertThat(reply.getDetail()).isEqualTo("kv-9 is not a member of the cluster");
         assertThat(raft.asked()).isEmpty();
     }
 
     @Test
-    void aVoterThatCannotConfirmWritesDoesNotCountWhenAnotherIsToStop() {
+    void safeToStopIgnoresVotersThatCannotAcknowledgeWrites() {
         Alarm low = Alarm.newBuilder().setCode("DISK_LOW").setDetail("the disk is nearly full").build();
         Map<ClusterAlarms.Member, String> members = Map.of(
                 new ClusterAlarms.Member("kv-0", List.of(low), List.of(), ""),
@@ -156,7 +156,7 @@ class LeaderAdminTest {
                 new ClusterAlarms.Member("kv-0", List.of(), List.of(), "The node stops", ""),
                 "kv-0 is not ready (The node stops)",
                 new ClusterAlarms.Member("kv-0", List.of(), List.of(), "it did not answer in time"),
-                "kv-0 does not say how it is: it did not answer in time");
+                "kv-0 did not report its health: it did not answer in time");
         members.forEach((member, fault) -> {
             told = List.of(member);
             AdminReply reply = ask(request(AdminRequest.KindCase.SAFE_TO_STOP, "kv-2"));
@@ -168,7 +168,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void whatIsNoHindranceToWritesIsNoneToAStop() {
+    void harmlessAlarmsDoNotPreventAStop() {
         Alarm strange = Alarm.newBuilder().setCode("STRANGE_MESSAGES").setDetail("3 messages").build();
         told = List.of(
                 new ClusterAlarms.Member("kv-0", List.of(strange), List.of(), ""),
@@ -183,14 +183,14 @@ class LeaderAdminTest {
     }
 
     @Test
-    void aLeaderThatIsToGoHandsOverFirstAndTheNextOneIsAsked() {
+    void aLeaderTransfersLeadershipBeforeItIsRemoved() {
         raft.transfersBy(CompletableFuture.completedFuture(null), Situations.led());
         assertThat(ask(remove("kv-1")).getRefusal()).isEqualTo(Refusal.NOT_LEADER);
-        assertThat(raft.asked()).as("kv-0 lacks nothing").containsExactly("check Remove", "transfer to kv-0");
+        assertThat(raft.asked()).as("kv-0 is up to date").containsExactly("check Remove", "transfer to kv-0");
     }
 
     @Test
-    void aLeaderThatNobodySucceedsRemovesItself() {
+    void aLeaderWithoutASuccessorRemovesItself() {
         raft.transfersBy(CompletableFuture.failedFuture(new RaftException.TransferFailed(Why.REFUSED)), Situations.leader());
         assertThat(ask(remove("kv-1")).getIndex()).isEqualTo(42);
         assertThat(raft.asked()).containsExactly("check Remove", "transfer to kv-0", "change Remove");
@@ -206,29 +206,29 @@ class LeaderAdminTest {
         assertThat(reply.getDetail()).contains("kv-2 is not connected (Connection reset)");
         assertThat(ask(remove("kv-0").setDryRun(true)).getRefusal()).isEqualTo(Refusal.WOULD_LOSE_QUORUM);
         assertThat(raft.asked()).isEmpty();
-        assertThat(ask(remove("kv-2")).getRefusal()).as("who is gone may go").isEqualTo(Refusal.NONE);
+        assertThat(ask(remove("kv-2")).getRefusal()).as("the dead voter can be removed").isEqualTo(Refusal.NONE);
         assertThat(ask(remove("kv-0").setForce(true)).getRefusal()).isEqualTo(Refusal.NONE);
     }
 
     @Test
-    void aLeaderThatMayNotGoDoesNotHandOver() {
+    void aRefusedRemovalDoesNotTransferLeadership() {
         raft.refuses(MemberChange.Refusal.CHANGE_PENDING);
         AdminReply reply = ask(remove("kv-1"));
         assertThat(reply.getRefusal()).isEqualTo(Refusal.CHANGE_PENDING);
-        assertThat(reply.getDetail()).isEqualTo("The change before is not committed yet: at index 40 the members are to be the"
+        assertThat(reply.getDetail()).isEqualTo("The previous change is not committed yet: index 40 sets the members to the"
                 + " voters kv-0, kv-1, kv-2 and the observers kv-4");
         assertThat(raft.asked()).containsExactly("check Remove");
     }
 
     @Test
-    void votersThatANewLeaderHasNotHeardYetAreWaitedFor() {
+    void aNewLeaderWaitsToHearFromItsVoters() {
         raft.refuses(MemberChange.Refusal.WOULD_LOSE_QUORUM).refuses(MemberChange.Refusal.WOULD_LOSE_QUORUM);
         assertThat(ask(remove("kv-2")).getIndex()).isEqualTo(42);
         assertThat(raft.asked()).hasSize(3);
     }
 
     @Test
-    void aMajorityThatWouldBeMissingIsToldByName() {
+    void aQuorumRefusalNamesTheUnreachableVoters() {
         raft.status(Situations.leader(peer(0, 5120), lost(2)));
         AdminReply reply = ask(remove("kv-0"));
         assertThat(reply.getRefusal()).isEqualTo(Refusal.WOULD_LOSE_QUORUM);
@@ -246,14 +246,14 @@ class LeaderAdminTest {
     }
 
     @Test
-    void aDiskThatNobodySawAndNobodyNamedIsNotKnown() {
+    void replacementNeedsAKnownDirectory() {
         raft.status(Situations.leader(peer(0, 5120), lost(2)));
         assertThat(ask(request(AdminRequest.KindCase.REPLACE, "kv-2")).getRefusal()).isEqualTo(Refusal.DIRECTORY_UNKNOWN);
         assertThat(raft.asked()).isEmpty();
     }
 
     @Test
-    void aDiskThatIsInUseIsNotLost() {
+    void aDirectoryInUseCannotBeReplaced() {
         AdminRequest.Builder named = AdminRequest.newBuilder().setReplace(
                 ReplaceMember.newBuilder().setId("kv-2").setDirectoryId(Uuids.bytes(OTHER_DISK)).setAddress("new:9080"));
         assertThat(ask(named).getRefusal()).isEqualTo(Refusal.DIRECTORY_IN_USE);
@@ -263,11 +263,11 @@ class LeaderAdminTest {
                 Statuses.replica(2), member(2).as(new ReplicaKey("kv-2", OTHER_DISK)).at("new:9080")));
         AdminRequest.Builder leader = AdminRequest.newBuilder().setForce(true).setReplace(
                 ReplaceMember.newBuilder().setId("kv-1").setDirectoryId(Uuids.bytes(OTHER_DISK)));
-        assertThat(ask(leader).getRefusal()).as("nobody replaces himself").isEqualTo(Refusal.DIRECTORY_IN_USE);
+        assertThat(ask(leader).getRefusal()).as("the leader cannot replace itself").isEqualTo(Refusal.DIRECTORY_IN_USE);
     }
 
     @Test
-    void leadershipGoesToWhomWasNamed() {
+    void leadershipGoesToTheNamedVoter() {
         raft.transfersBy(CompletableFuture.completedFuture(null), Situations.led());
         AdminReply reply = ask(transfer("kv-2"));
         assertThat(reply.getRefusal()).isEqualTo(Refusal.NONE);
@@ -276,7 +276,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void withoutANameItGoesToWhoLacksLeast() {
+    void leadershipGoesToTheMostUpToDateVoterByDefault() {
         raft.transfersBy(CompletableFuture.completedFuture(null), Situations.led());
         raft.status(Situations.leader(peer(0, 5000), peer(2, 5120)));
         ask(transfer(""));
@@ -286,7 +286,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void whoIsBehindOrNotThereOrNoVoterDoesNotLead() {
+    void aTransferTargetMustBeAHealthyVoter() {
         raft.status(Situations.leader(peer(0, 3000), lost(2), peer(4, 5120)));
         assertThat(ask(transfer("kv-0")).getDetail()).isEqualTo("kv-0 is 2120 entries behind, and 1000 may be");
         assertThat(ask(transfer("kv-2")).getRefusal()).isEqualTo(Refusal.TRANSFER_FAILED);
@@ -306,7 +306,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void anotherLeaderThanTheOneThatWasNamedIsAFailure() {
+    void aTransferFailsIfAnotherVoterIsElected() {
         raft.transfersBy(CompletableFuture.completedFuture(null), Situations.led());
         AdminReply reply = ask(transfer("kv-0"));
         assertThat(reply.getRefusal()).isEqualTo(Refusal.TRANSFER_FAILED);
@@ -323,7 +323,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void failuresSayWhetherItMayHaveHappened() {
+    void failuresReportWhetherTheChangeMayHaveHappened() {
         raft.fails(new RaftException.OutcomeUnknown("The replica stops"))
                 .fails(new RaftException.Superseded(43, 8))
                 .fails(new RaftException.Overloaded("too many"))
@@ -336,7 +336,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void aChangeThatIsNotCommittedInTimeMayStillBe() throws InterruptedException {
+    void aChangeThatTimesOutHasAnUnknownOutcome() throws InterruptedException {
         assertThat(raft.changesLater()).isNotDone();
         assertThat(admin.answer(promote().build(), Duration.ofMillis(20)).getRefusal()).isEqualTo(Refusal.OUTCOME_UNKNOWN);
     }
@@ -347,7 +347,7 @@ class LeaderAdminTest {
     }
 
     @Test
-    void theDescriptionSaysWhatOnlyALeaderKnows() {
+    void theLeadersDescriptionIncludesReplicationProgress() {
         raft.status(Situations.leader(peer(0, 5120), lost(2), peer(4, 5000, 10, new ReplicaKey("kv-4", OTHER_DISK))));
         var cluster = ask(AdminRequest.newBuilder().setDescribe(DescribeCluster.getDefaultInstance())).getCluster();
         assertThat(cluster.getLeads()).isTrue();

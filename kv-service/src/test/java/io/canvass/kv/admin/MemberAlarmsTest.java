@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Alarms of all members, asked of kv-1, over real sockets. */
+/** kv-1 collects all members' alarms over real sockets. */
 @Timeout(60)
 class MemberAlarmsTest {
     private static final long LONG_MILLIS = 20_000;
@@ -32,7 +32,7 @@ class MemberAlarmsTest {
         peers.close();
     }
 
-    /** One that remembers one thing. */
+    /** A node with one alarm about a past event. */
     private static final class Node implements NodeAlarms {
         private final List<Alarm> remembered = new CopyOnWriteArrayList<>();
 
@@ -68,7 +68,7 @@ class MemberAlarmsTest {
     }
 
     @Test
-    void everyMemberIsAskedForItselfWithoutALeader() throws InterruptedException {
+    void membersAreQueriedDirectlyWithoutALeader() throws InterruptedException {
         peers.serve("kv-2", service(new Node("EVEN"), Statuses.CLUSTER));
         List<Member> members = ask(false);
         assertThat(members).map(Member::id).isSorted().contains("kv-1", "kv-2")
@@ -79,7 +79,7 @@ class MemberAlarmsTest {
     }
 
     @Test
-    void aHaltedNodeStillSaysWhatIsWrong() throws InterruptedException {
+    void aHaltedNodeStillReportsItsAlarms() throws InterruptedException {
         AlarmService alarms = service(new Node("CORRUPT"), Statuses.CLUSTER);
         peers.serve("kv-2", alarms);
         int port = Integer.parseInt(peers.addressOf("kv-2").split(":", 2)[1]);
@@ -95,29 +95,29 @@ class MemberAlarmsTest {
     }
 
     @Test
-    void whoCannotBeAskedIsSilentAndSaysWhy() throws InterruptedException {
+    void anUnreachableMemberIsListedWithTheReason() throws InterruptedException {
         peers.serve("kv-2", new AlarmService());
         assertThat(of(ask(false), "kv-2").silent()).contains("The node is starting");
         assertThat(of(ask(false), "kv-4").silent()).contains("no peer kv-4");
     }
 
     @Test
-    void aNodeOfAnotherClusterTellsNothingAndForgetsNothing() throws InterruptedException {
+    void aForeignNodeNeitherReportsNorClearsAlarms() throws InterruptedException {
         Node other = new Node("EVEN");
         peers.serve("kv-2", service(other, new UUID(9, 9)));
         assertThat(of(ask(true), "kv-2").silent()).contains("another cluster");
         assertThat(other.alarms()).hasSize(1);
     }
 
-    /** One of the release before has no such service. */
+    /** Earlier releases do not have this service. */
     @Test
     void aMemberOfAnOlderReleaseIsSilent() throws InterruptedException {
         peers.serve("kv-2", new AdminService());
-        assertThat(of(ask(false), "kv-2").silent()).isEqualTo("its version tells no alarms over the peer port");
+        assertThat(of(ask(false), "kv-2").silent()).isEqualTo("its version does not report alarms to peers");
     }
 
     @Test
-    void allForgetAtOneRequest() throws InterruptedException {
+    void oneRequestClearsAlarmsOnAllMembers() throws InterruptedException {
         Node other = new Node("EVEN");
         peers.serve("kv-2", service(other, Statuses.CLUSTER));
         List<Member> members = ask(true);

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Requests of operators that were made of kv-1, which follows kv-2, over real sockets. */
+/** The follower kv-1 forwards admin requests to kv-2 over real sockets. */
 @Timeout(60)
 class RoutedAdminTest {
     private static final Duration LONG = Duration.ofSeconds(20);
@@ -48,7 +48,7 @@ class RoutedAdminTest {
     }
 
     @Test
-    void theLeaderDoesItAndItsAnswerComesBack() throws InterruptedException {
+    void aFollowerReturnsTheLeadersResponse() throws InterruptedException {
         peers.serve("kv-2", service(kv2, Statuses.CLUSTER));
         AdminReply reply = admin(Gates.open()).ask(PROMOTE, LONG);
         assertThat(reply.getRefusal()).isEqualTo(Refusal.NONE);
@@ -58,7 +58,7 @@ class RoutedAdminTest {
     }
 
     @Test
-    void theLeaderWorksForTheRequestOfTheOperator() throws InterruptedException {
+    void theLeaderGetsTheRequestId() throws InterruptedException {
         peers.serve("kv-2", service(kv2, Statuses.CLUSTER));
         try (RequestScope _ = RequestScope.open("shop-1")) {
             admin(Gates.open()).ask(PROMOTE, LONG);
@@ -67,14 +67,14 @@ class RoutedAdminTest {
     }
 
     @Test
-    void whoLeadsDoesItItself() throws InterruptedException {
+    void theLeaderRunsRequestsLocally() throws InterruptedException {
         kv1.status(Situations.leader());
         assertThat(admin(Gates.open()).ask(PROMOTE, LONG).getIndex()).isEqualTo(42);
         assertThat(kv1.asked()).containsExactly("change Promote");
     }
 
     @Test
-    void aRefusalThatPassesIsAskedAgainAndOneThatStaysIsNot() throws InterruptedException {
+    void onlyTemporaryRefusalsAreRetried() throws InterruptedException {
         peers.serve("kv-2", service(kv2, Statuses.CLUSTER));
         kv2.refuses(MemberChange.Refusal.NO_COMMIT_IN_EPOCH).refuses(MemberChange.Refusal.TRANSFERRING)
                 .fails(new RaftException.Superseded(43, 8)).refuses(MemberChange.Refusal.CHANGE_PENDING);
@@ -83,18 +83,18 @@ class RoutedAdminTest {
     }
 
     @Test
-    void aLeaderThatStaysUnreadyIsToldAsSuch() throws InterruptedException {
+    void aLeaderThatNeverBecomesReadyIsReported() throws InterruptedException {
         peers.serve("kv-2", service(kv2, Statuses.CLUSTER));
         for (int tries = 0; tries < 100; tries++) {
             kv2.refuses(MemberChange.Refusal.NO_COMMIT_IN_EPOCH);
         }
         AdminReply reply = admin(Gates.open()).ask(PROMOTE, SHORT);
         assertThat(reply.getRefusal()).isEqualTo(Refusal.NOT_READY);
-        assertThat(reply.getDetail()).contains("has committed nothing of epoch 7");
+        assertThat(reply.getDetail()).contains("has not committed an entry in epoch 7");
     }
 
     @Test
-    void whileNobodyLeadsItIsWaitedFor() throws InterruptedException {
+    void aRequestWaitsForALeader() throws InterruptedException {
         peers.serve("kv-2", service(kv2, Statuses.CLUSTER));
         kv1.status(leaderless());
         CompletableFuture<AdminReply> reply = inBackground(LONG);
@@ -102,11 +102,11 @@ class RoutedAdminTest {
         await().atMost(LONG).until(reply::isDone);
         assertThat(reply.resultNow().getIndex()).isEqualTo(42);
         kv1.status(leaderless());
-        assertFails(SHORT, Reason.NO_QUORUM, "No leader took the request in time");
+        assertFails(SHORT, Reason.NO_QUORUM, "No leader accepted the request in time");
     }
 
     @Test
-    void aLeaderThatCannotBeReachedSurelyDidNothing() throws InterruptedException {
+    void aRequestToAnUnreachableLeaderIsNotApplied() throws InterruptedException {
         peers.serve("kv-2", service(kv2, Statuses.CLUSTER));
         peers.kill("kv-2");
         assertFails(SHORT, Reason.NO_QUORUM, "kv-2");
@@ -114,7 +114,7 @@ class RoutedAdminTest {
     }
 
     @Test
-    void aLeaderThatDiesOverItMayHaveDoneIt() throws InterruptedException {
+    void theOutcomeIsUnknownIfTheLeaderDiesDuringARequest() throws InterruptedException {
         peers.serve("kv-2", service(kv2, Statuses.CLUSTER));
         assertThat(kv2.changesLater()).isNotDone();
         CompletableFuture<AdminReply> reply = inBackground(LONG);
@@ -126,7 +126,7 @@ class RoutedAdminTest {
     }
 
     @Test
-    void whatChangesNothingIsAskedAgainWhateverHappened() throws InterruptedException {
+    void readOnlyRequestsAreAlwaysRetried() throws InterruptedException {
         peers.serve("kv-2", service(kv2, Statuses.CLUSTER));
         AdminRequest look = AdminRequest.newBuilder().setSafeToStop(SafeToStop.newBuilder().setId("kv-0")).build();
         assertThat(admin(Gates.open()).ask(look, LONG).getDetail()).startsWith("Stopping kv-0 leaves 2 of 3");
@@ -143,7 +143,7 @@ class RoutedAdminTest {
     }
 
     @Test
-    void aLeaderThatStartsIsAskedAgain() {
+    void aStartingLeaderIsRetried() {
         peers.serve("kv-2", new AdminService());
         assertFails(SHORT, Reason.NO_QUORUM, "is starting");
     }
@@ -159,7 +159,7 @@ class RoutedAdminTest {
     @Test
     void theClusterIsDescribedByItsLeaderOrElseByThisNode() throws InterruptedException {
         RoutedAdmin admin = admin(Gates.open());
-        assertThat(admin.describe(LONG).getNodeId()).as("no way to kv-2").isEqualTo("kv-1");
+        assertThat(admin.describe(LONG).getNodeId()).as("kv-2 is unreachable").isEqualTo("kv-1");
         peers.serve("kv-2", service(kv2, Statuses.CLUSTER));
         await().atMost(LONG).until(() -> admin.describe(LONG).getLeads());
         kv1.status(leaderless());

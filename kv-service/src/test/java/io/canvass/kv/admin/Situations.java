@@ -36,7 +36,7 @@ final class Situations {
         return Statuses.leader().configuration(configuration(), 40, true).peers(peers).get();
     }
 
-    /** kv-1 leads itself alone. */
+    /** kv-1 is the only member. */
     static RaftStatus alone() {
         return Statuses.soleLeader().configuration(Configuration.ofVoters(List.of(member(1))), 1, true).get();
     }

@@ -102,7 +102,7 @@ class SnapshotsTest extends ApiTest {
         assertOutcome(reply, "not-applied");
         Wire.Reply text = verify("hello".getBytes(StandardCharsets.UTF_8));
         assertProblem(text, 400, "invalid-snapshot");
-        assertThat(text.json().path("detail").asString()).contains("does not begin as a snapshot");
+        assertThat(text.json().path("detail").asString()).contains("is not a Canvass snapshot");
         assertProblem(verify(new byte[0]), 400, "invalid-snapshot");
     }
 

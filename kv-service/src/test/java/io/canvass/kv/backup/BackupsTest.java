@@ -40,7 +40,7 @@ class BackupsTest {
     }
 
     @Test
-    void aSnapshotIsOfTheMomentItWasBegunAndKnowsItsDigestAndLength() throws Exception {
+    void aSnapshotCapturesItsStartTimeStateWithDigestAndLength() throws Exception {
         try (KvStore store = KvStore.open(temporary.resolve("store"))) {
             Copies.fill(store, KEYS);
             Backups backups = backups(store, Copies.LIMITS);
@@ -66,7 +66,7 @@ class BackupsTest {
     }
 
     @Test
-    void thereIsOneAtATimeAndAfterItTheNext() throws Exception {
+    void onlyOneSnapshotRunsAtATime() throws Exception {
         try (KvStore store = KvStore.open(temporary.resolve("store"))) {
             Copies.fill(store, 1);
             Backups backups = backups(store, Copies.LIMITS);
@@ -82,7 +82,7 @@ class BackupsTest {
     }
 
     @Test
-    void whoHasTheWholeOfOneCanHaveTheNextAtOnce() throws Exception {
+    void aNewSnapshotCanStartAsSoonAsTheLastIsReceived() throws Exception {
         try (KvStore store = KvStore.open(temporary.resolve("store"))) {
             Copies.fill(store, KEYS);
             Backups backups = backups(store, Copies.LIMITS);
@@ -112,7 +112,7 @@ class BackupsTest {
     }
 
     @Test
-    void aClientThatGoesAwayLeavesNothing() throws Exception {
+    void aDisconnectLeavesNoFiles() throws Exception {
         try (KvStore store = KvStore.open(temporary.resolve("store"))) {
             Copies.fill(store, KEYS);
             Backups backups = backups(store, Copies.LIMITS);
@@ -135,18 +135,18 @@ class BackupsTest {
     }
 
     @Test
-    void whatTakesTooLongIsBrokenOffAndSoIsWhatIsUnderWayWhenTheNodeStops() throws Exception {
+    void aTimeoutOrShutdownAbortsASnapshot() throws Exception {
         try (KvStore store = KvStore.open(temporary.resolve("store"))) {
             Copies.fill(store, KEYS);
             Backups slow = backups(store, new Backups.Limits(1, Duration.ofSeconds(1), 1));
-            assertThatThrownBy(slow::begin).hasMessageContaining("takes longer than 1 s");
+            assertThatThrownBy(slow::begin).hasMessageContaining("took longer than 1 s");
             assertThat(copies()).isEmptyDirectory();
 
             Backups stopping = backups(store, Copies.LIMITS);
             try (Backups.Backup backup = stopping.begin()) {
                 stopping.close();
                 assertThatThrownBy(() -> backup.writeTo(OutputStream.nullOutputStream()))
-                        .hasMessageContaining("The node stops");
+                        .hasMessageContaining("the node is stopping");
             }
             assertThat(copies()).isEmptyDirectory();
         }
@@ -160,13 +160,13 @@ class BackupsTest {
             Backups slow = backups(store, new Backups.Limits(4 * bytes, Duration.ofMinutes(1), 1));
             long start = System.nanoTime();
             Copies.snapshot(slow);
-            // Twice through all files, but the last chunk of which nobody waits for.
+            // All files are read twice. The last chunk is not throttled.
             assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(200));
         }
     }
 
     @Test
-    void aStateThatIsNotTheOneOfItsHeaderIsRefused() throws Exception {
+    void aStateThatContradictsItsHeaderIsRefused() throws Exception {
         byte[] one = Copies.snapshot(temporary.resolve("one"), KEYS);
         try (KvStore store = KvStore.open(temporary.resolve("store"))) {
             Backups backups = backups(store, Copies.LIMITS);
@@ -177,7 +177,7 @@ class BackupsTest {
         }
     }
 
-    /** The same files under a header of another revision, with digests that fit. */
+    /** Changes the revision in the header and recomputes the digests. */
     private byte[] relabelled(byte[] snapshot) throws Exception {
         Path files = Files.createDirectory(temporary.resolve("files"));
         SnapshotHeader header = new SnapshotReader(new ByteArrayInputStream(snapshot), Long.MAX_VALUE).extract(files);
@@ -189,7 +189,7 @@ class BackupsTest {
     }
 
     @Test
-    void aFileOfTheStateThatIsMissingIsNoticedThoughAllDigestsFit() throws Exception {
+    void aMissingStateFileIsDetectedDespiteValidDigests() throws Exception {
         byte[] one = Copies.snapshot(temporary.resolve("one"), KEYS);
         Path files = Files.createDirectory(temporary.resolve("files"));
         SnapshotHeader header = new SnapshotReader(new ByteArrayInputStream(one), Long.MAX_VALUE).extract(files);
@@ -206,7 +206,7 @@ class BackupsTest {
     }
 
     @Test
-    void whatAnEarlierProcessLeftIsRemovedAtTheStart() throws Exception {
+    void leftoverFilesAreRemovedAtStartup() throws Exception {
         Path left = Files.createDirectories(temporary.resolve("verifying"));
         Files.writeString(left.resolve("half"), "x");
         try (KvStore store = KvStore.open(temporary.resolve("store"));

@@ -31,7 +31,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.StateCopy;
 import org.springframework.util.FileSystemUtils;
 
-/** States of a few keys, copies of them as a node makes them, and snapshots of those. */
+/** Creates small states, copies and snapshots for tests. */
 public final class Copies {
     public static final UUID CLUSTER = new UUID(7, 7);
     public static final Instant NOW = Instant.parse("2026-01-02T03:04:05.678Z");
@@ -50,16 +50,14 @@ public final class Copies {
         return new Entry(index, EPOCH, EntryKind.COMMAND, 1_700_000_000_000L, command);
     }
 
-    /** Applies so many writes to as many keys, each as the next entry. */
+    /** Writes this many keys, one per entry. */
     public static void fill(KvStore store, int keys) {
         for (int i = 0; i < keys; i++) {
             store.apply(List.of(put(store.state().appliedIndex() + 1, "key/" + i, "value " + i)));
         }
     }
 
-    /**
-     * Copies of a store, each in a directory of its own below {@code root}, as {@code RaftNode.copyState} makes them.
-     */
+    /** Copies a store into new directories under {@code root}, like {@code RaftNode.copyState}. */
     public static StateSource of(KvStore store, Path root) {
         return new StateSource() {
             private int made;
@@ -113,7 +111,7 @@ public final class Copies {
                 of(store, root.resolve("copies")), () -> CLUSTER, "kv-1", LIMITS, root.resolve("verifying"), CLOCK);
     }
 
-    /** A snapshot of a store of so many keys. */
+    /** A snapshot of a store with this many keys. */
     public static byte[] snapshot(Path root, int keys) throws Exception {
         try (KvStore store = KvStore.open(root.resolve("store"))) {
             fill(store, keys);
@@ -129,7 +127,7 @@ public final class Copies {
         return out.toByteArray();
     }
 
-    /** The beginning of a snapshot with a file of so many bytes. */
+    /** A snapshot header that announces a file of this size. */
     public static byte[] announcing(long bytes) {
         Member member = new Member(ReplicaKey.ofNode("kv-1"), "kv-1.example:9080");
         SnapshotHeader header = new SnapshotHeader(CLUSTER, NOW, "kv-1",

@@ -98,7 +98,7 @@ class RestoreTest {
     }
 
     @Test
-    void anotherRaiseListOrSnapshotIsAnotherClusterAndASoleVoterAlwaysIs() throws Exception {
+    void theClusterIdDependsOnAllInputsAndIsRandomForASingleVoter() throws Exception {
         Set<UUID> ids = new HashSet<>();
         ids.add(restore("n1", VOTERS, RAISE).identity().clusterId());
         ids.add(restore("n2", VOTERS, RAISE + 1).identity().clusterId());
@@ -109,7 +109,7 @@ class RestoreTest {
     }
 
     @Test
-    void anIdThatIsNamedCounts() throws Exception {
+    void anExplicitClusterIdIsUsed() throws Exception {
         UUID named = UUID.randomUUID();
         Configuration voters = ClusterPlan.voters("n1", VOTERS);
         assertThat(new Restore(dataDir("n1"), "n1", voters, Optional.of(named), RAISE).run(file).identity().clusterId())
@@ -117,7 +117,7 @@ class RestoreTest {
     }
 
     @Test
-    void aDirectoryThatIsNotEmptyStaysAsItIs() throws Exception {
+    void aNonEmptyDirectoryIsLeftUnchanged() throws Exception {
         Path dataDir = Files.createDirectory(dataDir("n1"));
         Files.writeString(dataDir.resolve("notes"), "mine");
         assertThatThrownBy(() -> restore("n1", VOTERS, RAISE))
@@ -128,7 +128,7 @@ class RestoreTest {
     }
 
     @Test
-    void aFileSystemOfItsOwnIsEmptyEnough() throws Exception {
+    void aFreshMountPointCountsAsEmpty() throws Exception {
         Path dataDir = Files.createDirectory(dataDir("n1"));
         Files.createDirectory(dataDir.resolve("lost+found"));
         restore("n1", VOTERS, RAISE);
@@ -137,7 +137,7 @@ class RestoreTest {
     }
 
     @Test
-    void aBrokenSnapshotOrARaiseWithoutRoomLeavesNothing() throws Exception {
+    void aCorruptSnapshotOrAnExcessiveRaiseLeavesNoFiles() throws Exception {
         assertThatThrownBy(() -> restore("n1", VOTERS, 0)).isInstanceOf(IllegalArgumentException.class);
         assertThat(dataDir("n1")).doesNotExist();
         byte[] snapshot = Files.readAllBytes(file);

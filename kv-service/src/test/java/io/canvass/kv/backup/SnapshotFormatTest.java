@@ -24,7 +24,7 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The container alone, of files that are no state. */
+/** Tests the container format with arbitrary files. */
 class SnapshotFormatTest {
     private static final long NO_LIMIT = Long.MAX_VALUE;
 
@@ -70,7 +70,7 @@ class SnapshotFormatTest {
     }
 
     @Test
-    void whatIsWrittenIsReadAgainFileByFile() throws Exception {
+    void filesSurviveARoundTrip() throws Exception {
         byte[] snapshot = written();
         SnapshotHeader read = extract(snapshot, NO_LIMIT);
         assertThat(read).isEqualTo(ofSource());
@@ -78,7 +78,7 @@ class SnapshotFormatTest {
         assertThat(target.resolve("CURRENT")).hasContent("MANIFEST-1\n");
         assertThat(target.resolve("a/b/deep")).hasContent("deep");
         assertThat(target.resolve("empty")).isEmptyFile();
-        assertThat(written()).as("the same again").isEqualTo(snapshot);
+        assertThat(written()).as("the output is deterministic").isEqualTo(snapshot);
         assertThat(SnapshotHeader.read(new ByteArrayInputStream(snapshot))).isEqualTo(ofSource());
     }
 
@@ -96,7 +96,7 @@ class SnapshotFormatTest {
     }
 
     @Test
-    void everyCutIsNoticedAndSaysWhere() throws Exception {
+    void everyTruncationIsDetectedAndLocated() throws Exception {
         byte[] snapshot = written();
         for (int length = 0; length < snapshot.length; length++) {
             byte[] cut = Arrays.copyOf(snapshot, length);
@@ -109,10 +109,10 @@ class SnapshotFormatTest {
     }
 
     @Test
-    void whatFollowsTheEndIsNoticed() throws Exception {
+    void trailingDataIsDetected() throws Exception {
         byte[] snapshot = written();
         byte[] longer = Arrays.copyOf(snapshot, snapshot.length + 1);
-        assertThatThrownBy(() -> extract(longer, NO_LIMIT)).hasMessageContaining("something follows its end");
+        assertThatThrownBy(() -> extract(longer, NO_LIMIT)).hasMessageContaining("it has extra data");
     }
 
     @Test
@@ -125,7 +125,7 @@ class SnapshotFormatTest {
     }
 
     @Test
-    void moreThanIsAllowedIsRefusedBeforeAFileIsMade() throws Exception {
+    void anOversizedSnapshotIsRefusedBeforeAnyFileIsCreated() throws Exception {
         byte[] snapshot = written();
         assertThatThrownBy(() -> extract(snapshot, snapshot.length - 1))
                 .isInstanceOfSatisfying(SnapshotTooLargeException.class, refused -> {
@@ -144,16 +144,16 @@ class SnapshotFormatTest {
     }
 
     @Test
-    void anotherVersionAndOtherFilesAreToldApart() {
+    void anUnknownVersionIsDistinguishedFromAForeignFile() {
         byte[] newer = {(byte) 0x89, 'C', 'V', 'S', 'N', 'A', 'P', '\n', 0, 0, 0, 2, 0, 0, 0, 0};
         assertThatThrownBy(() -> extract(newer, NO_LIMIT)).hasMessage("it has format 2; this version reads format 1"
                 + " only");
         assertThatThrownBy(() -> extract("<html>".getBytes(StandardCharsets.UTF_8), NO_LIMIT))
-                .hasMessageContaining("does not begin as a snapshot");
+                .hasMessageContaining("is not a Canvass snapshot");
     }
 
     @Test
-    void aFileThatIsShorterThanTheHeaderSaysEndsTheWriting() {
+    void writingFailsIfAFileIsShorterThanAnnounced() {
         SnapshotHeader wrong = header(new SnapshotHeader.File("CURRENT", 12));
         assertThatThrownBy(() -> new SnapshotWriter(wrong, source, SnapshotWriter.Pace.NONE)
                         .write(new ByteArrayOutputStream(), () -> {}))

@@ -31,7 +31,7 @@ class SoleSurvivorTest {
     @TempDir
     Path dataDir;
 
-    /** Of n2: three writes in the log, of which its state has durably applied one. */
+    /** Node n2 has three writes in its log, and has durably applied one. */
     @BeforeEach
     void writeWhatIsLeft() {
         Configuration voters = ClusterPlan.voters("n2", VOTERS);
@@ -48,7 +48,7 @@ class SoleSurvivorTest {
     }
 
     @Test
-    void aLookNamesWhatIsThereWhatIsUndecidedAndWhoIsAbandoned() {
+    void inspectionReportsTheStateUndecidedEntriesAndDroppedMembers() {
         SoleSurvivor survivor = new SoleSurvivor(dataDir);
         SoleSurvivor.Findings found = survivor.look();
         assertThat(found.state().appliedIndex()).isEqualTo(2);
@@ -61,7 +61,7 @@ class SoleSurvivorTest {
     }
 
     @Test
-    void itGoesOnWithAllOfItsLogAndThenWithRevisionsThatWereNeverGiven() {
+    void recoveryKeepsTheWholeLogAndNeverReusesRevisions() {
         UUID cluster = new SoleSurvivor(dataDir).goOn(RAISE, Copies.CLOCK);
         assertThat(cluster).isNotEqualTo(Copies.CLUSTER);
         try (RaftStore log = RocksRaftStore.open(
@@ -82,7 +82,7 @@ class SoleSurvivorTest {
     }
 
     @Test
-    void aNodeThatRunsOrADirectoryWithoutAStateIsRefusedAndNothingIsChanged() {
+    void recoveryRefusesARunningNodeOrAMissingState() {
         SoleSurvivor.Findings before = new SoleSurvivor(dataDir).look();
         try (KvStore running = KvStore.open(DataPaths.state(dataDir))) {
             assertThat(running.revision()).isEqualTo(1);

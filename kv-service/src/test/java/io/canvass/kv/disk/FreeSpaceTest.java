@@ -26,7 +26,7 @@ class FreeSpaceTest {
     private final AtomicReference<String> failure = new AtomicReference<>("");
 
     @Test
-    void aDiskIsLowBelowItsReserveAndUntilThereIsAQuarterMore() {
+    void aLowDiskRecoversAQuarterAboveItsReserve() {
         FreeSpace space = space(RESERVE);
         assertThat(shortAt(space, RESERVE)).isFalse();
         assertThat(shortAt(space, RESERVE - 1)).isTrue();
@@ -36,7 +36,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void aSmallDiskKeepsATenthFreeAndNotMore() {
+    void theReserveIsAtMostATenthOfTheDisk() {
         FreeSpace space = space(TOTAL * 5);
         assertThat(shortAt(space, TOTAL / 10)).isFalse();
         assertThat(shortAt(space, TOTAL / 10 - 1)).isTrue();
@@ -54,7 +54,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void aDiskThatCannotBeMeasuredStaysWhatItWasAndIsAnAlarm() {
+    void aFailedMeasurementKeepsTheLastStateAndRaisesAnAlarm() {
         FreeSpace space = space(RESERVE);
         assertThat(shortAt(space, 1)).isTrue();
         failure.set("Input/output error");
@@ -67,7 +67,7 @@ class FreeSpaceTest {
 
     @Test
     @Timeout(30)
-    void aMeasurementThatHangsIsAnAlarmAndHoldsNobodyUp(@TempDir Path folder) {
+    void aHungMeasurementRaisesAnAlarmWithoutBlocking(@TempDir Path folder) {
         CountDownLatch never = new CountDownLatch(1);
         FreeSpace space = new FreeSpace(
                 List.of(folder),
@@ -85,13 +85,13 @@ class FreeSpaceTest {
         Thread measuring = Thread.ofPlatform().daemon(true).start(space::measure);
         await().until(() -> measuring.getState() == Thread.State.WAITING);
         now.set(Duration.ofSeconds(3).toNanos());
-        assertThat(AlarmTexts.of(space.alarms())).singleElement().asString().contains("has not said for 3 s");
+        assertThat(AlarmTexts.of(space.alarms())).singleElement().asString().contains("has not been measured for 3 s");
         space.close();
         never.countDown();
     }
 
     @Test
-    void aDirectoryThatIsNotThereYetIsMeasuredWhereItWillBe(@TempDir Path folder) {
+    void aMissingDirectoryIsMeasuredAtItsParent(@TempDir Path folder) {
         try (FreeSpace space = FreeSpace.watch(List.of(folder.resolve("a/b")), 0, INTERVAL)) {
             assertThat(space.disks()).singleElement().satisfies(disk -> {
                 assertThat(disk.totalBytes()).isPositive();

@@ -4,7 +4,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** A disk on which nothing is free. */
+/** A disk without free space. */
 public final class FullDisk {
     private FullDisk() {}
 

@@ -77,7 +77,7 @@ class ForeignKeepAliveTest {
     }
 
     @Test
-    void manyRefusedKeepAlivesInFlightDoNotHoldALeaseBeyondTheirAnswers() {
+    void refusedKeepAlivesDelayExpiryOnlyWhileInFlight() {
         pass(9_000);
         CompletableFuture<Result> before = new CompletableFuture<>();
         CompletableFuture<Result> _ = times.during(keepAlive(bob), () -> before);

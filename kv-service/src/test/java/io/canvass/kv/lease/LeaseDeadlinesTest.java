@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** kv-1 follows kv-0 and asks it, on real sockets. */
+/** The follower kv-1 queries the leader kv-0 over real sockets. */
 @Timeout(60)
 class LeaseDeadlinesTest {
     private static final long MILLIS = 1_000_000;
@@ -47,21 +47,21 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void theLeaderIsAskedForItsClock() {
+    void aFollowerGetsDeadlinesFromTheLeader() {
         lead(leaders);
         peers.serve("kv-0", serviceOf(leaders, Statuses.CLUSTER));
         assertThat(deadlines.remainingMillis(List.of(5L, 6L, 99L), Whom.LEADER)).isEqualTo(Map.of(5L, 3000L, 6L, 100L));
     }
 
     @Test
-    void nobodyIsAskedByAReadThatDoesWithoutTheLeader() {
+    void aLocalReadDoesNotAskTheLeader() {
         lead(leaders);
         peers.serve("kv-0", serviceOf(leaders, Statuses.CLUSTER));
         assertThat(deadlines.remainingMillis(List.of(5L), Whom.THIS_NODE)).isEmpty();
     }
 
     @Test
-    void whoLeadsLooksAtItsOwnClock() {
+    void theLeaderUsesItsOwnClock() {
         raft.status(Statuses.leader());
         lead(own);
         assertThat(deadlines.remainingMillis(List.of(5L), Whom.THIS_NODE)).isEqualTo(Map.of(5L, 3000L));
@@ -69,22 +69,22 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void whoDoesNotLeadAnyMoreKnowsOfNone() {
+    void aFormerLeaderReportsNoDeadlines() {
         lead(leaders);
         leaders.clock().resign();
         peers.serve("kv-0", serviceOf(leaders, Statuses.CLUSTER));
         assertThat(deadlines.remainingMillis(List.of(5L), Whom.LEADER)).isEmpty();
     }
 
-    /** One of the release before has no such service. */
+    /** Earlier releases do not have this service. */
     @Test
-    void aLeaderThatDoesNotKnowTheQuestionKnowsOfNone() {
+    void anOlderLeaderReportsNoDeadlines() {
         peers.serve("kv-0", new LeasesGrpc.LeasesImplBase() {});
         assertThat(deadlines.remainingMillis(List.of(5L), Whom.LEADER)).isEmpty();
     }
 
     @Test
-    void aNodeThatStartsOrBelongsToAnotherClusterTellsNothing() {
+    void aStartingOrForeignNodeReportsNoDeadlines() {
         lead(leaders);
         peers.serve("kv-0", new LeaseService(leaders));
         assertThat(deadlines.remainingMillis(List.of(5L), Whom.LEADER)).isEmpty();
@@ -99,7 +99,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void whereNoLeaderIsKnownNobodyIsAsked() {
+    void thereAreNoDeadlinesWithoutALeader() {
         raft.status(Statuses.follower().noLeader(500));
         assertThat(deadlines.remainingMillis(List.of(5L), Whom.LEADER)).isEmpty();
         raft.status(Statuses.follower());
@@ -107,7 +107,7 @@ class LeaseDeadlinesTest {
     }
 
     @Test
-    void soManyAreAskedForAtOnceAndNotOneMore() {
+    void theNumberOfLeasesPerRequestIsLimited() {
         lead(leaders);
         peers.serve("kv-0", serviceOf(leaders, Statuses.CLUSTER));
         List<Long> most = LongStream.rangeClosed(1, LeaseDeadlines.MAX_LEASES).boxed().toList();

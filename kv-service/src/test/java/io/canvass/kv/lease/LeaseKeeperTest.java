@@ -37,12 +37,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** kv-1, its real store, and a clock that the test turns. What it proposes is applied when the test says so. */
+/** Uses a real store. The test controls the clock and when proposals are applied. */
 class LeaseKeeperTest {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TTL = Duration.ofSeconds(10);
-    /** To be just short of a deadline, which only a tick can show. */
+    /** The margin by which a test stops before a deadline. */
     private static final Duration ALMOST = Duration.ofMillis(1);
 
     @TempDir
@@ -99,7 +99,7 @@ class LeaseKeeperTest {
         return store.apply(List.of(entry)).getFirst();
     }
 
-    /** An entry of this epoch is committed. */
+    /** Becomes the leader and commits an entry in the new epoch. */
     private void lead(long newEpoch) {
         epoch = newEpoch;
         raft.status(leader(newEpoch, 3));
@@ -119,7 +119,7 @@ class LeaseKeeperTest {
         return Command.newBuilder().setLeaseKeepAlive(LeaseKeepAlive.newBuilder().setLease(lease)).build();
     }
 
-    /** Ticks go on meanwhile. */
+    /** Advances the clock, running each tick. */
     private void pass(Duration time) {
         long end = nowNanos + time.toNanos();
         while (end - nowNanos > 0) {
@@ -128,7 +128,7 @@ class LeaseKeeperTest {
         }
     }
 
-    /** What is proposed next waits for {@link #commit}. */
+    /** The next proposals stay pending until {@link #commit}. */
     private void expectProposals(int count) {
         for (int i = 0; i < count; i++) {
             underWay.add(raft.answersLater());
@@ -150,7 +150,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aLeaseIsEndedWithinATickAfterItsTimeAndNotBefore() {
+    void aLeaseExpiresWithinOneTickAfterItsDeadline() {
         lead(7);
         pass(Duration.ofMillis(50));
         long lease = grant();
@@ -168,7 +168,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aLeaderSaysNothingBeforeAnEntryOfItsOwnEpochIsApplied() {
+    void aLeaderExpiresNothingUntilAnEntryOfItsEpochIsApplied() {
         grant();
         pass(TTL.multipliedBy(3));
         assertThat(raft.proposed()).as("it leads epoch 7, and has applied epoch 6").isEmpty();
@@ -177,13 +177,13 @@ class LeaseKeeperTest {
         lead(7);
         expectProposals(1);
         pass(TTL.plus(TIMEOUT).minus(ALMOST));
-        assertThat(raft.proposed()).as("what its predecessor heard, it does not know").isEmpty();
+        assertThat(raft.proposed()).as("it does not know the previous leader's deadlines").isEmpty();
         pass(TICK);
         assertThat(proposed(0).getEpoch()).isEqualTo(7);
     }
 
     @Test
-    void whoDoesNotLeadSaysNothing() {
+    void aFollowerExpiresNothing() {
         lead(7);
         grant();
         raft.status(Statuses.follower().epoch(8));
@@ -207,7 +207,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void manyThatEndAtOnceGoInPiecesOneAfterTheOther() {
+    void aMassExpiryIsProposedInConsecutiveBatches() {
         lead(7);
         int leases = 2 * LeaseKeeper.MAX_DUE + 1;
         for (int i = 0; i < leases; i++) {
@@ -218,7 +218,7 @@ class LeaseKeeperTest {
         assertThat(raft.proposed()).as("one at a time").hasSize(1);
         assertThat(proposed(0).getDueCount()).isEqualTo(LeaseKeeper.MAX_DUE);
         commit(0);
-        assertThat(raft.proposed()).as("the next one waits for no tick").hasSize(2);
+        assertThat(raft.proposed()).as("the next batch does not wait for a tick").hasSize(2);
         pass(TICK);
         assertThat(raft.proposed()).hasSize(2);
         commit(1);
@@ -228,7 +228,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void whatWasNotAppliedIsProposedAgain() {
+    void aFailedExpiryIsProposedAgain() {
         lead(7);
         long lease = grant();
         raft.fails(new RaftException.Overloaded("full"));
@@ -250,7 +250,7 @@ class LeaseKeeperTest {
         CompletableFuture<Applied<Result>> keepAlive = new CompletableFuture<>();
         CompletableFuture<?> _ = times.during(keepAlive(lease), () -> keepAlive);
         pass(Duration.ofSeconds(2));
-        assertThat(raft.proposed()).as("it is on its way").isEmpty();
+        assertThat(raft.proposed()).as("the renewal is in flight").isEmpty();
         apply(keepAlive(lease));
 
         expectProposals(1);
@@ -260,9 +260,9 @@ class LeaseKeeperTest {
         assertThat(commit(0).getLeasesExpired().getLeaseList()).containsExactly(lease);
     }
 
-    /** Its own time is not that of the one after it. */
+    /** The next keep-alive must not inherit the failed one's arrival time. */
     @Test
-    void aKeepAliveThatCameToNothingDoesNotShortenTheNext() {
+    void aFailedKeepAliveDoesNotShortenTheNext() {
         lead(7);
         long lease = grant();
         CompletableFuture<Applied<Result>> lost = new CompletableFuture<>();
@@ -276,7 +276,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void whoeverHoldsALockRenewsItByTakingItAgain() {
+    void acquiringAHeldLockAgainRenewsItsLease() {
         lead(7);
         Command acquire = Command.newBuilder()
                 .setLockAcquire(LockAcquire.newBuilder()
@@ -289,7 +289,7 @@ class LeaseKeeperTest {
         pass(TTL.minus(ALMOST));
         CompletableFuture<?> _ = times.during(acquire, CompletableFuture<String>::new);
         pass(TICK);
-        assertThat(raft.proposed()).as("it is on its way").isEmpty();
+        assertThat(raft.proposed()).as("the renewal is in flight").isEmpty();
         assertThat(apply(acquire).getLockTaken().getRenewed()).isTrue();
         assertThat(times.remainingNanos(lease)).hasValue(TTL.minus(TICK).toNanos());
     }
@@ -306,7 +306,7 @@ class LeaseKeeperTest {
         pass(TTL.plus(TICK));
         assertThat(raft.proposed()).hasSize(1);
 
-        // What the leader of epoch 7 judged comes into the log of epoch 8 after all.
+        // The expiry from epoch 7 is appended in epoch 8.
         epoch = 8;
         assertThat(commit(0).getLeasesExpired().getLeaseCount()).isZero();
         assertThat(store.queries().lease(lease)).isPresent();
@@ -314,7 +314,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aLeaseThatWasRenewedWhileItsEndWasOnTheWayStays() {
+    void aLeaseRenewedWhileItsExpiryIsInFlightSurvives() {
         lead(7);
         long lease = grant();
         expectProposals(1);
@@ -323,12 +323,12 @@ class LeaseKeeperTest {
         assertThat(commit(0).getLeasesExpired().getLeaseCount()).isZero();
         assertThat(store.queries().lease(lease)).isPresent();
         pass(TTL.minus(TICK));
-        assertThat(raft.proposed()).as("its time begins anew").hasSize(1);
+        assertThat(raft.proposed()).as("its TTL starts again").hasSize(1);
     }
 
-    /** No leader hands on what is left (etcd's lost checkpoints): each gives the whole TTL, which is the bound, too. */
+    /** Remaining times are not replicated, so each new leader grants the full TTL. */
     @Test
-    void aLeaseOutlivesLeadersThatChangeFasterThanItsTtlAndEndsOneTtlAndOneElectionTimeoutAfterTheLast() {
+    void eachNewLeaderRestartsTheTtlAndAddsAnElectionTimeout() {
         lead(7);
         long lease = grant();
         for (long next = 8; next < 12; next++) {
@@ -346,7 +346,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aLeaderThatStoodStillListensBeforeItEndsAnything() {
+    void aLeaderWaitsForKeepAlivesAfterAPause() {
         lead(7);
         long lease = grant();
         nowNanos += TTL.multipliedBy(6).toNanos();
@@ -364,7 +364,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void aLeaderThatStoodStillWhileAnEndWasOnTheWayListensToo() {
+    void aPauseDuringAnExpiryAlsoSuspendsTheNextBatch() {
         lead(7);
         for (int i = 0; i <= LeaseKeeper.MAX_DUE; i++) {
             grant();
@@ -373,12 +373,12 @@ class LeaseKeeperTest {
         pass(TTL);
         nowNanos += TTL.toNanos();
         commit(0);
-        assertThat(raft.proposed()).as("there is one lease more").hasSize(1);
+        assertThat(raft.proposed()).as("one lease remains").hasSize(1);
         assertThat(times.size()).isEqualTo(1);
     }
 
     @Test
-    void aLeaderThatStandsStillAgainAndAgainEndsLeasesAllTheSame() {
+    void leasesExpireDespiteRepeatedPauses() {
         lead(7);
         grant();
         expectProposals(1);
@@ -389,9 +389,9 @@ class LeaseKeeperTest {
         assertThat(raft.proposed()).hasSize(1);
     }
 
-    /** Of the entries' time, which is the leader's; its monotonic clock knows nothing of it. */
+    /** Entry timestamps follow the wall clock, but expiry uses the monotonic clock. */
     @Test
-    void aJumpOfTheWallClockEndsNothingAndKeepsNothingAlive() {
+    void aWallClockJumpDoesNotAffectExpiry() {
         lead(7);
         long lease = grant();
         wallMillis += Duration.ofDays(3650).toMillis();
@@ -405,7 +405,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void theLeasesOfACopyThatIsInstalledTakeThePlaceOfThoseBefore() {
+    void installingASnapshotReplacesTheTrackedLeases() {
         lead(7);
         grant();
         Path copy = directory.resolve("copy");
@@ -428,7 +428,7 @@ class LeaseKeeperTest {
     }
 
     @Test
-    void theLeasesThatAreThereAtTheStartAreKnown() {
+    void storedLeasesAreLoadedAtStartup() {
         lead(7);
         long lease = grant();
         store.close();
@@ -436,6 +436,6 @@ class LeaseKeeperTest {
         LeaseTimes after = new LeaseTimes(this::now);
         after.attach(store);
         assertThat(after.size()).isEqualTo(1);
-        assertThat(after.remainingNanos(lease)).as("this node does not lead").isEmpty();
+        assertThat(after.remainingNanos(lease)).as("this node is not the leader").isEmpty();
     }
 }

@@ -72,7 +72,7 @@ class LeasesTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"{}", "", "{\"ttl\":30}", "{\"ttl\":\"30s\",\"name\":\"x\"}", "[]", "{\"ttl\":\"1s\",\"ttl\":\"2s\"}"})
-    void aBodyOfAnotherFormIsRefused(String body) {
+    void aMalformedBodyIsRefused(String body) {
         assertProblem(post("/v1/leases", body), 400, "invalid-request");
         assertThat(store.commands()).isEmpty();
     }
@@ -88,7 +88,7 @@ class LeasesTest extends ApiTest {
     }
 
     @Test
-    void aLeaseThatIsLostIs404AndNothingWasDone() {
+    void aMissingLeaseReturns404AndChangesNothing() {
         for (Wire.Reply reply : List.of(
                 post("/v1/leases/7f3a/keepalive", ""), http.delete("/v1/leases/7f3a"))) {
             assertProblem(reply, 404, "lease-not-found");
@@ -101,13 +101,13 @@ class LeasesTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"7F3A", "07", "x", "12345678901234567", "a/b"})
-    void whatIsNoIdIsToldSo(String id) {
+    void anInvalidLeaseIdIsRejected(String id) {
         assertProblem(http.get("/v1/leases/" + id), 400, "invalid-request");
         assertProblem(post("/v1/leases/" + id + "/keepalive", ""), 400, "invalid-request");
     }
 
     @Test
-    void aLeaseIsRevokedWithAllThatIsAttached() {
+    void revokingALeaseDeletesItsAttachments() {
         String id = grant("30s");
         attach(id, "a", "b");
         Wire.Reply reply = http.delete("/v1/leases/" + id);
@@ -119,7 +119,7 @@ class LeasesTest extends ApiTest {
     }
 
     @Test
-    void howLongALeaseHasLeftIsForTheLeaderToSay() {
+    void theRemainingTimeComesFromTheLeader() {
         String id = grant("1m");
         assertThat(http.get("/v1/leases/" + id).json().path("expiresInMs").isNull()).isTrue();
         server.deadlines().know(Long.parseUnsignedLong(id, 16), 41_000);
@@ -129,7 +129,7 @@ class LeasesTest extends ApiTest {
         assertThat(lease.path("attached").asInt()).isZero();
         assertThat(lease.has("keys")).isFalse();
         assertThat(http.get("/v1/leases/" + id + "?consistency=local").json().path("expiresInMs").isNull())
-                .as("a local read asks nobody")
+                .as("a local read does not ask the leader")
                 .isTrue();
     }
 
@@ -172,7 +172,7 @@ class LeasesTest extends ApiTest {
     }
 
     @Test
-    void asManyAsMayBeIs409WithTheBound() {
+    void tooManyLeasesReturns409WithTheLimit() {
         store.answerWritesBy(() -> CompletableFuture.completedFuture(Result.newBuilder()
                 .setRefused(Refused.newBuilder()
                         .setReason(Refused.Reason.TOO_MANY_LEASES)
@@ -187,7 +187,7 @@ class LeasesTest extends ApiTest {
     }
 
     @Test
-    void aGrantWhoseOutcomeIsUnknownSaysSo() {
+    void aGrantReportsAnUnknownOutcome() {
         store.answerWritesBy(() -> CompletableFuture.failedFuture(
                 new ReplicationException(ReplicationException.Reason.OUTCOME_UNKNOWN, "late")));
         Wire.Reply reply = post("/v1/leases", "{\"ttl\":\"1s\"}");

@@ -35,7 +35,7 @@ class LocksTest extends ApiTest {
 
     private final List<Client> clients = new ArrayList<>();
 
-    /** One that waits for its answer, and keeps its side of the connection open as real ones do. */
+    /** A client that keeps its connection open while it waits for the response. */
     private final class Client implements AutoCloseable {
         private final Socket socket;
 
@@ -125,7 +125,7 @@ class LocksTest extends ApiTest {
     }
 
     @Test
-    void whoComesSecondIsToldWhoHoldsIt() {
+    void aConflictNamesTheHolder() {
         Wire.Reply taken = take("job-7");
         server.deadlines().know(Long.parseUnsignedLong(taken.json().path("lease").asString(), 16), 4_100);
         Wire.Reply refused = take("job-8");
@@ -141,7 +141,7 @@ class LocksTest extends ApiTest {
     }
 
     @Test
-    void aLeaseOfTheClientsOwnCarriesALock() {
+    void aLockCanUseAnExistingLease() {
         String lease = http.call("POST", "/v1/leases", "{\"ttl\":\"30s\"}".getBytes(StandardCharsets.UTF_8),
                         "Content-Type: application/json")
                 .json()
@@ -150,7 +150,7 @@ class LocksTest extends ApiTest {
         Wire.Reply taken = put(NIGHTLY, "{\"owner\":\"job-7\",\"lease\":\"" + lease + "\"}");
         assertThat(taken.status()).as(taken.text()).isEqualTo(201);
         assertThat(taken.json().path("lease").asString()).isEqualTo(lease);
-        assertThat(taken.json().path("expiresInMs").isNull()).as("nobody knows").isTrue();
+        assertThat(taken.json().path("expiresInMs").isNull()).as("the deadline is unknown").isTrue();
         store.apply(Command.newBuilder()
                 .setLeaseRevoke(LeaseRevoke.newBuilder().setLease(Long.parseUnsignedLong(lease, 16)))
                 .build());
@@ -164,7 +164,7 @@ class LocksTest extends ApiTest {
         "{\"owner\":\"a\",\"ttl\":\"0s\"}", "{\"owner\":\"a\",\"lease\":\"G\"}", "{\"owner\":\"\\ud800\",\"ttl\":\"1s\"}",
         "{\"candidate\":\"a\",\"ttl\":\"1s\"}"
     })
-    void aBodyOfAnotherFormIsRefused(String body) {
+    void aMalformedBodyIsRefused(String body) {
         assertProblem(put(NIGHTLY, body), 400, "invalid-request");
         assertThat(store.commands()).isEmpty();
     }
@@ -180,7 +180,7 @@ class LocksTest extends ApiTest {
     }
 
     @Test
-    void whoWaitsGetsItWhenItIsReleasedAndForItsTtlAlone() {
+    void aWaiterGetsTheReleasedLockWithItsRequestedTtl() {
         Wire.Reply first = take("job-7");
         Client second = new Client(NIGHTLY + "?wait=1m", owner("job-8"));
         await().until(() -> waiters() == 1);
@@ -193,12 +193,12 @@ class LocksTest extends ApiTest {
         Wire.Reply taken = second.answer();
         assertThat(taken.status()).as(taken.text()).isEqualTo(201);
         assertThat(taken.json().path("token").asLong()).isGreaterThan(first.json().path("token").asLong());
-        assertThat(ttlMillis(taken)).as("the time of waiting is taken off again").isEqualTo(15_000);
+        assertThat(ttlMillis(taken)).as("the extension for waiting is removed").isEqualTo(15_000);
     }
 
-    /** The wake-up is a hint: the log says who has it (etcd's lock without a look after waiting). */
+    /** A wakeup is only a hint. The waiter's lease may have expired in the meantime. */
     @Test
-    void whoWaitedAsksTheLogAgain() {
+    void aWaiterConfirmsTheLockThroughTheLog() {
         Wire.Reply first = take("job-7");
         Client second = new Client(NIGHTLY + "?wait=1m", owner("job-8"));
         await().until(() -> waiters() == 1);
@@ -239,7 +239,7 @@ class LocksTest extends ApiTest {
     }
 
     @Test
-    void whoseTimeIsOverIsTakenOutOfTheQueue() {
+    void aWaiterThatTimesOutLeavesTheQueue() {
         assertThat(take("job-7").status()).isEqualTo(201);
         Wire.Reply refused = new Client(NIGHTLY + "?wait=50ms", owner("job-8")).answer();
         assertThat(refused.status()).isEqualTo(409);
@@ -260,23 +260,23 @@ class LocksTest extends ApiTest {
     }
 
     @Test
-    void aClientThatSendsItsNextRequestAlreadyHasNotGoneAway() throws Exception {
+    void aPipelinedRequestDoesNotCountAsADisconnect() throws Exception {
         Wire.Reply first = take("job-7");
         Client second = new Client(NIGHTLY + "?wait=10m", owner("job-8"));
         await().until(() -> waiters() == 1);
         second.send("GET " + NIGHTLY + " HTTP/1.1\r\nHost: test\r\nConnection: close\r\n\r\n");
-        // So long that it is looked for several times.
+        // Long enough for several disconnect checks.
         Thread.sleep(Duration.ofMillis(1600));
         assertThat(waiters()).isEqualTo(1);
         assertThat(release(first).status()).isEqualTo(200);
         Wire.Reply taken = second.answer();
         assertThat(taken.status()).isEqualTo(201);
-        // It is told that what it sent too early has to be sent again.
+        // Closing the connection makes the client resend the pipelined request.
         assertThat(taken.header("Connection")).contains("close");
     }
 
     @Test
-    void soLongMayBeAskedForAndNotLonger() {
+    void theWaitTimeIsLimited() {
         assertThat(put(NIGHTLY + "?wait=10m", owner("job-7")).status()).isEqualTo(201);
         Wire.Reply refused = put(NIGHTLY + "?wait=600001ms", owner("job-7"));
         assertProblem(refused, 400, "invalid-request");
@@ -284,7 +284,7 @@ class LocksTest extends ApiTest {
     }
 
     @Test
-    void soManyWaitAndNotOneMore() {
+    void theNumberOfWaitersIsLimited() {
         assertThat(take("job-7").status()).isEqualTo(201);
         for (int i = 0; i < TestServer.MAX_WAITING; i++) {
             Client ignored = new Client(NIGHTLY + "?wait=1m", owner("waiter-" + i));
@@ -298,7 +298,7 @@ class LocksTest extends ApiTest {
     }
 
     @Test
-    void aFailureOfWhoHasAPlaceInTheQueueIsAnUnknownOutcomeThatMayBeRepeated() {
+    void aFailureAfterQueueingIsARetryableUnknownOutcome() {
         Wire.Reply first = take("job-7");
         Client second = new Client(NIGHTLY + "?wait=1m", owner("job-8"));
         await().until(() -> waiters() == 1);
@@ -344,7 +344,7 @@ class LocksTest extends ApiTest {
     }
 
     @Test
-    void whoWaitsGivesItsPlaceUpByItsToken() {
+    void aWaitersTokenReleasesItsPlace() {
         assertThat(take("job-7").status()).isEqualTo(201);
         Client second = new Client(NIGHTLY + "?wait=300ms", owner("job-8"));
         await().until(() -> waiters() == 1);
@@ -366,7 +366,7 @@ class LocksTest extends ApiTest {
     }
 
     @Test
-    void electionsAreTheSameInTheirWordsAndBesideLocks() {
+    void electionsWorkLikeLocksInASeparateNamespace() {
         String name = "/v1/elections/backup/nightly";
         assertThat(take("job-7").status()).isEqualTo(201);
         Wire.Reply won = put(name, "{\"candidate\":\"n1\",\"ttl\":\"10s\"}");

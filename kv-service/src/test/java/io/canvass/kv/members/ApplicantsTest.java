@@ -27,7 +27,7 @@ import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Nodes that ask kv-1 to be added to kv-0, kv-1 and kv-2. */
+/** Nodes ask the leader kv-1 to join kv-0, kv-1 and kv-2. */
 class ApplicantsTest {
     private static final ReplicaKey NEW = replica(3);
     private static final ReplicaKey NEW_DISK = new ReplicaKey("kv-2", new UUID(9, 9));
@@ -54,7 +54,7 @@ class ApplicantsTest {
     }
 
     @Test
-    void whoAskedOnceMoreBeforeItKnewThatItIsInIsNotBroughtBackWhenItIsRemoved() {
+    void aStaleJoinRequestDoesNotUndoARemoval() {
         told.says("kv-2:9080", joined(replica(2)));
         applicants.join(request(replica(2)), leader);
         applicants.verify();
@@ -63,7 +63,7 @@ class ApplicantsTest {
     }
 
     @Test
-    void whoHasStoppedAskingIsNotAddedAnyMore() {
+    void anExpiredJoinRequestIsNotAdmitted() {
         told.says(joined(NEW));
         applicants.join(request(NEW), leader);
         applicants.verify();
@@ -74,7 +74,7 @@ class ApplicantsTest {
     }
 
     @Test
-    void anAddressWhereAnotherReplicaAnswersIsNotBelieved() {
+    void anAddressWhereAnotherReplicaAnswersIsRejected() {
         told.says(joined(new ReplicaKey("kv-3", new UUID(5, 5))));
         applicants.join(request(NEW), leader);
         applicants.verify();
@@ -83,7 +83,7 @@ class ApplicantsTest {
     }
 
     @Test
-    void theIdOfAMemberThatIsConnectedIsNotGivenAway() {
+    void aConnectedMembersIdCannotBeTaken() {
         told.says(joined(NEW_DISK));
         JoinReply reply = applicants.join(request(NEW_DISK), leader);
         applicants.verify();
@@ -93,13 +93,13 @@ class ApplicantsTest {
         assertThat(AlarmTexts.of(applicants.alarms())).singleElement().asString().startsWith("SAME_NODE_ID: Node kv-2/").contains(LOST.key().toString());
         assertThat(applicants.wanted(leader, false)).isEmpty();
         ReplicaKey asLeader = new ReplicaKey("kv-1", new UUID(9, 9));
-        assertThat(applicants.join(request(asLeader), leader).getDetail()).contains("leads: two nodes have the same id");
+        assertThat(applicants.join(request(asLeader), leader).getDetail()).contains("is the leader: two nodes have the same id");
         now.addAndGet(ApplicantAlarms.RENEWED_WITHIN.toNanos());
         assertThat(applicants.alarms()).as("it does not ask any more").isEmpty();
     }
 
     @Test
-    void aNodeThatAskedWhileTheMemberWasConnectedNeverTakesItsPlaceByItself() {
+    void aNodeThatAskedWhileTheMemberWasConnectedNeedsAnOperator() {
         told.says(joined(NEW_DISK));
         RaftStatus restarts = leader(gone(LOST, Duration.ofDays(300).toMillis(), NEW_DISK));
         JoinRequest again = request(NEW_DISK).toBuilder().setRefusedBesideMember(true).build();
@@ -113,7 +113,7 @@ class ApplicantsTest {
     }
 
     @Test
-    void aVoterIsReplacedOnlyAfterLongerThanARestart() {
+    void aVoterIsReplacedOnlyAfterTheGracePeriod() {
         told.says(joined(NEW_DISK));
         RaftStatus restarts = leader(gone(LOST, REPLACE_AFTER.toMillis() - 1, NEW_DISK));
         JoinReply reply = applicants.join(request(NEW_DISK), restarts);
@@ -135,7 +135,7 @@ class ApplicantsTest {
     }
 
     @Test
-    void aDirectoryThatRunsAtItsOldAddressTooWasCopied() {
+    void aDirectoryRunningAtTwoAddressesIsReportedAsCopied() {
         JoinRequest copy = request(replica(2)).toBuilder().setAddress("kv-9:9080").build();
         told.says("kv-2:9080", process(1)).says("kv-9:9080", process(2));
         applicants.join(copy, leader);
@@ -155,19 +155,19 @@ class ApplicantsTest {
     }
 
     @Test
-    void aMemberThatHasMovedIsWrittenDownAtItsNewAddress() {
+    void aMovedMembersNewAddressIsRecorded() {
         JoinRequest moved = request(replica(2)).toBuilder().setAddress("kv-9:9080").build();
         told.says("kv-9:9080", joined(NEW));
         applicants.join(moved, leader);
         applicants.verify();
-        assertThat(applicants.wanted(leader, false)).as("somebody else is there").isEmpty();
+        assertThat(applicants.wanted(leader, false)).as("another node has the old address").isEmpty();
         told.says("kv-9:9080", joined(replica(2)));
         applicants.verify();
         assertThat(applicants.wanted(leader, false)).containsExactly(new MemberChange.Update(LOST.at("kv-9:9080")));
     }
 
     @Test
-    void whomTheLogNamesAndTheConfigurationDoesNotWasRemovedAndIsNotBroughtBack() {
+    void aRemovedMemberIsNotAddedAgain() {
         told.says(joined(NEW));
         applicants.join(request(NEW), leader);
         applicants.verify();
@@ -177,26 +177,26 @@ class ApplicantsTest {
         assertThat(applicants.wanted(gone, false)).as("asked a moment before it was removed").isEmpty();
         JoinReply reply = applicants.join(request(NEW), gone);
         assertThat(reply.getAnswer()).isEqualTo(Answer.REFUSED);
-        assertThat(reply.getDetail()).contains("was removed", "an operator adds it");
+        assertThat(reply.getDetail()).contains("was removed", "an operator must add it");
         assertThat(applicants.join(request(NEW_DISK), gone).getAnswer()).as("another replica").isEqualTo(Answer.ACCEPTED);
     }
 
     /** The leader's log begins with 1001. */
     @Test
-    void whoHasEntriesIsAddedOnlyIfTheLogTellsAllThatHappenedSince() {
+    void aNodeWithEntriesJoinsOnlyIfTheLogRulesOutARemoval() {
         assertThat(applicants.join(request(NEW, 1500, 1000), leader).getAnswer()).isEqualTo(Answer.ACCEPTED);
         told.says(joined(NEW));
         applicants.verify();
         assertThat(applicants.wanted(leader, false)).containsExactly(new MemberChange.Add(described(NEW)));
         JoinReply old = applicants.join(request(NEW, 1500, 999), leader);
         assertThat(old.getAnswer()).isEqualTo(Answer.REFUSED);
-        assertThat(old.getDetail()).contains("those up to 999", "begins with 1001", "An operator adds it");
+        assertThat(old.getDetail()).contains("committed up to 999", "begins with 1001", "An operator must add it");
         assertThatThrownBy(() -> applicants.join(request(NEW, 5, 6), leader)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> applicants.join(request(NEW, -1, -1), leader)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void whoStopsAskingIsForgottenAndNoMoreThanABoundMayAsk() {
+    void joinRequestsExpireAndAreLimited() {
         for (int i = 0; i < Configuration.MAX_MEMBERS; i++) {
             assertThat(applicants.join(request(replica(100 + i)), leader).getAnswer()).isEqualTo(Answer.ACCEPTED);
         }
@@ -206,7 +206,7 @@ class ApplicantsTest {
     }
 
     @Test
-    void whoDoesNotLeadSaysWhoDoes() {
+    void aFollowerRedirectsToTheLeader() {
         JoinReply reply = applicants.join(request(NEW), Statuses.follower().get());
         assertThat(reply.getAnswer()).isEqualTo(Answer.NOT_LEADER);
         assertThat(reply.getLeaderAddress()).isEqualTo("kv-0:9080");
@@ -215,7 +215,7 @@ class ApplicantsTest {
     }
 
     @Test
-    void anotherClusterAndALeaderThatLeavesItToItsOperatorRefuse() {
+    void joiningIsRefusedForAnotherClusterOrWithAutoJoinOff() {
         JoinRequest foreign = request(NEW).toBuilder().setClusterId(Uuids.bytes(new UUID(6, 6))).build();
         assertThat(applicants.join(foreign, leader).getAnswer()).isEqualTo(Answer.REFUSED);
         Applicants off = new Applicants(told::ask, false, REPLACE_AFTER, now::get);
@@ -224,7 +224,7 @@ class ApplicantsTest {
     }
 
     @Test
-    void aRequestThatCannotBeIsRefused() {
+    void aMalformedRequestIsRefused() {
         assertThatThrownBy(() -> applicants.join(JoinRequest.getDefaultInstance(), leader))
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> applicants.join(request(NEW).toBuilder().setAddress("h".repeat(513)).build(), leader))
@@ -241,7 +241,7 @@ class ApplicantsTest {
                 .get();
     }
 
-    /** The leader's status when kv-2 is no member any more. */
+    /** The leader's status after kv-2 was removed. */
     private static RaftStatus removed() {
         Member zero = described(replica(0));
         return Statuses.leader()

@@ -48,7 +48,7 @@ class CopiedMarkerTest {
     }
 
     @Test
-    void whatHappenedIsInTheFile() {
+    void theMarkerContainsTheReason() {
         new CopiedMarker(data.resolve("COPIED")).directoryCopied("Another process runs as kv-1");
         assertThat(data.resolve("COPIED")).hasContent("Another process runs as kv-1.");
     }

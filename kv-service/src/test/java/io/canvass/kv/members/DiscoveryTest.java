@@ -43,7 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Nodes that find each other through real sockets of this machine. */
+/** Nodes discover each other over loopback sockets. */
 @Timeout(60)
 class DiscoveryTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -65,7 +65,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void threeFormWhenTheThirdComesAndNotBefore() throws Exception {
+    void aClusterOfThreeFormsOnlyWhenAllHaveStarted() throws Exception {
         Discovery one = begin("kv-1", "kv-1", "kv-2", "kv-3");
         Discovery two = begin("kv-2", "kv-1", "kv-2", "kv-3");
         await().atMost(LIMIT).until(() -> one.waitsFor().keySet().equals(Set.of("kv-3"))
@@ -79,7 +79,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void twoWithDifferentListsBothLearnOfItThoughOneEndsAtOnce() throws Exception {
+    void bothNodesDetectDifferentListsEvenIfOneExitsFirst() throws Exception {
         Discovery one = begin("kv-1", "kv-1", "kv-2", "kv-3");
         Discovery two = begin("kv-2", "kv-1", "kv-2", "kv-4");
         for (Discovery node : List.of(one, two)) {
@@ -89,7 +89,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aListThatNamesThisNodeWithoutBeingOnItsOwnIsRefusedToo() throws Exception {
+    void aConflictingListFromAnUnlistedNodeIsRefused() throws Exception {
         Discovery one = begin("kv-1", "kv-1", "kv-2");
         Discovery four = begin("kv-4", "kv-1", "kv-4");
         assertThat(decision(four)).isInstanceOf(BootstrapDecision.Refuse.class);
@@ -97,7 +97,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void whoAsksANodeThatRunsJoinsItsClusterWhateverTheOthersDo() throws Exception {
+    void oneRunningMemberIsEnoughToJoinItsCluster() throws Exception {
         serve("kv-1", running(5));
         Discovery two = begin("kv-2", "kv-1", "kv-2", "kv-3");
         assertThat(decision(two)).isInstanceOfSatisfying(BootstrapDecision.Join.class, join -> {
@@ -107,7 +107,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aNodeAloneThatAMemberOfItsOldClusterGreetsFormsNone() throws Exception {
+    void aSingleNodeContactedByItsOldClusterFormsNoNewOne() throws Exception {
         Discovery one = new Discovery(
                 new BootstrapSettings(
                         "kv-1", plan("kv-1", "kv-1").bootstrap(), Optional.empty(), BootstrapSettings.Reach.THIS_MACHINE, true,
@@ -133,7 +133,7 @@ class DiscoveryTest {
 
             @Override
             public void peerLost(ReplicaKey peer, Lane lane) {
-                // It is dialled again.
+                // The next attempt reconnects.
             }
         });
         transport.connect(Configuration.ofVoters(List.of(new Member(old, address("kv-1")), new Member(member, address("kv-2")))));
@@ -142,7 +142,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void anotherNodeAtThatAddressIsNotTheOneThatIsWaitedFor() throws Exception {
+    void aDifferentNodeAtAVotersAddressDoesNotCount() throws Exception {
         serve("kv-2", running(5));
         Discovery three = begin("kv-3", "kv-2", "kv-3");
         await().atMost(LIMIT)
@@ -151,7 +151,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aNodeThatRunsAnswersWhatItKnowsAndTakesRequestsToJoin() throws Exception {
+    void aRunningNodeDescribesItselfAndAcceptsJoinRequests() throws Exception {
         serve("kv-2", running(5));
         NodeStanding standing = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
         assertThat(standing.replica()).isEqualTo(Statuses.replica(1));
@@ -170,13 +170,13 @@ class DiscoveryTest {
     }
 
     @Test
-    void aFounderWhoseLogHoldsNoMoreThanTheListHasNotFormed() throws Exception {
+    void anInitialVoterWithOnlyTheBootstrapEntryIsUnformed() throws Exception {
         serve("kv-2", running(1));
         NodeStanding standing = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
         assertThat(standing.state()).isEqualTo(new NodeStanding.Unformed(Statuses.CONFIGURATION, ReplicaKey.UNASSIGNED));
     }
 
-    /** kv-1 of kv-0, kv-1 and kv-2, which follows kv-0. */
+    /** kv-1 follows kv-0, in a cluster of three. */
     private MembersService running(long lastIndex) {
         FakeRaft raft = new FakeRaft(Statuses.follower()
                 .log(new RaftStatus.Log(1, lastIndex, lastIndex, lastIndex, lastIndex, 0))

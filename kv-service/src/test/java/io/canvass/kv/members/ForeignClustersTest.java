@@ -20,7 +20,7 @@ import static io.canvass.kv.members.Told.gone;
 import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** kv-1 of kv-0, kv-1 and kv-2; another cluster has a node in common with it. */
+/** The cluster of kv-0, kv-1 and kv-2 shares a node with another cluster. */
 class ForeignClustersTest {
     private static final UUID OTHER = new UUID(9, 9);
     private static final ReplicaKey NEW_DISK = new ReplicaKey("kv-2", new UUID(8, 8));
@@ -41,11 +41,11 @@ class ForeignClustersTest {
             .get();
 
     @Test
-    void aMemberThatAnswersAsOneOfAnotherClusterRaisesAnAlarm() {
+    void aMemberThatReportsAnotherClusterRaisesAnAlarm() {
         told.says(standing(NEW_DISK, OTHER, Configuration.ofVoters(List.of(described(NEW_DISK))), true, 0));
         NodeStanding self = standing(replica(1), Statuses.CLUSTER, lostKv2.configuration(), true, 0);
         foreign.tick(lostKv2, self);
-        assertThat(heard).as("only who is not connected is asked, and is told what this node is").containsExactly(self);
+        assertThat(heard).as("only disconnected members are sent this node's description").containsExactly(self);
         assertThat(AlarmTexts.of(foreign.alarms())).singleElement().asString().startsWith("FOREIGN_CLUSTER: Node " + NEW_DISK).contains(OTHER.toString());
         foreign.tick(lostKv2, self);
         assertThat(heard).as("not more often").hasSize(1);
@@ -54,7 +54,7 @@ class ForeignClustersTest {
     }
 
     @Test
-    void aNewDiskThatJoinsIsNoForeignCluster() {
+    void aJoiningNodeWithANewDiskIsNotForeign() {
         told.says(Told.joined(NEW_DISK));
         foreign.tick(lostKv2, standing(replica(1), Statuses.CLUSTER, lostKv2.configuration(), true, 0));
         assertThat(foreign.alarms()).isEmpty();
@@ -67,7 +67,7 @@ class ForeignClustersTest {
     }
 
     @Test
-    void aClusterGivesWayToNoneThatIsYoungerOrHasNoLeaderOrKnowsItsDirectory() {
+    void aNodeYieldsOnlyToAnOlderClusterWithALeaderAndAnotherDirectory() {
         assertThat(foreign.heard(claim(false, 0), lostKv2, Optional.of(FORMED_AT))).isEmpty();
         assertThat(AlarmTexts.of(foreign.alarms())).singleElement().asString().startsWith("FOREIGN_CLUSTER: ");
         assertThat(foreign.heard(claim(true, FORMED_AT), lostKv2, Optional.of(FORMED_AT))).as("younger").isEmpty();
@@ -76,7 +76,7 @@ class ForeignClustersTest {
         assertThat(foreign.heard(member, lostKv2, Optional.of(FORMED_AT))).as("a member of this cluster").isEmpty();
     }
 
-    /** kv-0 takes kv-1 for the member that it was with another disk. */
+    /** The description of kv-0, which lists kv-1 with a different directory. */
     private static NodeStanding claim(boolean leads, long formattedAtMillis) {
         Member old = described(new ReplicaKey("kv-1", new UUID(7, 7)));
         return standing(

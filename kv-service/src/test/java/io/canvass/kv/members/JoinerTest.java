@@ -24,7 +24,7 @@ import static io.canvass.kv.members.Told.described;
 import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** kv-1, which knows of kv-0 and kv-2. */
+/** kv-1 joins kv-0 and kv-2. */
 class JoinerTest {
     private static final Member ZERO = described(replica(0));
     private static final Member TWO = described(replica(2));
@@ -48,7 +48,7 @@ class JoinerTest {
     }
 
     @Test
-    void whoWasRefusedBesideTheMemberOfItsNameSaysSoAlsoAfterARestart() {
+    void aDuplicateIdRefusalIsRememberedAfterARestart() {
         joiner.tick();
         assertThat(requests.getLast().getRefusedBesideMember()).isFalse();
         replies.getLast().complete(JoinReply.newBuilder().setAnswer(Answer.WAITS).setBesideMember(true).build());
@@ -58,10 +58,10 @@ class JoinerTest {
     }
 
     @Test
-    void itAsksOneMemberAfterTheOtherUntilOneSaysWhoLeadsAndThenThat() {
+    void membersAreTriedInTurnUntilOneNamesTheLeader() {
         joiner.tick();
         joiner.tick();
-        assertThat(asked).as("one question at a time").containsExactly("kv-0:9080");
+        assertThat(asked).as("one request at a time").containsExactly("kv-0:9080");
         answer(Answer.NOT_LEADER, "kv-0 knows no leader", "");
         joiner.tick();
         answer(Answer.NOT_LEADER, "kv-7 leads", "kv-7:9080");
@@ -83,14 +83,14 @@ class JoinerTest {
     }
 
     @Test
-    void aMemberAsksNothing() {
+    void aMemberSendsNoJoinRequest() {
         raft.status(blank().configuration(Configuration.ofVoters(List.of(ZERO, described(replica(1)))), 7, true));
         joiner.tick();
         assertThat(asked).isEmpty();
     }
 
     @Test
-    void itsNodeIdAloneOrAnotherDiskOfItIsNotItself() {
+    void membershipRequiresAMatchingDirectoryId() {
         raft.status(blank().configuration(
                 Configuration.ofVoters(List.of(ZERO, new Member(ReplicaKey.ofNode("kv-1"), "kv-1:9080"))), 1, true));
         joiner.tick();
@@ -98,7 +98,7 @@ class JoinerTest {
     }
 
     @Test
-    void aMemberThatIsReachedElsewhereNowSaysSo() {
+    void aMovedMemberReportsItsNewAddress() {
         Member old = described(replica(1)).at("kv-1.old:9080");
         raft.status(Statuses.follower()
                 .configuration(Configuration.ofVoters(List.of(ZERO, old)), 7, true)
@@ -108,20 +108,20 @@ class JoinerTest {
     }
 
     @Test
-    void whoWasAMemberByItsOwnLogIsLeftToAnOperator() {
+    void aRemovedNodeWaitsForAnOperator() {
         Configuration with = Configuration.ofVoters(List.of(ZERO, described(replica(1)), TWO));
         raft.status(blank().log(ENTRIES).configurations(OTHERS, with, OTHERS));
         joiner.tick();
         assertThat(asked).isEmpty();
-        assertThat(joiner.answer()).contains("was a member by its own log", "an operator adds it");
+        assertThat(joiner.answer()).contains("shows that it was removed", "an operator must add it");
     }
 
     @Test
-    void whoWasSentEntriesByALeaderThatIsGoneAndFindsItselfInNoneAsksAgain() {
+    void aNodeWithAPartialLogAsksAgainWhenTheLeaderGoesSilent() {
         raft.status(blank().log(ENTRIES).leader(replica(0), Joiner.SILENCE.toMillis() - 1));
         joiner.tick();
-        assertThat(asked).as("its leader is there").isEmpty();
-        assertThat(joiner.answer()).isEqualTo("it is sent the log");
+        assertThat(asked).as("the leader is still responding").isEmpty();
+        assertThat(joiner.answer()).isEqualTo("it is receiving the log");
         raft.status(blank().log(ENTRIES).noLeader(Joiner.SILENCE.toMillis()));
         joiner.tick();
         assertThat(requests).singleElement().satisfies(request -> {
@@ -131,14 +131,14 @@ class JoinerTest {
     }
 
     @Test
-    void whoHasEntriesAndHeardNoLeaderSinceItsStartAsks() {
+    void aRestartedNodeWithAPartialLogAsksAgain() {
         raft.status(blank().log(ENTRIES));
         joiner.tick();
         assertThat(asked).hasSize(1);
     }
 
     @Test
-    void anotherDiskOfItsNodeInItsLogIsNotItself() {
+    void anEarlierDirectoryInTheLogDoesNotCountAsARemoval() {
         Configuration before = Configuration.ofVoters(List.of(ZERO, new Member(ReplicaKey.ofNode("kv-1"), "kv-1:9080"), TWO));
         raft.status(blank().log(ENTRIES).configurations(before, OTHERS));
         joiner.tick();
@@ -146,7 +146,7 @@ class JoinerTest {
     }
 
     @Test
-    void aFounderIsMeantByItsNodeIdAloneAndAsksNothing() {
+    void anInitialVoterSendsNoJoinRequest() {
         raft.status(Statuses.follower()
                 .configuration(
                         Configuration.ofVoters(List.of(ZERO, new Member(ReplicaKey.ofNode("kv-1"), "kv-1.old:9080"))), 1, true)
@@ -158,7 +158,7 @@ class JoinerTest {
     }
 
     @Test
-    void withAutoJoinOffItAsksNothingAndSaysWhy() {
+    void withAutoJoinOffNoRequestIsSentAndTheReasonIsReported() {
         Joiner off = joiner(false, false);
         off.tick();
         assertThat(asked).isEmpty();

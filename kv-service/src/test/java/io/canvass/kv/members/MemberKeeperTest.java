@@ -27,7 +27,7 @@ import static io.canvass.kv.members.Told.unnamed;
 import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a leader, kv-1, makes of its members; the last entry of its log is 5120. */
+/** kv-1 is the leader, and its log ends at index 5120. */
 class MemberKeeperTest {
     private static final long MAX_LAG = 1000;
     private static final ReplicaKey OBSERVER = replica(3);
@@ -45,7 +45,7 @@ class MemberKeeperTest {
             now::get);
 
     @Test
-    void theDirectoryOfEachVoterIsWrittenDownOneAtATime() {
+    void directoryIdsAreRecordedOneAtATime() {
         told.says(founder(replica(0))).says(founder(replica(2)));
         Member zero = unnamed(replica(0));
         Member two = unnamed(replica(2));
@@ -63,7 +63,7 @@ class MemberKeeperTest {
     }
 
     @Test
-    void aLeaderThatMovedWritesDownItsOwnNewAddress() {
+    void aMovedLeaderRecordsItsNewAddress() {
         members(List.of(described(replica(1)).at("kv-1-before:9080")), List.of());
         var _ = raft.changesLater();
         ticks(1);
@@ -81,7 +81,7 @@ class MemberKeeperTest {
     }
 
     @Test
-    void aDirectoryThatJoinedTakesNoVotersPlaceWithoutCatchingUp() {
+    void aNewDirectoryMustCatchUpBeforeItVotes() {
         ReplicaKey newDisk = new ReplicaKey("kv-0", new UUID(9, 9));
         told.says(joined(newDisk));
         Member zero = unnamed(replica(0));
@@ -93,11 +93,11 @@ class MemberKeeperTest {
     }
 
     @Test
-    void ofWhomNothingIsKnownNothingIsWrittenDown() {
+    void aMemberWithoutADescriptionIsNotUpdated() {
         Member zero = unnamed(replica(0));
         Member two = unnamed(replica(2));
         members(List.of(zero, described(replica(1)), two), List.of());
-        // One does not know the question, of the other another replica answers than the one that is connected.
+        // kv-0 does not respond, and the wrong replica responds for kv-2.
         told.isSilent("kv-0").says(new NodeStanding(
                 replica(5), Optional.of(Statuses.CLUSTER), false, new NodeStanding.Joining(), Told.about("kv-5")));
         peers(connected(zero, replica(0), -1), gone(two, 60_000, ReplicaKey.ofNode("kv-2")));
@@ -106,7 +106,7 @@ class MemberKeeperTest {
     }
 
     @Test
-    void withAMemberOfAnOlderVersionOnlyTheDirectoryIsWrittenDown() {
+    void onlyDirectoryIdsAreRecordedWhileAMemberRunsAnOlderVersion() {
         told.says(founder(replica(0)));
         Member zero = unnamed(replica(0));
         members(List.of(zero, new Member(replica(1), "kv-1:9080")), List.of());
@@ -121,7 +121,7 @@ class MemberKeeperTest {
     }
 
     @Test
-    void whatIsRefusedLeavesItsTurnToOthersAndComesAgain() {
+    void aRefusedChangeLetsOthersProceedAndIsRetried() {
         told.says(founder(replica(0))).says(founder(replica(2)));
         Member zero = unnamed(replica(0));
         Member two = unnamed(replica(2));
@@ -138,7 +138,7 @@ class MemberKeeperTest {
     }
 
     @Test
-    void anObserverThatWasNearForTenSecondsBecomesAVoter() {
+    void anObserverIsPromotedAfterTenSecondsCaughtUp() {
         observer(Promotion.AUTO, 5120 - MAX_LAG);
         ticks(10);
         assertThat(raft.changes()).isEmpty();
@@ -148,7 +148,7 @@ class MemberKeeperTest {
     }
 
     @Test
-    void aBreakBeginsTheTenSecondsAnew() {
+    void anInterruptionRestartsThePromotionDelay() {
         observer(Promotion.AUTO, 5120);
         ticks(9);
         observer(Promotion.AUTO, 5120 - MAX_LAG - 1);
@@ -162,7 +162,7 @@ class MemberKeeperTest {
     }
 
     @Test
-    void anObserverThatIsFarBehindOrNotConnectedOrMeantToStayOneIsNotPromoted() {
+    void aLaggingDisconnectedOrManualObserverIsNotPromoted() {
         observer(Promotion.AUTO, 5120 - MAX_LAG - 1);
         ticks(15);
         observer(Promotion.MANUAL, 5120);
@@ -175,7 +175,7 @@ class MemberKeeperTest {
     }
 
     @Test
-    void anotherLeadershipBeginsTheTenSecondsAnew() {
+    void aNewEpochRestartsThePromotionDelay() {
         observer(Promotion.AUTO, 5120);
         ticks(9);
         raft.status(Statuses.follower());
@@ -186,7 +186,7 @@ class MemberKeeperTest {
     }
 
     @Test
-    void whoDoesNotLeadChangesNothing() {
+    void aFollowerChangesNothing() {
         told.says(founder(replica(0)));
         Member zero = unnamed(replica(0));
         raft.status(Statuses.follower()

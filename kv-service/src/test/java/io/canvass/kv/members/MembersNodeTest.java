@@ -25,7 +25,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** kv-1, which was there from the beginning. */
+/** kv-1 is an initial voter. */
 class MembersNodeTest {
     private static final Configuration WITHOUT = Configuration.ofVoters(List.of(Told.described(replica(0))));
 
@@ -42,7 +42,7 @@ class MembersNodeTest {
     }
 
     @Test
-    void beforeItRunsItWaitsForOthers() {
+    void aNodeIsFormingUntilItStarts() {
         MembershipBoard early = new MembershipBoard();
         assertThat(early.state()).isEqualTo(new MemberState.Forming(Map.of()));
         early.forming(() -> Map.of("kv-2", "Connection refused"));
@@ -58,15 +58,15 @@ class MembersNodeTest {
     }
 
     @Test
-    void whoIsInNoConfigurationJoinsAndSaysWhatItWasTold() {
+    void aNonMemberIsJoiningAndReportsTheLastResponse() {
         node(Statuses.follower().configuration(WITHOUT, 4, true).get(), folder).tick();
         assertThat(board.state()).isInstanceOfSatisfying(
-                MemberState.Joining.class, joining -> assertThat(joining.answer()).isEqualTo("it is sent the log"));
+                MemberState.Joining.class, joining -> assertThat(joining.answer()).isEqualTo("it is receiving the log"));
         assertThat(board.removed()).isEmpty();
     }
 
     @Test
-    void aRemovedNodeIsThatForGoodAndOnItsDisk() {
+    void removalIsPermanentAndStoredOnDisk() {
         node(removed(Statuses.follower().configuration(WITHOUT, 42, true).get()), folder).tick();
         assertThat(board.removed()).hasValueSatisfying(removal -> assertThat(removal.index()).isEqualTo(42));
         assertThat(board.state()).isInstanceOf(MemberState.Removed.class);

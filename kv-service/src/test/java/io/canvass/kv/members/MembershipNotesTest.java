@@ -19,7 +19,7 @@ class MembershipNotesTest {
         UUID next = notes().nextDirectoryId();
         assertThat(notes().nextDirectoryId()).isEqualTo(next);
         notes().formatted();
-        assertThat(notes().nextDirectoryId()).as("of a disk that was lost").isNotEqualTo(next);
+        assertThat(notes().nextDirectoryId()).as("after the disk was lost").isNotEqualTo(next);
     }
 
     @Test
@@ -39,7 +39,7 @@ class MembershipNotesTest {
     }
 
     @Test
-    void whatCannotBeReadCountsAsNotNoted() throws IOException {
+    void unreadableNotesAreTreatedAsAbsent() throws IOException {
         Files.writeString(folder.resolve("MEMBERSHIP"), "next-directory-id=nonsense\nformed-at-millis=yesterday\n\n=\n");
         assertThat(notes().formedAtMillis()).isEmpty();
         assertThat(notes().nextDirectoryId()).isEqualTo(notes().nextDirectoryId());

@@ -20,7 +20,7 @@ import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** kv-1, a member by the configuration at index 7, hears no leader. */
+/** kv-1 is a member in the configuration at index 7, and has no leader. */
 class RemovalInquiryTest {
     private static final Member ZERO = described(replica(0));
     private static final Configuration WITHOUT = Configuration.ofVoters(List.of(ZERO, described(replica(2))));
@@ -50,10 +50,10 @@ class RemovalInquiryTest {
         assertThat(inquiry.tick().isPresent()).as(what).isEqualTo(removed);
     }
 
-    /** The entry that added it may have been lost: that others go on without it is no removal. */
+    /** The entry that added the node may have been lost, so its absence does not prove a removal. */
     @ParameterizedTest(name = "named by its log: {0}")
     @ValueSource(booleans = {true, false})
-    void whoJoinedIsRemovedOnlyIfItsOwnLogNamedIt(boolean named) {
+    void aJoiningNodeCountsAsRemovedOnlyIfItsOwnLogListedIt(boolean named) {
         told.says(Told.formed(replica(0), WITHOUT, 8, true, true));
         raft.status(leaderless().configurations(named ? WITH : WITHOUT, WITHOUT));
         RemovalInquiry ofOneThatJoined = new RemovalInquiry(raft, told::ask, now::get, false);
@@ -64,7 +64,7 @@ class RemovalInquiryTest {
     }
 
     @Test
-    void whoHearsALeaderAsksNobody() {
+    void aNodeWithALeaderSendsNoInquiry() {
         told.says(Told.formed(replica(0), WITHOUT, 8, true, true));
         inquiry.tick();
         raft.status(leaderless().leader(replica(0), 10));

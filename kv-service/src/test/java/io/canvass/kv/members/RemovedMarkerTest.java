@@ -19,7 +19,7 @@ class RemovedMarkerTest {
     private Path data;
 
     @Test
-    void aRemovedNodeIsRefusedWithAllThatIsKnownOfIt() throws IOException {
+    void startupFailsWithTheDetailsOfTheRemoval() throws IOException {
         RemovedMarker marker = new RemovedMarker(data.resolve("REMOVED"));
         marker.requireMissing("kv-3", data);
         marker.write(REMOVAL);
@@ -34,7 +34,7 @@ class RemovedMarkerTest {
     }
 
     @Test
-    void whatWasWrittenFirstStays() throws IOException {
+    void theMarkerIsNeverOverwritten() throws IOException {
         RemovedMarker marker = new RemovedMarker(data.resolve("REMOVED"));
         marker.write(REMOVAL);
         marker.write(new Removal(Instant.EPOCH, 8, 43));
@@ -42,7 +42,7 @@ class RemovedMarkerTest {
     }
 
     @Test
-    void aMarkerThatCannotBeReadCountsAllTheSame() throws IOException {
+    void anUnreadableMarkerStillPreventsStartup() throws IOException {
         Files.createDirectory(data.resolve("REMOVED"));
         assertThatThrownBy(() -> new RemovedMarker(data.resolve("REMOVED")).requireMissing("kv-3", data))
                 .isInstanceOf(InvalidSettingException.class)

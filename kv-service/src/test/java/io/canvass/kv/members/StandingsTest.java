@@ -24,7 +24,7 @@ class StandingsTest {
     private static final UUID CLUSTER = new UUID(7, 8);
     private static final ReplicaKey REPLICA = new ReplicaKey("kv-2", new UUID(3, 4));
 
-    static Stream<NodeStanding> whatIsSaidArrives() {
+    static Stream<NodeStanding> aDescriptionSurvivesARoundTrip() {
         About about = About.of("http://kv-2:8080", 0, 2);
         Configuration configuration =
                 Configuration.ofVoters(List.of(about.of(REPLICA, "kv-2:9080", Configuration.Promotion.AUTO)));
@@ -43,11 +43,11 @@ class StandingsTest {
 
     @ParameterizedTest
     @MethodSource
-    void whatIsSaidArrives(NodeStanding standing) {
+    void aDescriptionSurvivesARoundTrip(NodeStanding standing) {
         assertThat(Standings.decode(Standings.encode(standing))).isEqualTo(standing);
     }
 
-    static Stream<Standing> whatCannotBeIsRefused() {
+    static Stream<Standing> aMalformedDescriptionIsRejected() {
         Standing sound = Standing.newBuilder()
                 .setNodeId("kv-2")
                 .setClusterId(Uuids.bytes(CLUSTER))
@@ -69,12 +69,12 @@ class StandingsTest {
 
     @ParameterizedTest
     @MethodSource
-    void whatCannotBeIsRefused(Standing wrong) {
+    void aMalformedDescriptionIsRejected(Standing wrong) {
         assertThatThrownBy(() -> Standings.decode(wrong)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void onlyWhoJoinsMayKnowNoCluster() {
+    void onlyAJoiningNodeMayOmitTheClusterId() {
         Standing joining = Standing.newBuilder().setNodeId("kv-9").setJoining(Joining.getDefaultInstance()).build();
         assertThat(Standings.decode(joining).clusterId()).isEmpty();
     }

@@ -18,7 +18,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.transport.PeerSecurity;
 
-/** Nodes that say what a test told them to say, by address. */
+/** Scripted node descriptions, by address. */
 final class Told {
     private final Map<String, CompletableFuture<NodeStanding>> answers = new ConcurrentHashMap<>();
 
@@ -67,23 +67,22 @@ final class Told {
         return new NodeStanding(replica, Optional.of(Statuses.CLUSTER), false, state, about(replica.nodeId()));
     }
 
-    /** Of which all is written down. */
+    /** A member with all details recorded. */
     static Member described(ReplicaKey replica) {
         return about(replica.nodeId()).of(replica, address(replica.nodeId()), Promotion.AUTO);
     }
 
-    /** Of which only node and address are. */
+    /** A member with only a node ID and an address. */
     static Member unnamed(ReplicaKey replica) {
         return new Member(ReplicaKey.ofNode(replica.nodeId()), address(replica.nodeId()));
     }
 
-    /** A member that is connected. */
     static RaftStatus.Peer connected(Member member, ReplicaKey seen, long matchIndex) {
         return new RaftStatus.Peer(
                 member.key(), member.address(), true, matchIndex, 10, true, 60_000, "", seen, 0, 2);
     }
 
-    /** A member that is not, for so long; somebody else may have answered in its place. */
+    /** A disconnected member. A different replica may have responded at its address. */
     static RaftStatus.Peer gone(Member member, long millis, ReplicaKey seen) {
         return new RaftStatus.Peer(
                 member.key(), member.address(), true, -1, millis, false, millis, "Connection refused", seen, 0, 2);
@@ -93,7 +92,7 @@ final class Told {
         return new MembershipNotes(file, file.resolveSibling("OUTSIDE"));
     }
 
-    /** A node that runs, whose tasks run only when the test says so, and whom nobody answers. */
+    /** A running node without reachable peers. The test runs its ticks. */
     static MembersNode node(FakeRaft raft, ClusterPlan plan, NodeGate gate, MembershipBoard board, Path removedFile) {
         Told nobody = new Told();
         MembershipNotes notes = notes(removedFile.resolveSibling("MEMBERSHIP"));

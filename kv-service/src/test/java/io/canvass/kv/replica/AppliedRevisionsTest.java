@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Waiting for a revision of a real store, which tells of what it applies. */
+/** Waits for revisions of a real store. */
 class AppliedRevisionsTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
@@ -27,7 +27,7 @@ class AppliedRevisionsTest {
     private Path folder;
 
     @Test
-    void whoWaitsIsWokenWhenTheStoreIsThereAndNotBefore() {
+    void aWaiterWakesOnlyWhenItsRevisionIsApplied() {
         try (KvStore store = KvStore.open(folder.resolve("state"))) {
             AppliedRevisions revisions = observing(store);
             CompletableFuture<Boolean> second = await(revisions, 2);
@@ -45,7 +45,7 @@ class AppliedRevisionsTest {
     }
 
     @Test
-    void whoComesTooLateDoesNotWait() {
+    void anAppliedRevisionNeedsNoWait() {
         try (KvStore store = KvStore.open(folder.resolve("state"))) {
             AppliedRevisions revisions = observing(store);
             put(store, 1);
@@ -57,7 +57,7 @@ class AppliedRevisionsTest {
     }
 
     @Test
-    void aWaitEndsWithItsTimeAndTheOthersGoOn() {
+    void aTimeoutEndsOnlyItsOwnWait() {
         try (KvStore store = KvStore.open(folder.resolve("state"))) {
             AppliedRevisions revisions = observing(store);
             CompletableFuture<Boolean> early = await(revisions, 1);
@@ -73,7 +73,7 @@ class AppliedRevisionsTest {
     }
 
     @Test
-    void aStateThatIsInstalledWakesToo() {
+    void installingASnapshotWakesWaiters() {
         try (KvStore ahead = KvStore.open(folder.resolve("ahead"));
                 KvStore store = KvStore.open(folder.resolve("state"))) {
             put(ahead, 1);

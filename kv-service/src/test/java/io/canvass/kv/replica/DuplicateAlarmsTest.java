@@ -34,7 +34,7 @@ class DuplicateAlarmsTest {
     };
 
     @Test
-    void anotherNodesCopyIsRememberedUntilSeenAndThisNodesOwnLastsUntilItStops() {
+    void aPeersDuplicateAlarmCanBeClearedButThisNodesCannot() {
         DuplicateAlarms alarms = new DuplicateAlarms(peers, new FakeRaft(Statuses.follower().get()));
         assertThat(alarms.current()).isEmpty();
         assertThat(alarms.remembered()).isEmpty();

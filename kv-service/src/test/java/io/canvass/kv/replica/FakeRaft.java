@@ -25,7 +25,7 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.runtime.ReplicaQueues;
 import io.canvass.raft.runtime.RoundOutcome;
 
-/** A replica that answers what it was told to answer, in order; with nothing told, it does not lead. */
+/** A replica that returns scripted results in order. Without one, it reports that it is not the leader. */
 public final class FakeRaft implements RaftAccess {
     private boolean leased;
     private final Queue<CompletableFuture<Applied<Result>>> answers = new ArrayDeque<>();
@@ -64,7 +64,7 @@ public final class FakeRaft implements RaftAccess {
         return this;
     }
 
-    /** The next proposal is answered when the test says so. */
+    /** The test completes the next proposal through the returned future. */
     public synchronized CompletableFuture<Applied<Result>> answersLater() {
         CompletableFuture<Applied<Result>> answer = new CompletableFuture<>();
         answers.add(answer);
@@ -93,7 +93,7 @@ public final class FakeRaft implements RaftAccess {
         return this;
     }
 
-    /** Who leads when there is nothing told to answer. */
+    /** Sets the leader to report when no result is scripted. */
     public FakeRaft isLedBy(ReplicaKey leader) {
         otherLeader = leader;
         return this;
@@ -131,7 +131,7 @@ public final class FakeRaft implements RaftAccess {
         return true;
     }
 
-    /** From now on it leads and holds a lease. */
+    /** Makes this replica a leader with a lease. */
     public synchronized void holdsLease() {
         leased = true;
     }
@@ -168,7 +168,7 @@ public final class FakeRaft implements RaftAccess {
         return resigned;
     }
 
-    /** The next change or check of one is answered when the test says so; with nothing told, it does not lead. */
+    /** The test completes the next membership change or check through the returned future. */
     public synchronized CompletableFuture<Long> changesLater() {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         changeAnswers.add(answer);

@@ -29,7 +29,7 @@ import static io.canvass.kv.replica.FakeRaft.applied;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The leader's side, spoken to as any peer could. */
+/** Sends raw forwarding requests to the leader. */
 class ForwardServiceTest {
     private static final int WINDOW = 2;
     private static final int LONG_MILLIS = (int) TimeUnit.MINUTES.toMillis(10);
@@ -54,7 +54,7 @@ class ForwardServiceTest {
     }
 
     @Test
-    void aWriteThatNotAllMembersAreKnownToApplyIsRefusedAndNotProposed() {
+    void aWriteThatAMemberDoesNotSupportIsNotProposed() {
         requiredVersion = 2;
         raft.status(Statuses.leader().configuration(Statuses.speaking(2, 2, 1), 5, true));
         requests.onNext(request(1, LONG_MILLIS));
@@ -64,7 +64,7 @@ class ForwardServiceTest {
     }
 
     @Test
-    void aWriteOfWhichItIsNotWrittenDownWhoAppliesItIsToBeTriedAgain() {
+    void aWriteIsRetryableWhileMemberVersionsAreUnknown() {
         requiredVersion = 2;
         requests.onNext(request(1, LONG_MILLIS));
         assertThat(answers.first().getRefusal()).isEqualTo(Refusal.VERSIONS_UNKNOWN);
@@ -72,7 +72,7 @@ class ForwardServiceTest {
     }
 
     @Test
-    void aWriteWhoseResultHasNoMemoryIsToBeTriedAgain() {
+    void aWriteIsRetryableWhileResultMemoryIsFull() {
         ForwardService limited = new ForwardService(
                 WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.UNHEARD);
         ResultMemory memory = new ResultMemory(1 << 20);
@@ -97,13 +97,13 @@ class ForwardServiceTest {
     }
 
     @Test
-    void aWriteThatWaitsForTheDiskHoldsUpNoOtherOfItsPeer() {
+    void aWriteBlockedOnTheDiskDoesNotBlockItsStream() {
         assertHoldsUpNoOther(Command.newBuilder().setTxn(Txn.getDefaultInstance()).build());
     }
 
     /** The leader looks up the owner's ticket before it proposes the request. */
     @Test
-    void aLockRequestThatWaitsForTheDiskHoldsUpNoOtherOfItsPeer() {
+    void aLockRequestBlockedOnTheDiskDoesNotBlockItsStream() {
         ByteString name = ByteString.copyFromUtf8("job");
         assertHoldsUpNoOther(Command.newBuilder()
                 .setLockAcquire(LockAcquire.newBuilder().setSpace(LockSpace.LOCK).setName(name).setOwner(name).setTtlMillis(10_000))
@@ -130,7 +130,7 @@ class ForwardServiceTest {
 
     private static long sizeWhenRead(CountDownLatch diskAnswers) {
         try {
-            // Enough time for the other request; a limit, in case that one waits for this one.
+            // The timeout prevents a deadlock if the other request waits for this one.
             assertThat(diskAnswers.await(5, TimeUnit.SECONDS)).isTrue();
             return 0;
         } catch (InterruptedException e) {
@@ -139,7 +139,7 @@ class ForwardServiceTest {
     }
 
     @Test
-    void anAnswerSaysWhereInTheLogTheWriteIs() {
+    void aResponseContainsTheLogPosition() {
         raft.answers(applied(12));
         requests.onNext(request(1, LONG_MILLIS));
         WriteResponse answer = answers.first();
@@ -150,7 +150,7 @@ class ForwardServiceTest {
     }
 
     @Test
-    void noMoreRequestsAreTakenThanMayBeUnanswered() {
+    void unansweredRequestsAreLimited() {
         List<CompletableFuture<Applied<Result>>> proposals = new ArrayList<>();
         for (int i = 0; i < WINDOW + 2; i++) {
             proposals.add(raft.answersLater());
@@ -171,13 +171,13 @@ class ForwardServiceTest {
     }
 
     @Test
-    void theThreadsOfGrpcWorkForARequestOnlyWhileTheyDo() {
+    void aRequestIdDoesNotLeakToLaterRequests() {
         raft.answers(applied(1)).answers(applied(2)).answers(applied(3));
         try (LogLines lines = LogLines.of(ForwardSession.class.getName())) {
             requests.onNext(request(1, LONG_MILLIS).toBuilder().setRequestId("shop-1").build());
-            // As an older peer sends it.
+            // An older peer sends no request ID.
             requests.onNext(request(2, LONG_MILLIS));
-            // As no sound peer would.
+            // An invalid request ID.
             requests.onNext(request(3, LONG_MILLIS).toBuilder().setRequestId("a\nWARN b").build());
             await().until(() -> answers.count() == 3);
             assertThat(lines.all()).extracting(LogLines.Line::requestId).containsExactly("shop-1", "", "");
@@ -192,21 +192,21 @@ class ForwardServiceTest {
     }
 
     @Test
-    void bytesThatAreNoCommandAreRefused() {
+    void aMalformedCommandIsRefused() {
         requests.onNext(request(1, LONG_MILLIS).toBuilder().setCommand(ByteString.copyFromUtf8("\0\0\0")).build());
         assertThat(answers.first().getRefusal()).isEqualTo(Refusal.TOO_NEW);
         assertThat(raft.proposed()).isEmpty();
     }
 
     @Test
-    void aStoppedReplicaSaysSo() {
+    void aStoppedReplicaReportsStopping() {
         raft.fails(new RaftException.Stopped("The node stops"));
         requests.onNext(request(1, LONG_MILLIS));
         assertThat(answers.first().getRefusal()).isEqualTo(Refusal.STOPPING);
     }
 
     @Test
-    void aPeerThatHasNoMoreRequestsStillGetsItsAnswers() throws InterruptedException {
+    void aHalfClosedStreamStillGetsItsResponses() throws InterruptedException {
         CompletableFuture<Applied<Result>> proposal = raft.answersLater();
         requests.onNext(request(1, LONG_MILLIS));
         requests.onCompleted();
@@ -217,7 +217,7 @@ class ForwardServiceTest {
     }
 
     @Test
-    void anAnswerToAPeerThatIsGoneIsDropped() {
+    void aResponseToADisconnectedPeerIsDropped() {
         CompletableFuture<Applied<Result>> proposal = raft.answersLater();
         requests.onNext(request(1, LONG_MILLIS));
         await().until(() -> raft.proposed().size() == 1);

@@ -16,10 +16,10 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A peer that accepts the stream and then takes nothing, as a process that is paused. */
+/** The peer accepts the stream but reads nothing, like a paused process. */
 class ForwardStreamTest {
     private static final Bytes LARGE = Bytes.wrap(new byte[512 << 10]);
-    /** Far more than a connection's window and gRPC's buffer take. */
+    /** Enough to overflow the flow control window and gRPC's buffer. */
     private static final int CALLS = 16;
 
     private final LoopbackPeers peers = new LoopbackPeers();
@@ -38,15 +38,15 @@ class ForwardStreamTest {
     }
 
     @Test
-    void aRequestThatTheStreamDoesNotTakeGoesBackToItsSenderAsNeverSent() {
+    void aRequestThatStaysQueuedEndsAsNotSent() {
         List<ForwardCall> calls = sendAll();
         delays.pass(Duration.ofNanos(ForwardStream.MAX_WAIT_NANOS));
         assertThat(calls.getLast().result()).isCompletedWithValueMatching(PeerReply.NotSent.class::isInstance);
-        assertThat(calls.getFirst().result()).as("that one may have left").isNotDone();
+        assertThat(calls.getFirst().result()).as("it may have been sent").isNotDone();
     }
 
     @Test
-    void whatWaitedWhenTheStreamBrokeWasNeverSentAndTheRestIsLost() throws InterruptedException {
+    void aBrokenStreamEndsQueuedRequestsAsNotSentAndOthersAsLost() throws InterruptedException {
         List<ForwardCall> calls = sendAll();
         peers.kill("kv-0");
         await().until(() -> calls.stream().allMatch(call -> call.result().isDone()));
@@ -55,7 +55,7 @@ class ForwardStreamTest {
     }
 
     @Test
-    void aCallThatIsWithdrawnSaysWhetherItEverLeft() {
+    void withdrawingACallReportsWhetherItWasSent() {
         List<ForwardCall> calls = sendAll();
         assertThat(calls.getLast().withdraw()).isTrue();
         assertThat(calls.getFirst().withdraw()).isFalse();
@@ -68,7 +68,7 @@ class ForwardStreamTest {
         await().until(() -> calls.stream().allMatch(call -> call.result().isDone()));
     }
 
-    /** Until the stream has taken the first one. */
+    /** Returns when the first request has been sent. */
     private List<ForwardCall> sendAll() {
         List<ForwardCall> calls = new ArrayList<>();
         for (int i = 0; i < CALLS; i++) {

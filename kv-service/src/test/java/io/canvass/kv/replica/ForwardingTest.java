@@ -31,7 +31,7 @@ import static io.canvass.kv.replica.FakeRaft.led;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Writes asked of kv-1, which does not lead, over real sockets; its time passes by hand. */
+/** The follower kv-1 forwards writes over real sockets. The test controls its clock. */
 class ForwardingTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration RETRY = Duration.ofNanos(Backoff.LAST_NANOS);
@@ -67,7 +67,7 @@ class ForwardingTest {
     }
 
     @Test
-    void whetherADiskIsTooFullForAWriteIsForTheLeaderToSay() {
+    void onlyTheLeadersDiskSpaceMatters() {
         ReplicatedStore full = store(forwards, Disks.full());
         kv0.answers(applied(17));
         assertThat(ended(full.write(command("a"), TIMEOUT)).resultNow().getRevision()).isEqualTo(17);
@@ -80,31 +80,31 @@ class ForwardingTest {
     }
 
     @Test
-    void theLeadersLinesHaveTheIdOfTheClientsRequest() {
+    void theLeaderLogsTheClientsRequestId() {
         kv0.fails(new RaftException.Overloaded("64 MB are uncommitted"));
         try (LogLines origin = LogLines.of(WriteAttempt.class.getName());
                 LogLines leader = LogLines.of(ForwardSession.class.getName())) {
             assertThat(ended(writeFor("shop-1"))).isCompletedExceptionally();
             assertThat(origin.all()).extracting(LogLines.Line::requestId).containsExactly("shop-1");
             assertThat(leader.all()).extracting(LogLines.Line::requestId).containsExactly("shop-1", "shop-1");
-            assertThat(leader.all().getLast().text()).endsWith("ends as OVERLOADED: 64 MB are uncommitted");
+            assertThat(leader.all().getLast().text()).endsWith("failed with OVERLOADED: 64 MB are uncommitted");
         }
     }
 
     @Test
-    void theIdGoesAlongWithATryThatBeginsOnAThreadOfGrpc() {
+    void aRetryOnAGrpcThreadKeepsTheRequestId() {
         kv0.fails(new RaftException.Superseded(5, 6)).answers(applied(4));
         try (LogLines lines = LogLines.of(WriteAttempt.class.getName())) {
             CompletableFuture<Result> write = writeFor("shop-2");
             await().until(() -> delays.isDueWithin(RETRY));
-            assertThat(lines.all()).extracting(LogLines.Line::text).last().asString().startsWith("The write is tried again");
+            assertThat(lines.all()).extracting(LogLines.Line::text).last().asString().startsWith("Retrying the write");
             assertThat(lines.all()).extracting(LogLines.Line::requestId).containsOnly("shop-2");
             assertThat(endedAfterRetries(write).resultNow().getRevision()).isEqualTo(4);
         }
     }
 
     @Test
-    void manyAreUnderWayAtOnceAndAreAnsweredOutOfOrder() {
+    void concurrentWritesCanBeAnsweredOutOfOrder() {
         CompletableFuture<Applied<Result>> first = kv0.answersLater();
         CompletableFuture<Applied<Result>> second = kv0.answersLater();
         CompletableFuture<Result> writeOfFirst = write("a");
@@ -119,7 +119,7 @@ class ForwardingTest {
     }
 
     @Test
-    void aLeaderChangeMidWayEndsAtTheNewLeader() {
+    void aWriteFollowsALeaderChange() {
         FakeRaft kv2 = new FakeRaft(Statuses.leader().get()).answers(applied(4));
         peers.serve("kv-2", serviceOf(kv2));
         CompletableFuture<Applied<Result>> answer = kv0.answersLater();
@@ -152,7 +152,7 @@ class ForwardingTest {
     }
 
     @Test
-    void aWriteThatTheLeaderTakesOnceItHasWrittenDownWhatTheMembersSpeakIsTriedUntilThen() {
+    void aWriteIsRetriedUntilMemberVersionsAreRecorded() {
         Command add = Command.newBuilder().setAdd(Add.newBuilder().setKey(ByteString.copyFromUtf8("a"))).build();
         CompletableFuture<Result> write = store.write(add, TIMEOUT);
         await().until(() -> delays.isDueWithin(RETRY));
@@ -180,7 +180,7 @@ class ForwardingTest {
     }
 
     @Test
-    void aBoundOfTheLeaderIsTheClientsToKnow() {
+    void anOverloadedLeaderIsReportedToTheClient() {
         kv0.fails(new RaftException.Overloaded("64 MB are uncommitted"));
         assertFailed(ended(write("a")), Reason.OVERLOADED, "64 MB are uncommitted");
     }
@@ -219,15 +219,15 @@ class ForwardingTest {
     }
 
     @Test
-    void aPeerThatNobodyKnowsIsNoLeader() {
+    void aWriteToAnUnknownPeerFailsWithNoQuorum() {
         kv1.isLedBy(Statuses.replica(9));
         CompletableFuture<Result> write = write("a");
         delays.pass(TIMEOUT);
-        assertFailed(write, Reason.NO_QUORUM, "No leader took the write within 10000 ms: kv-9 cannot be dialled: no peer kv-9");
+        assertFailed(write, Reason.NO_QUORUM, "No leader accepted the write within 10000 ms: kv-9 cannot be dialled: no peer kv-9");
     }
 
     @Test
-    void aLeaderThatIsSilentUntilTheDeadlineLeavesTheOutcomeUnknownAndItsPlaceFree() {
+    void aTimeoutHasAnUnknownOutcomeAndFreesItsSlot() {
         List<CompletableFuture<Result>> writes = new ArrayList<>();
         for (int i = 0; i < MAX_IN_FLIGHT; i++) {
             CompletableFuture<Applied<Result>> _ = kv0.answersLater();
@@ -238,11 +238,11 @@ class ForwardingTest {
         writes.forEach(write -> assertFailed(
                 write, Reason.OUTCOME_UNKNOWN, "The write was not confirmed within 10000 ms; it may or may not be applied"));
         CompletableFuture<Result> next = write("b");
-        assertThat(next).as("admitted: the places of the three are free").isNotDone();
+        assertThat(next).as("the three slots are free again").isNotDone();
     }
 
     @Test
-    void moreThanTheBoundAreRefusedAtOnce() {
+    void writesOverTheCountLimitAreRefusedImmediately() {
         CompletableFuture<Applied<Result>> _ = kv0.answersLater();
         List<CompletableFuture<Result>> writes = new ArrayList<>();
         for (int i = 0; i < MAX_IN_FLIGHT; i++) {
@@ -252,12 +252,12 @@ class ForwardingTest {
         assertFailed(
                 write("b"),
                 Reason.OVERLOADED,
-                "3 writes are under way to kv-0 (kv.forward.max-in-flight); this one was not sent");
+                "3 writes are in flight to kv-0 (kv.forward.max-in-flight); this one was not sent");
         assertThat(writes).noneMatch(CompletableFuture::isDone);
     }
 
     @Test
-    void moreBytesThanTheBoundAreRefusedAtOnce() {
+    void writesOverTheByteLimitAreRefusedImmediately() {
         CompletableFuture<Applied<Result>> _ = kv0.answersLater();
         CompletableFuture<Result> large = write("a".repeat(MAX_BYTES / 2));
         assertThat(reasonOf(write("b".repeat(MAX_BYTES / 2)))).isEqualTo(Reason.OVERLOADED);
@@ -280,7 +280,7 @@ class ForwardingTest {
     }
 
     @Test
-    void aLeaderThatStillStartsIsAskedAgain() throws InterruptedException {
+    void aStreamOpenedWhileTheLeaderStartsWorksOnceItHasStarted() throws InterruptedException {
         peers.kill("kv-0");
         ForwardService starting = new ForwardService(
                 MAX_IN_FLIGHT, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.UNHEARD);
@@ -322,7 +322,7 @@ class ForwardingTest {
                 new AppliedRevisions(() -> 0, delays));
     }
 
-    /** Until this node knows that the stream is broken: what it sends before is lost, and rightly unknown. */
+    /** Waits until this node sees the broken stream. A write sent earlier would have an unknown outcome. */
     private void killAndNotice() throws InterruptedException {
         peers.kill("kv-0");
         await().until(() -> !forwards.isDialled("kv-0"));
@@ -359,7 +359,7 @@ class ForwardingTest {
         return write;
     }
 
-    /** Lets a little of the write's time pass; real sockets get their own between two polls. */
+    /** Advances the fake clock slightly. The sockets make progress between polls. */
     private boolean passAndAsk(CompletableFuture<Result> write) {
         delays.pass(RETRY.dividedBy(4));
         return write.isDone();
@@ -375,9 +375,9 @@ class ForwardingTest {
         assertThat(Failures.causeOf(write.exceptionNow())).hasMessage(message);
     }
 
-    /** The leader alone says so, for its own clients and for what others hand to it. */
+    /** The leader scopes the key, for both local and forwarded writes. */
     @Test
-    void anIdempotencyKeyIsThePrincipalsOwnOnceAllMembersApplyThat() {
+    void idempotencyKeysAreScopedToThePrincipalOnceAllMembersSupportIt() {
         Command shared = command("a").toBuilder()
                 .setAuthority(Authority.newBuilder().setPrincipal("ci"))
                 .setIdempotency(Idempotency.newBuilder()

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** What a replica promised a leader holds over a restart with other settings. */
+/** A replica's promise not to vote survives a restart with different settings. */
 class LeasePromiseTest {
     private static final Duration T = Duration.ofSeconds(1);
     private static final Duration OFF = Duration.ZERO;
@@ -28,7 +28,7 @@ class LeasePromiseTest {
         return directory.resolve("LEASE-PROMISE");
     }
 
-    /** Starts so often, each time with what it promises then. */
+    /** Starts once for each promise duration. */
     private void starts(Duration... promised) {
         for (Duration next : promised) {
             new LeasePromise(file(), pauses::add).begin(next);
@@ -36,28 +36,28 @@ class LeasePromiseTest {
     }
 
     @Test
-    void whoNeverPromisedWaitsForNothingAndWritesNothing() {
+    void withoutLeaseReadsStartupNeitherWaitsNorWrites() {
         starts(OFF, OFF);
         assertThat(pauses).isEmpty();
         assertThat(file()).doesNotExist();
     }
 
     @Test
-    void theSameOrALongerPromiseIsKeptByWhatFollowsAStart() {
+    void anEqualOrLongerPromiseNeedsNoWait() {
         starts(T, T, T.multipliedBy(2));
         assertThat(pauses).isEmpty();
         assertThat(file()).hasContent("2000000000");
     }
 
     @Test
-    void whoTurnsItOffWaitsUntilTheOldPromiseIsOverAndThenForgetsIt() {
+    void turningLeaseReadsOffWaitsForTheOldPromiseOnce() {
         starts(T, OFF, OFF);
         assertThat(pauses).containsExactly(T);
         assertThat(file()).doesNotExist();
     }
 
     @Test
-    void aShorterTimeoutWaitsForTheLongerOneBefore() {
+    void aShorterTimeoutWaitsForTheOldPromise() {
         starts(T.multipliedBy(3), T, T);
         assertThat(pauses).containsExactly(T.multipliedBy(3));
     }
@@ -74,7 +74,7 @@ class LeasePromiseTest {
     }
 
     @Test
-    void whatSaysNothingCountsAsTheLongest() throws IOException {
+    void anInvalidFileCountsAsTheLongestPromise() throws IOException {
         for (String text : new String[] {"", "soon", "-1", "60000000001"}) {
             Files.writeString(file(), text);
             pauses.clear();
@@ -84,7 +84,7 @@ class LeasePromiseTest {
     }
 
     @Test
-    void whatCannotBeWrittenIsNotPromised() throws IOException {
+    void startupFailsIfThePromiseCannotBeWritten() throws IOException {
         Files.createDirectories(file().resolve("in-the-way"));
         assertThatThrownBy(() -> starts(T)).isInstanceOf(InvalidSettingException.class).hasMessageContaining("LEASE-PROMISE");
     }

@@ -15,13 +15,13 @@ import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 
-/** Peers on real sockets of this machine. */
+/** Peers on loopback sockets. */
 public final class LoopbackPeers implements PeerAccess, AutoCloseable {
     private final Map<String, Server> servers = new ConcurrentHashMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
 
-    /** Serves on any free port, or on that where this peer served before. */
+    /** Serves on the peer's previous port, or on a free one the first time. */
     public LoopbackPeers serve(String nodeId, BindableService service) {
         int port = ports.getOrDefault(nodeId, 0);
         try {
@@ -40,17 +40,17 @@ public final class LoopbackPeers implements PeerAccess, AutoCloseable {
         return this;
     }
 
-    /** {@code host:port} of one that serves or has served. */
+    /** The {@code host:port} of a running or killed peer. */
     public String addressOf(String nodeId) {
         return "127.0.0.1:" + Optional.ofNullable(ports.get(nodeId)).orElseThrow();
     }
 
-    /** As a process that is killed: its connections break. */
+    /** Breaks the peer's connections, as if its process had been killed. */
     public void kill(String nodeId) throws InterruptedException {
         server(nodeId).shutdownNow().awaitTermination();
     }
 
-    /** Forgets how long the channel meant to wait before it dials again. */
+    /** Resets the reconnect backoff. */
     public void dialAgain(String nodeId) {
         Optional.ofNullable(channels.get(nodeId)).ifPresent(ManagedChannel::resetConnectBackoff);
     }

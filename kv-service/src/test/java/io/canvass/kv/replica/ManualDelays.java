@@ -6,7 +6,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Time that passes only when the test says so, on the test's thread. */
+/** A clock that the test advances. Tasks run on the test's thread. */
 final class ManualDelays implements Delays {
     private final List<Task> tasks = new ArrayList<>();
     private long now = 1;
@@ -31,7 +31,7 @@ final class ManualDelays implements Delays {
         return () -> remove(scheduled);
     }
 
-    /** Runs what is due within this time, in order. */
+    /** Advances the clock and runs the due tasks in order. */
     void pass(Duration time) {
         long end = nanoTime() + time.toNanos();
         Optional<Task> next = next(end);

@@ -20,7 +20,7 @@ class MessageLimitTest {
     }
 
     @Test
-    void aLimitThatIsLoweredStaysInForceBecauseTheLogCanHoldAnEntryAsLarge() {
+    void loweringTheSettingKeepsThePreviousLimit() {
         assertThat(start(64, false)).isEqualTo(64);
         assertThat(start(10, true)).isEqualTo(64);
         assertThat(start(128, true)).isEqualTo(128);
@@ -28,7 +28,7 @@ class MessageLimitTest {
     }
 
     @Test
-    void aLogOfAnEarlierReleaseWasWrittenWithTheDefaultOrMore() throws IOException {
+    void aLogFromAnEarlierReleaseGetsAtLeastTheDefaultLimit() throws IOException {
         assertThat(start(10, true)).isEqualTo(16);
         assertThat(start(32, true)).isEqualTo(32);
         Files.writeString(folder.resolve("limit"), "?");

@@ -27,7 +27,7 @@ import static io.canvass.kv.replica.FakeRaft.led;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Writes and reads on a node whose replica answers for itself; forwarding has a test of its own. */
+/** Local reads and writes. See {@link ForwardingTest} for forwarded ones. */
 class ReplicatedStoreTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
     private static final Duration LONG_ENOUGH_TO_RETRY = Duration.ofNanos(Backoff.LAST_NANOS);
@@ -59,18 +59,18 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aLeaderTakesNoCommandThatAMemberIsKnownNotToApply() {
+    void aLeaderRejectsACommandThatAMemberDoesNotSupport() {
         requiredVersion = 2;
         raft.status(Statuses.leader().configuration(Statuses.speaking(0, 2, 1), 5, true));
         assertFailed(write(), Reason.UNSUPPORTED, "It needs protocol version 2 on all members, and these are not known"
-                + " to speak it: kv-0 (0), kv-2 (1).");
+                + " to support it: kv-0 (0), kv-2 (1).");
         assertThat(raft.proposed()).isEmpty();
         assertThat(outcomes.count(Reason.UNSUPPORTED)).isEqualTo(1);
         assertThat(delays.waiting()).as("deadlines that are still scheduled").isZero();
     }
 
     @Test
-    void aLeaderWhoseDiskIsNearlyFullTakesOnlyWhatDoesNotGrow() {
+    void aLeaderWithALowDiskRejectsWritesThatNeedSpace() {
         ReplicatedStore full = new ReplicatedStore(
                 new WriteAttempt.Context(
                         "kv-1", raft, forwards(), gate, delays, versions, KeepAlives.UNHEARD),
@@ -86,9 +86,9 @@ class ReplicatedStoreTest {
         assertThat(full.write(delete, TIMEOUT)).isCompletedWithValueMatching(result -> result.getRevision() == 17);
     }
 
-    /** The first seconds of a cluster: its leader has met the others, and is about to write down what they speak. */
+    /** In a cluster's first seconds, the leader has not yet recorded the members' versions. */
     @Test
-    void aWriteWaitsUntilItIsWrittenDownWhatTheMembersSpeak() {
+    void aWriteWaitsUntilMemberVersionsAreRecorded() {
         requiredVersion = 2;
         CompletableFuture<Result> write = write();
         delays.pass(LONG_ENOUGH_TO_RETRY.multipliedBy(2));
@@ -102,13 +102,13 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aWriteOfWhichThatIsNotWrittenDownInTimeWasNotApplied() {
+    void aWriteIsNotAppliedIfVersionsAreNotRecordedInTime() {
         requiredVersion = 2;
         raft.status(Statuses.leader().configuration(Statuses.speaking(2, 2, 0), 5, true));
         CompletableFuture<Result> write = write();
         delays.pass(TIMEOUT);
         assertFailed(write, Reason.UNSUPPORTED,
-                "It needs protocol version 2 on all members, and these are not known to speak it: kv-2 (0).");
+                "It needs protocol version 2 on all members, and these are not known to support it: kv-2 (0).");
         assertThat(raft.proposed()).isEmpty();
         assertThat(outcomes.count(Reason.UNSUPPORTED)).isEqualTo(1);
     }
@@ -123,14 +123,14 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aWriteThatFindsNoLeaderInTimeWasSurelyNotApplied() {
+    void aWriteThatFindsNoLeaderInTimeIsNotApplied() {
         CompletableFuture<Result> write = write();
         delays.pass(TIMEOUT);
-        assertFailed(write, Reason.NO_QUORUM, "No leader took the write within 10000 ms: No leader is known in epoch 7");
+        assertFailed(write, Reason.NO_QUORUM, "No leader accepted the write within 10000 ms: No leader is known in epoch 7");
     }
 
     @Test
-    void aWaitForALeaderIsNoBusyLoop() {
+    void waitingForALeaderBacksOff() {
         CompletableFuture<Result> _ = write();
         delays.pass(TIMEOUT);
         long retriesAtMost = TIMEOUT.dividedBy(LONG_ENOUGH_TO_RETRY) + 4;
@@ -158,7 +158,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void anErrorThatSaysNothingOfTheOutcomeIsUnknownToo() {
+    void anUnexpectedErrorHasAnUnknownOutcome() {
         raft.fails(new IllegalStateException("a fault of ours"));
         assertThat(write()).isCompletedExceptionally();
         assertThat(outcomes.count(Reason.OUTCOME_UNKNOWN)).isEqualTo(1);
@@ -175,7 +175,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aLateNoAfterTheDeadlineIsNotRetried() {
+    void aRefusalAfterTheDeadlineIsNotRetried() {
         CompletableFuture<Applied<Result>> answer = raft.answersLater();
         CompletableFuture<Result> write = write();
         delays.pass(TIMEOUT);
@@ -186,43 +186,43 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aBoundOfTheLeaderIsTheClientsToKnow() {
+    void anOverloadedLeaderIsReportedToTheClient() {
         raft.fails(new RaftException.Overloaded("64 MB are uncommitted"));
         assertFailed(write(), Reason.OVERLOADED, "64 MB are uncommitted");
     }
 
     @Test
-    void aStoppedReplicaTakesNoWrite() {
+    void aStoppedReplicaRejectsWrites() {
         raft.fails(new RaftException.Stopped("The log is damaged"));
         assertFailed(write(), Reason.DRAINING, "The log is damaged");
     }
 
     @Test
-    void moreRequestsThanTheBoundAreRefusedAtOnce() {
+    void requestsOverTheLimitAreRefusedImmediately() {
         ReplicatedStore small = store(1);
         CompletableFuture<Applied<Result>> answer = raft.answersLater();
         CompletableFuture<Result> first = small.write(COMMAND, TIMEOUT);
         assertFailed(
                 small.write(COMMAND, TIMEOUT),
                 Reason.OVERLOADED,
-                "1 requests are under way on this node (kv.request.max-in-flight)");
+                "1 requests are in progress on this node (kv.request.max-in-flight)");
         answer.complete(applied(1));
         assertThat(first).isCompleted();
         raft.answers(applied(2));
-        assertThat(small.write(COMMAND, TIMEOUT)).as("the first one has made room").isCompleted();
+        assertThat(small.write(COMMAND, TIMEOUT)).as("the first request freed its slot").isCompleted();
     }
 
     @Test
-    void aNodeThatStartsTakesNothing() {
+    void aStartingNodeRejectsRequests() {
         NodeGate closed = new NodeGate();
         ReplicatedStore starting = store(closed, 10);
-        assertFailed(starting.write(COMMAND, TIMEOUT), Reason.STARTING, "This node starts");
-        assertFailed(starting.awaitLinearizable(TIMEOUT), Reason.STARTING, "This node starts");
+        assertFailed(starting.write(COMMAND, TIMEOUT), Reason.STARTING, "This node is starting");
+        assertFailed(starting.awaitLinearizable(TIMEOUT), Reason.STARTING, "This node is starting");
         assertThat(raft.proposed()).isEmpty();
     }
 
     @Test
-    void aNodeThatStopsTakesNothingNew() {
+    void aStoppingNodeRejectsNewRequests() {
         gate.drain();
         assertFailed(write(), Reason.DRAINING, "This node stops");
     }
@@ -232,7 +232,7 @@ class ReplicatedStoreTest {
         CompletableFuture<Result> write = write();
         gate.drain();
         delays.pass(LONG_ENOUGH_TO_RETRY);
-        assertFailed(write, Reason.DRAINING, "This node stops; the write was not begun");
+        assertFailed(write, Reason.DRAINING, "This node is stopping; the write was not started");
     }
 
     @Test
@@ -264,7 +264,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aReadByLeaseSaysWhetherThereWasOne() {
+    void aLeaseReadReportsWhetherTheLeaseWasUsed() {
         raft.readAnswers(CompletableFuture.completedFuture(9L));
         assertThat(store.awaitLease(TIMEOUT)).isCompletedWithValue(false);
         raft.holdsLease();
@@ -282,14 +282,14 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aReadThatNobodyConfirmsInTimeFails() {
+    void anUnconfirmedReadTimesOut() {
         CompletableFuture<Void> read = store.awaitLinearizable(TIMEOUT);
         delays.pass(TIMEOUT);
         assertFailed(read, Reason.NO_QUORUM, "The read was not confirmed within 10000 ms: No leader is known in epoch 7");
     }
 
     @Test
-    void aReadBeyondTheBoundIsRefused() {
+    void aReadOverTheLimitIsRefused() {
         raft.readAnswers(CompletableFuture.failedFuture(new RaftException.Overloaded("10000 reads wait")));
         assertFailed(store.awaitLinearizable(TIMEOUT), Reason.OVERLOADED, "10000 reads wait");
     }
@@ -304,7 +304,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void theUrlThatTheMembersSayGoesBeforeThatOfTheSettingsAndNewMembersHaveOne() {
+    void urlsInTheConfigurationOverrideTheSettings() {
         Configuration.Member moved = new Configuration.Member(
                 Statuses.replica(0), "kv-0:9080", "http://kv-0.new:8080", Configuration.Promotion.AUTO, (short) 0, (short) 2);
         Configuration.Member fifth = new Configuration.Member(
@@ -317,7 +317,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aNodeThatHaltedForItsDataAnswersNothingFromItsOwnStore() {
+    void aDamagedNodeRejectsLocalReads() {
         raft.status(Statuses.follower().damaged("Another process runs on a copy of this node's data directory"));
         assertThatThrownBy(store::requireMember)
                 .isInstanceOf(ReplicationException.class)
@@ -325,7 +325,7 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aRemovedNodeTakesNothingAndAnswersNothingFromItsOwnStore() {
+    void aRemovedNodeRejectsAllRequests() {
         store.requireMember();
         gate.remove();
         assertFailed(write(), Reason.REMOVED, "This node was removed from its cluster");
@@ -336,17 +336,17 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void aRevisionThatIsAppliedIsNotWaitedForAndAnotherCountsAsUnderWay() {
+    void onlyAWaitForAFutureRevisionTakesASlot() {
         ReplicatedStore small = store(1);
         assertThat(small.awaitRevision(3, TIMEOUT)).isCompletedWithValue(true);
         CompletableFuture<Boolean> waits = small.awaitRevision(4, TIMEOUT);
         assertThat(waits).isNotDone();
         assertFailed(small.awaitRevision(5, TIMEOUT), Reason.OVERLOADED,
-                "1 requests are under way on this node (kv.request.max-in-flight)");
+                "1 requests are in progress on this node (kv.request.max-in-flight)");
         assertThat(small.awaitRevision(3, TIMEOUT)).isCompletedWithValue(true);
         delays.pass(TIMEOUT);
         assertThat(waits).isCompletedWithValue(false);
-        assertThat(small.awaitRevision(4, TIMEOUT)).as("there is room again").isNotDone();
+        assertThat(small.awaitRevision(4, TIMEOUT)).as("the slot is free again").isNotDone();
     }
 
     @Test
@@ -360,12 +360,12 @@ class ReplicatedStoreTest {
     }
 
     @Test
-    void theAgeOfWhatIsStoredIsTheContactsAndWhatIsCommittedAndNotApplied() {
+    void stalenessReportsTheLeaderContactAgeAndTheApplyLag() {
         raft.status(Statuses.follower().log(new RaftStatus.Log(1001, 5130, 5130, 5127, 5120, 1000)));
         assertThat(store.staleness())
                 .isEqualTo(new Replication.Staleness(OptionalLong.of(41), OptionalLong.of(7)));
         raft.status(Statuses.follower().log(new RaftStatus.Log(1001, 5130, 5130, 5120, 5121, 1000)));
-        assertThat(store.staleness().lag()).as("a commit that is told later than it is applied").hasValue(0);
+        assertThat(store.staleness().lag()).as("the reported commit index may trail the applied index").hasValue(0);
         raft.status(Statuses.follower().noLeader(-1));
         assertThat(store.staleness())
                 .isEqualTo(new Replication.Staleness(OptionalLong.empty(), OptionalLong.empty()));

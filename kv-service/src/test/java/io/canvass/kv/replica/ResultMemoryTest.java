@@ -12,7 +12,7 @@ class ResultMemoryTest {
     private final ResultMemory memory = new ResultMemory(16 * MIB);
 
     @Test
-    void resultsTakeNoMoreThanThereIs() throws InterruptedException {
+    void reservationsCannotExceedTheLimit() throws InterruptedException {
         ResultMemory.Hold first = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
         ResultMemory.Hold second = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
         assertThat(memory.reserve(1, Duration.ZERO)).isEmpty();
@@ -27,14 +27,14 @@ class ResultMemoryTest {
     }
 
     @Test
-    void aResultWithoutValuesNeedsNone() throws InterruptedException {
+    void aResultWithoutValuesNeedsNoMemory() throws InterruptedException {
         assertThat(memory.reserve(16 * MIB, Duration.ZERO)).isPresent();
         assertThat(memory.reserve(0, Duration.ZERO)).isPresent();
         assertThat(memory.reserveNow(0)).isPresent();
     }
 
     @Test
-    void aResultThatIsLargerThanAllOfItGetsAllOfIt() throws InterruptedException {
+    void anOversizedResultReservesTheWholeLimit() throws InterruptedException {
         try (ResultMemory.Hold _ = memory.reserve(17 * MIB, Duration.ZERO).orElseThrow()) {
             assertThat(memory.reserveNow(1)).isEmpty();
         }

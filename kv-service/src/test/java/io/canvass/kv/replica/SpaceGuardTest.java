@@ -20,14 +20,14 @@ class SpaceGuardTest {
             Command.newBuilder().setDelete(Delete.getDefaultInstance()).build();
 
     @Test
-    void withRoomNothingIsRefused() {
+    void nothingIsRefusedWithEnoughFreeSpace() {
         SpaceGuard guard = Disks.withRoom();
         assertThat(guard.refusalOf(PUT)).isEmpty();
         assertThat(guard.alarms()).isEmpty();
     }
 
     @Test
-    void whereTooManyVotersAreShortWritesThatGrowAreRefusedAndDeletesGoOn() {
+    void lowSpaceOnTooManyVotersRejectsPutsButNotDeletes() {
         SpaceGuard guard = Disks.withRoom();
         guard.votersShort(Optional.of("the disks of kv-2, kv-3 are nearly full"));
         assertThat(guard.refusalOf(PUT)).hasValueSatisfying(shortage -> {
@@ -36,7 +36,7 @@ class SpaceGuardTest {
         });
         assertThat(guard.refusalOf(DELETE)).isEmpty();
         assertThat(AlarmTexts.of(guard.alarms())).singleElement().asString().startsWith("DISK_LOW: ");
-        assertThat(guard.ownShortage()).as("told to a leader").isEmpty();
+        assertThat(guard.ownShortage()).as("reported to the leader").isEmpty();
 
         guard.votersShort(Optional.empty());
         assertThat(guard.refusalOf(PUT)).isEmpty();

@@ -20,7 +20,7 @@ class StartingHttpTest {
     private static final InetSocketAddress ANY = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     @Test
-    void aNodeThatWaitsForTheOthersIsAliveAndNotReadyAndLeavesThePort() throws IOException, InterruptedException {
+    void aWaitingNodeIsAliveButNotReadyAndThenFreesThePort() throws IOException, InterruptedException {
         int port;
         try (StartingHttp http = new StartingHttp(ANY, Optional.empty())) {
             port = http.port();
@@ -39,7 +39,7 @@ class StartingHttpTest {
     }
 
     @Test
-    void aPortThatIsTakenIsLeftToTheServiceToReport() throws IOException {
+    void aPortConflictIsLeftForTheRealServerToReport() throws IOException {
         try (ServerSocket other = new ServerSocket(0, 1, ANY.getAddress());
                 StartingHttp http = new StartingHttp(new InetSocketAddress(ANY.getAddress(), other.getLocalPort()), Optional.empty())) {
             assertThat(http.port()).isEqualTo(-1);

@@ -11,7 +11,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.runtime.RaftStatus;
 
-/** A status to begin with, and changes of it by name. */
+/** Builds Raft statuses for tests. */
 public final class Statuses {
     public static final UUID CLUSTER = new UUID(0x0c2f, 1);
 
@@ -29,7 +29,7 @@ public final class Statuses {
         return new ReplicaKey("kv-" + number, new UUID(0x7d1a, number));
     }
 
-    /** kv-0, kv-1 and kv-2, of which the log says what they speak. */
+    /** The voters kv-0, kv-1 and kv-2, with these protocol versions. */
     public static Configuration speaking(int... maxVersions) {
         List<Configuration.Member> members = new ArrayList<>();
         for (int i = 0; i < maxVersions.length; i++) {
@@ -43,7 +43,7 @@ public final class Statuses {
         return new Configuration.Member(replica(number), "kv-" + number + ":9080");
     }
 
-    /** kv-1 of three, epoch 7, hears kv-0. */
+    /** kv-1 follows kv-0 in epoch 7, in a cluster of three. */
     public static Statuses follower() {
         return new Statuses(new RaftStatus(
                 CLUSTER,
@@ -151,7 +151,7 @@ public final class Statuses {
                 status.caughtUp(), status.loopAgeMillis(), status.stalledWriteMillis(), Optional.of(why), status.refusedMessages());
     }
 
-    /** Halted, because what it stores cannot be trusted. */
+    /** Halted because its data is damaged. */
     public Statuses damaged(String why) {
         RaftStatus now = halted(why).get();
         return new Statuses(new RaftStatus(
@@ -182,7 +182,7 @@ public final class Statuses {
                 status.configurationCommitted(), status.configurations(), status.removed(), status.damaged()));
     }
 
-    /** The log holds these, in this order; the last is in force. */
+    /** Sets the configurations in the log. The last one is in effect. */
     public Statuses configurations(Configuration... held) {
         return new Statuses(new RaftStatus(
                 status.clusterId(), status.self(), status.voter(), status.role(), status.epoch(), status.hasVoted(),

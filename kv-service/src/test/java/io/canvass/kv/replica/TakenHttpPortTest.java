@@ -17,7 +17,7 @@ class TakenHttpPortTest {
     @TempDir
     private Path folder;
 
-    /** It had formed a cluster, won an election and written to its log by the time that Tomcat noticed. */
+    /** Tomcat binds last. Without an early check, the node would first form a cluster and write to its log. */
     @ParameterizedTest
     @ValueSource(strings = {"server.port", "management.server.port"})
     void aNodeWhoseHttpPortIsTakenWritesNothing(String property) throws Exception {

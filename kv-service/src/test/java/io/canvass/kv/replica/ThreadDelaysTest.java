@@ -26,7 +26,7 @@ class ThreadDelaysTest {
     }
 
     @Test
-    void aDeadlineIsNeverEarlyAndACancelledOneNeverComes() throws InterruptedException {
+    void aDeadlineNeverFiresEarlyOrAfterCancellation() throws InterruptedException {
         AtomicBoolean cancelledRan = new AtomicBoolean();
         CountDownLatch ran = new CountDownLatch(2);
         AtomicLong firstRanAt = new AtomicLong();
@@ -39,7 +39,7 @@ class ThreadDelaysTest {
                 ran.countDown();
             });
             cancelled.cancel();
-            // The sweep has ended when there was nothing left; the next deadline begins it anew.
+            // Sweeping stopped when no deadline was left. A new deadline restarts it.
             Delays.Delayed _ = delays.after(2 * length, ran::countDown);
             assertThat(ran.await(1, TimeUnit.MINUTES)).isTrue();
             assertThat(firstRanAt.get() - begun).isGreaterThanOrEqualTo(length);
@@ -51,7 +51,7 @@ class ThreadDelaysTest {
     }
 
     @Test
-    void aTaskIsOfTheRequestThatHandedItOverAndTheNextOneIsOfItsOwn() throws InterruptedException {
+    void eachTaskHasTheRequestIdOfItsSubmitter() throws InterruptedException {
         List<String> seen = new CopyOnWriteArrayList<>();
         CountDownLatch ran = new CountDownLatch(3);
         Runnable note = () -> {
@@ -70,7 +70,7 @@ class ThreadDelaysTest {
     }
 
     @Test
-    void aTaskForAClosedNodeStillRunsBecauseSomebodyMayWaitForIt() {
+    void aTaskSubmittedAfterCloseStillRuns() {
         ThreadDelays delays = new ThreadDelays();
         delays.close();
         AtomicBoolean ran = new AtomicBoolean();

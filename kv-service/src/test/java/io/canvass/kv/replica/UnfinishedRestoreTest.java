@@ -20,7 +20,7 @@ class UnfinishedRestoreTest {
     Path dataDir;
 
     @Test
-    void noNodeStartsWhereARestoreWasInterruptedAndNothingIsMadeThere() throws Exception {
+    void anInterruptedRestorePreventsStartupWithoutChangingTheDirectory() throws Exception {
         Files.createDirectory(DataPaths.restoring(dataDir));
         new ApplicationContextRunner()
                 .withUserConfiguration(

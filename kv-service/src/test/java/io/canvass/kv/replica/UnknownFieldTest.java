@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a follower of a newer release sends to a leader of this one. Apply refuses it on each replica, and the replica stops. */
+/** A newer follower sends fields that the leader does not know. In the log, they would halt every replica. */
 class UnknownFieldTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -70,7 +70,7 @@ class UnknownFieldTest {
 
     @ParameterizedTest
     @MethodSource("commandsWithAnUnknownPart")
-    void aForwardedWriteWithAPartThatTheLeaderDoesNotKnowIsRefused(Command command) throws Exception {
+    void aForwardedWriteWithAnUnknownFieldIsRefused(Command command) throws Exception {
         follower.fails(new RaftException.NotLeader(Statuses.replica(0), 7));
         ReplicationException refused = failureOf(write(follower, command));
         assertThat(refused.reason()).isEqualTo(Reason.UNSUPPORTED);
@@ -78,9 +78,9 @@ class UnknownFieldTest {
         assertThat(leader.proposed()).isEmpty();
     }
 
-    /** It may be elected between the check and the proposal. */
+    /** The follower could be elected between the check and the proposal. */
     @Test
-    void aNodeThatDoesNotLeadProposesNothingThatAMemberCannotApply() throws Exception {
+    void aFollowerNeverProposesAnUnsupportedCommand() throws Exception {
         follower.status(Statuses.follower().configuration(Statuses.speaking(9, 9, 1), 5, true));
         leader.status(Statuses.leader().configuration(Statuses.speaking(9, 9, 1), 5, true));
         Command command = Command.newBuilder().setTxn(Txn.getDefaultInstance()).build();

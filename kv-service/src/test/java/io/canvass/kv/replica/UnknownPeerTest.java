@@ -10,10 +10,10 @@ import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The real peers of a node fail as {@link PeerAccess} promises, which is what all callers handle. */
+/** The real transport throws the exception that {@link PeerAccess} documents. */
 class UnknownPeerTest {
     @Test
-    void aPeerThatIsNotDialledIsNoArgument(@TempDir Path folder) {
+    void anUnknownPeerIsAnIllegalArgument(@TempDir Path folder) {
         try (ConfigurableApplicationContext node = SpringApplication.run(CanvassApplication.class,
                 "--server.port=0", "--server.address=127.0.0.1", "--kv.peer.port=0", "--kv.shutdown.lame-duck=0s",
                 "--spring.main.banner-mode=off", "--kv.data-dir=" + folder.resolve("data"))) {

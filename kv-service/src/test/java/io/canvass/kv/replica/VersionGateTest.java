@@ -45,27 +45,27 @@ class VersionGateTest {
     }
 
     @Test
-    void whatEveryReleaseAppliesIsAlwaysTaken() {
+    void commandsOfTheFirstVersionAreAlwaysAccepted() {
         Configuration untold = Configuration.ofVoters(List.of(member("kv-1", 0), member("kv-2", 0)));
         assertThat(VersionGate.refusal(Commands.FIRST_VERSION, untold)).isEmpty();
     }
 
     @Test
-    void aNewerCommandIsTakenOnceAllMembersAreKnownToSpeakItsVersion() {
+    void aNewerCommandIsAcceptedOnceAllMembersSupportIt() {
         Configuration upgraded = Configuration.ofVoters(List.of(member("kv-1", 3), member("kv-2", 4)));
         assertThat(VersionGate.refusal(3, upgraded)).isEmpty();
-        assertThat(VersionGate.refusal(4, upgraded).orElseThrow().why()).endsWith("not known to speak it: kv-1 (3).");
+        assertThat(VersionGate.refusal(4, upgraded).orElseThrow().why()).endsWith("not known to support it: kv-1 (3).");
     }
 
-    /** They apply the log, too, and may become voters. */
+    /** Observers also apply the log, and may become voters. */
     @Test
     void observersCount() {
         Configuration configuration = new Configuration(List.of(member("kv-1", 3)), List.of(member("kv-2", 2)));
-        assertThat(VersionGate.refusal(3, configuration).orElseThrow().why()).endsWith("not known to speak it: kv-2 (2).");
+        assertThat(VersionGate.refusal(3, configuration).orElseThrow().why()).endsWith("not known to support it: kv-2 (2).");
     }
 
     @Test
-    void onlyWhatIsNotWrittenDownYetPassesByItself() {
+    void onlyUnrecordedVersionsMakeARefusalTemporary() {
         Configuration young = Configuration.ofVoters(List.of(member("kv-1", 4), member("kv-2", 0)));
         assertThat(VersionGate.refusal(4, young).orElseThrow().passing()).isTrue();
         Configuration older = Configuration.ofVoters(List.of(member("kv-1", 0), member("kv-2", 2)));
@@ -79,7 +79,7 @@ class VersionGateTest {
         assertThat(List.of(put, delete)).allMatch(command -> Commands.requiredVersion(command) == Commands.FIRST_VERSION);
         Command raise = Command.newBuilder().setRaiseRevision(RaiseRevision.getDefaultInstance()).build();
         assertThat(Commands.requiredVersion(raise)).isEqualTo(RaftConfig.MEMBERS_VERSION);
-        assertThat(Command.KindCase.values()).as("a kind that is new needs a version, and a line here").hasSize(19);
+        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(19);
         List<Command> ofTransactions = List.of(
                 Command.newBuilder().setCompact(Compact.getDefaultInstance()).build(),
                 Command.newBuilder().setDeleteRange(DeleteRange.getDefaultInstance()).build(),
@@ -127,10 +127,7 @@ class VersionGateTest {
         assertThatIllegalArgumentException().isThrownBy(() -> Commands.requiredVersion(Command.getDefaultInstance()));
     }
 
-    /**
-     * A field that is new stops older members as a new kind does. It needs a version in {@link Commands#requiredVersion}, and then a
-     * place here.
-     */
+    /** A new field halts older members. Give it a version in {@link Commands#requiredVersion}, then list it here. */
     @Test
     void eachFieldOfACommandHasAVersion() {
         Map<String, Descriptor> messages = new TreeMap<>();

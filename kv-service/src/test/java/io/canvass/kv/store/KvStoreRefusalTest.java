@@ -120,7 +120,7 @@ class KvStoreRefusalTest {
                     .hasMessageContaining("index 5 instead of 4");
             Entry olderEpoch = new Entry(
                     3, TestLog.EPOCH - 1, EntryKind.LEADER_CHANGE, TestLog.TIMESTAMP_MILLIS, Bytes.EMPTY);
-            assertThatThrownBy(() -> store.apply(List.of(olderEpoch))).hasMessageContaining("is of epoch 2");
+            assertThatThrownBy(() -> store.apply(List.of(olderEpoch))).hasMessageContaining("has epoch 2");
 
             assertThat(store.state()).isEqualTo(before);
             assertThat(store.apply(List.of())).isEmpty();
@@ -190,7 +190,7 @@ class KvStoreRefusalTest {
         Files.writeString(directory.resolve("ACTIVE"), "state-1", StandardCharsets.US_ASCII);
         assertThatThrownBy(() -> KvStore.open(directory, SMALL))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("names no state store");
+                .hasMessageContaining("does not name an existing state store");
         Files.writeString(directory.resolve("ACTIVE"), "state-2", StandardCharsets.US_ASCII);
         KvStore.open(directory, SMALL).close();
     }

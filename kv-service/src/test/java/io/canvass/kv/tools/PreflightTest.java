@@ -178,7 +178,7 @@ class PreflightTest {
         assertThat(snapshot(Files.write(folder.resolve("cut"), Copies.announcing(10)), "87600"))
                 .matches("WARNING   snapshot   it is broken: it has \\d+ bytes, not the \\d+ that it says");
         assertThat(snapshot(Files.writeString(folder.resolve("text"), "text"), "24"))
-                .startsWith("WARNING   snapshot   it is broken: it does not begin");
+                .startsWith("WARNING   snapshot   it is broken: it is not a Canvass snapshot");
         answers.replaceAll((_, answer) -> answer.replace("-000000000007", "-000000000008"));
         assertThat(snapshot(file, "87600"))
                 .isEqualTo("WARNING   snapshot   it is one of cluster " + Copies.CLUSTER + ", not of this one");

@@ -25,10 +25,10 @@ import io.canvass.raft.core.LogPosition;
 import io.grpc.BindableService;
 import io.grpc.stub.StreamObserver;
 
-/** A node that gives its state, on a real socket; kv-1 of {@link NodeOnDisk}'s cluster. */
+/** Serves its state over a real socket, as kv-1 of {@link NodeOnDisk}'s cluster. */
 final class FakePeer implements AutoCloseable {
     private static final String NODE = "kv-1";
-    /** Up to here all histories are the same. */
+    /** All histories are equal up to this index. */
     private static final long COMMON = 30;
 
     private final KvStore store;
@@ -59,7 +59,7 @@ final class FakePeer implements AutoCloseable {
         return new FakePeer(folder, new UUID(1, 1), COMMON, NodeOnDisk.EPOCH, false);
     }
 
-    /** What is committed at an index in the history that ends in an epoch. */
+    /** Applies a history whose entries after {@link #COMMON} have the given epoch. */
     static void apply(KvStore store, long lastIndex, long epoch) {
         for (long index = 1; index <= lastIndex; index++) {
             Entry entry = NodeOnDisk.entry(index, index > COMMON ? epoch : NodeOnDisk.EPOCH);
@@ -71,7 +71,7 @@ final class FakePeer implements AutoCloseable {
         fetched.incrementAndGet();
         store.checkpoint(empty);
         if (breaks.getAndSet(false)) {
-            // Is noticed when the first part has left.
+            // The link makes the transfer fail after its first part.
             Files.createSymbolicLink(empty.resolve("link"), empty);
         }
         return base;
@@ -91,7 +91,7 @@ final class FakePeer implements AutoCloseable {
         };
     }
 
-    /** How many copies were made for somebody. */
+    /** The number of copies requested. */
     int fetched() {
         return fetched.get();
     }

@@ -89,7 +89,7 @@ class HistoryCompactorTest {
     }
 
     @Test
-    void whatIsTooMuchIsLetGo() {
+    void historyOverTheRevisionLimitIsCompacted() {
         puts(109);
         assertThat(ticked()).as("not worth an entry").isEmpty();
         puts(1);
@@ -97,21 +97,21 @@ class HistoryCompactorTest {
     }
 
     @Test
-    void whatIsTooOldIsLetGo() {
+    void historyOverTheAgeLimitIsCompacted() {
         apply(compact(0));
         puts(20);
         nowMillis += MAX_AGE_MILLIS;
         puts(20);
-        assertThat(ticked()).as("the revision of one sample, the first of its ten seconds").containsExactly(compact(1));
+        assertThat(ticked()).as("the revision sampled at the start of its ten seconds").containsExactly(compact(1));
         answer.complete(Result.getDefaultInstance());
         nowMillis += MAX_AGE_MILLIS;
         puts(1);
         assertThat(ticked()).containsExactly(compact(40));
     }
 
-    /** Also of a store that has no samples of time, as it never had an entry of a newer format. */
+    /** This includes a store in format 1, which has no time samples. */
     @Test
-    void theLastReplacedValueOfAStoreThatRestsIsLetGo() {
+    void anIdleStoreCompactsItsLastReplacedValue() {
         puts(2);
         assertThat(ticked()).isEmpty();
         nowMillis += MAX_AGE_MILLIS - 1;
@@ -121,11 +121,11 @@ class HistoryCompactorTest {
         apply(compact(2));
         answer.complete(Result.getDefaultInstance());
         nowMillis += MAX_AGE_MILLIS;
-        assertThat(ticked()).as("nothing is left to go").isEmpty();
+        assertThat(ticked()).as("nothing is left to compact").isEmpty();
     }
 
     @Test
-    void aStoreThatIsWrittenToRarelyKeepsWhatIsYoungerThanTheAge() {
+    void aRarelyWrittenStoreKeepsRecentHistory() {
         for (int i = 0; i < 4; i++) {
             puts(1);
             leads = i == 3;
@@ -136,7 +136,7 @@ class HistoryCompactorTest {
     }
 
     @Test
-    void whoDoesNotLeadProposesNothing() {
+    void aFollowerProposesNothing() {
         puts(200);
         leads = false;
         assertThat(ticked()).isEmpty();
@@ -154,10 +154,10 @@ class HistoryCompactorTest {
     }
 
     @Test
-    void thereIsOneAtATimeAndAfterAFailureAnother() {
+    void oneProposalIsInFlightAtATimeAndAFailureIsRetried() {
         puts(200);
         assertThat(ticked()).hasSize(1);
-        assertThat(ticked()).as("while the first is under way").isEmpty();
+        assertThat(ticked()).as("while the first is in flight").isEmpty();
         answer.completeExceptionally(new ReplicationException(ReplicationException.Reason.OUTCOME_UNKNOWN, "late"));
         answer = new CompletableFuture<>();
         assertThat(ticked()).containsExactly(compact(100));

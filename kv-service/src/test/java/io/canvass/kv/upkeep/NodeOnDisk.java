@@ -30,13 +30,13 @@ import io.canvass.raft.storage.RocksRaftStore;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
-/** The data directory of kv-2 as it is when it does not run: a log of {@value #LAST} entries, a vote, and the state. */
+/** The data directory of the stopped node kv-2: a log of {@value #LAST} entries, a vote and the state. */
 public final class NodeOnDisk {
     public static final UUID CLUSTER = new UUID(0x5ea1, 2);
     public static final long LAST = 40;
-    /** Of every entry after the first. */
+    /** The epoch of every entry after the first. */
     public static final long EPOCH = 3;
-    /** It voted for kv-3, in an epoch of which it holds no entry. */
+    /** A vote for kv-3, in an epoch later than the last entry. */
     public static final HardState PROMISED = new HardState(4, ReplicaKey.ofNode("kv-3"), ReplicaKey.NONE);
 
     private static final Configuration MEMBERS =
@@ -52,7 +52,7 @@ public final class NodeOnDisk {
         return new Configuration.Member(ReplicaKey.ofNode(nodeId), address);
     }
 
-    /** What the entry at an index is; the first one is what the directory is formatted with. */
+    /** The entry at an index. Entry 1 is the bootstrap configuration. */
     public static Entry entry(long index, long epoch) {
         if (index == 1) {
             return new Entry(1, 0, EntryKind.CONFIGURATION, 0, MEMBERS.encode());
@@ -61,7 +61,7 @@ public final class NodeOnDisk {
         return new Entry(index, epoch, EntryKind.COMMAND, put.timestampMillis(), put.data());
     }
 
-    /** Makes log and state; the log begins after an index, or with its first entry. */
+    /** Creates the log and the state. The log is compacted up to {@code beginsAfter}. */
     public NodeOnDisk make(long beginsAfter, Configuration members) {
         try {
             Files.createDirectories(data);
@@ -91,13 +91,13 @@ public final class NodeOnDisk {
         return make(beginsAfter, MEMBERS);
     }
 
-    /** What the next start finds once it has applied all that its log holds. */
+    /** The log and the state after a restart has applied all entries. */
     record Started(StoredState log, StoreState state) {}
 
     /**
-     * As a start does it.
+     * Recovers the directory like a starting node.
      *
-     * @throws RuntimeException if it is refused
+     * @throws RuntimeException if the node could not start
      */
     Started start() {
         try (RaftStore store = open();
@@ -148,7 +148,7 @@ public final class NodeOnDisk {
                 .bindOrCreate(KvProperties.PREFIX, KvProperties.class);
     }
 
-    /** As a crash at this moment would leave it. */
+    /** Copies the directory, to simulate a crash at this moment. */
     NodeOnDisk image(Path target) {
         List<Path> all = new ArrayList<>();
         try (Stream<Path> files = Files.walk(data)) {

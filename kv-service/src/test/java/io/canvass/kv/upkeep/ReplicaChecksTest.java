@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What kv-1, which leads, makes of the answers of kv-0 and kv-2, on real sockets. */
+/** The leader kv-1 checks kv-0 and kv-2 over real sockets. */
 @Timeout(60)
 class ReplicaChecksTest {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
@@ -61,7 +61,7 @@ class ReplicaChecksTest {
         stores.values().forEach(KvStore::close);
     }
 
-    /** Says what it was told to say, and keeps what it hears. */
+    /** A peer that returns a scripted response and records requests. */
     private static final class Asked extends CheckGrpc.CheckImplBase {
         private final BlockingQueue<LookRequest> asked = new LinkedBlockingQueue<>();
         private final BlockingQueue<TellRequest> told = new LinkedBlockingQueue<>();
@@ -96,13 +96,13 @@ class ReplicaChecksTest {
 
         TellRequest awaitTold() throws InterruptedException {
             @Nullable TellRequest request = told.poll(20, TimeUnit.SECONDS);
-            assertThat(request).as("what it is told").isNotNull();
+            assertThat(request).as("the finding").isNotNull();
             return request == null ? TellRequest.getDefaultInstance() : request;
         }
     }
 
     @Test
-    void theOddOneIsToldWhatTheMajorityHasAndNobodyElseIsToldAnything() throws InterruptedException {
+    void onlyTheDivergedReplicaIsNotified() throws InterruptedException {
         ReplicaChecks checks = checks(INTERVAL);
         long hash = own().stateHash();
         Asked agrees = serve("kv-0").says(APPLIED, hash);
@@ -114,7 +114,7 @@ class ReplicaChecksTest {
         assertThat(told.getYours()).isEqualTo(OwnState.message(APPLIED, hash + 1));
         assertThat(told.getMajority()).isEqualTo(OwnState.message(APPLIED, hash));
         assertThat(told.getFinding()).contains(
-                "the state of kv-2 has the hash " + String.format("%016x", hash + 1), "kv-0, kv-1, a majority, have "
+                "the state of kv-2 has the hash " + String.format("%016x", hash + 1), "kv-0, kv-1) has "
                         + String.format("%016x", hash));
         checks.round();
         odd.awaitTold();
@@ -124,20 +124,20 @@ class ReplicaChecksTest {
     }
 
     @Test
-    void aLeaderThatIsTheOddOneTakesItselfOutOfService() {
+    void aDivergedLeaderTakesItselfOutOfService() {
         ReplicaChecks checks = checks(INTERVAL);
         long hash = own().stateHash();
         Asked one = serve("kv-0").says(APPLIED, hash + 1);
         Asked other = serve("kv-2").says(APPLIED, hash + 1);
         checks.round();
         assertThat(own().damage()).hasValueSatisfying(
-                why -> assertThat(why).contains("the state of kv-1 has the hash", "kv-0, kv-2, a majority"));
+                why -> assertThat(why).contains("the state of kv-1 has the hash", "the majority (kv-0, kv-2)"));
         assertThat(one.told).isEmpty();
         assertThat(other.told).isEmpty();
     }
 
     @Test
-    void twoThatDifferBothSaySoAndGoOnUntilTheThirdDecides() throws InterruptedException {
+    void twoDifferingReplicasRaiseAnAlarmUntilTheThirdDecides() throws InterruptedException {
         ReplicaChecks checks = checks(INTERVAL);
         long hash = own().stateHash();
         Asked differs = serve("kv-0").says(APPLIED, hash + 1);
@@ -149,13 +149,13 @@ class ReplicaChecksTest {
         assertThat(doubt.getFinding()).contains("after log index 3", "kv-0 ", "kv-1 ", "no majority");
         assertThat(AlarmTexts.of(service.alarms())).singleElement().asString().startsWith("STATES_DIFFER: after log index 3");
         assertThat(own().damage()).isEmpty();
-        assertThat(third.asked).as("what one that is not connected is asked").isEmpty();
+        assertThat(third.asked).as("requests to a disconnected peer").isEmpty();
 
         raft.status(leader(true, true));
         checks.round();
         assertThat(differs.awaitTold().getMajority()).isEqualTo(OwnState.message(APPLIED, hash));
         clock.addAndGet(INTERVAL.multipliedBy(3).toNanos() + 1);
-        assertThat(service.alarms()).as("a doubt that was not renewed").isEmpty();
+        assertThat(service.alarms()).as("the finding has expired").isEmpty();
     }
 
     @Test
@@ -171,7 +171,7 @@ class ReplicaChecksTest {
     }
 
     @Test
-    void whereTheVotersThatHaveRoomAreNoMajorityWritesThatGrowAreRefusedUntilTheyAreOneAgain() {
+    void putsAreRefusedUntilAMajorityHasFreeSpace() {
         ReplicaChecks checks = checks(INTERVAL);
         Asked one = serve("kv-0").isLow("it is full");
         checks.round();
@@ -179,14 +179,14 @@ class ReplicaChecksTest {
         serve("kv-2").isLow("it is full too");
         checks.round();
         assertThat(space.refusalOf(PUT)).hasValueSatisfying(
-                shortage -> assertThat(shortage.why()).contains("kv-0, kv-2", "the other 1 voters are no majority"));
+                shortage -> assertThat(shortage.why()).contains("kv-0, kv-2", "the other 1 voters are not a majority"));
         one.isLow("");
         checks.round();
         assertThat(space.refusalOf(PUT)).isEmpty();
     }
 
     @Test
-    void whereAVoterIsLostAndOnlyANearlyFullDiskCouldConfirmWritesThatGrowAreRefused() {
+    void putsAreRefusedIfTheMajorityDependsOnALowDisk() {
         ReplicaChecks checks = checks(INTERVAL);
         serve("kv-0");
         serve("kv-2").isLow("it is full");
@@ -202,7 +202,7 @@ class ReplicaChecksTest {
     }
 
     @Test
-    void theDiskOfAnObserverStopsNobody() {
+    void anObserversLowDiskBlocksNoWrite() {
         ReplicaChecks checks = checks(INTERVAL);
         serve("kv-0").isLow("it is full");
         serve("kv-2").isLow("it is full too");
@@ -212,7 +212,7 @@ class ReplicaChecksTest {
     }
 
     @Test
-    void whoDoesNotLeadAsksNobodyAndForgetsWhatItFoundOfTheDisks() {
+    void aFormerLeaderStopsCheckingAndForgetsDiskReports() {
         ReplicaChecks checks = checks(INTERVAL);
         Asked one = serve("kv-0").isLow("it is full");
         serve("kv-2").isLow("it is full too");
@@ -224,9 +224,9 @@ class ReplicaChecksTest {
         assertThat(one.asked).hasSize(1);
     }
 
-    /** The others' answers count all the same. */
+    /** The other responses are still compared. */
     @Test
-    void oneThatNeverAnswersHoldsUpARoundForItsIntervalAtMost() throws InterruptedException {
+    void aSilentPeerDelaysARoundByAtMostOneInterval() throws InterruptedException {
         ReplicaChecks checks = checks(Duration.ofSeconds(2));
         long hash = own().stateHash();
         serve("kv-0").silent = true;
@@ -236,7 +236,7 @@ class ReplicaChecksTest {
     }
 
     @Test
-    void oneThatTheTransportDoesNotKnowIsOneThatDoesNotAnswer() throws InterruptedException {
+    void anUnknownPeerIsTreatedAsSilent() throws InterruptedException {
         ReplicaChecks checks = checks(INTERVAL);
         Asked differs = serve("kv-2").says(APPLIED, own().stateHash() + 1);
         checks.round();
@@ -244,12 +244,12 @@ class ReplicaChecksTest {
     }
 
     @Test
-    void aRealNodeThatIsOddTakesItselfOutOfServiceAndNoOther() {
+    void onlyTheDivergedStoreIsMarkedAsDamaged() {
         ReplicaChecks checks = checks(INTERVAL);
         KvStore agrees = realNode("kv-0", "value");
         KvStore odd = realNode("kv-2", "other");
         checks.round();
-        await("that it is told").atMost(Duration.ofSeconds(20)).until(() -> odd.damage().isPresent());
+        await("the finding").atMost(Duration.ofSeconds(20)).until(() -> odd.damage().isPresent());
         assertThat(odd.damage()).hasValueSatisfying(why -> assertThat(why).contains("the state of kv-2"));
         assertThat(agrees.damage()).isEmpty();
         assertThat(own().damage()).isEmpty();

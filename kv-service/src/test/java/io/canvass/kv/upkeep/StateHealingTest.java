@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** A state that was set aside comes back from a peer, whatever crash comes between, and no promise is taken back. */
+/** Healing fetches the state from a peer. It survives a crash at any step, and keeps the node's vote and log. */
 @Timeout(120)
 class StateHealingTest {
     private static final long BEGIN = 20;
@@ -44,13 +44,13 @@ class StateHealingTest {
     private final List<FakePeer> peers = new ArrayList<>();
     private final Map<Copy, StoreState> expected = new EnumMap<>(Copy.class);
 
-    /** How a peer's copy stands to this node's log. */
+    /** The position of the peer's copy relative to this node's log. */
     enum Copy {
         AT_ITS_BEGINNING(BEGIN, NodeOnDisk.EPOCH, NodeOnDisk.LAST),
         WITHIN(30, NodeOnDisk.EPOCH, NodeOnDisk.LAST),
         AT_ITS_END(NodeOnDisk.LAST, NodeOnDisk.EPOCH, NodeOnDisk.LAST),
         BEYOND(60, NodeOnDisk.EPOCH, 60),
-        /** What this node has after the copy's index was never committed. */
+        /** This node's entries after the copy's index were never committed. */
         OF_ANOTHER_HISTORY(35, 5, 35);
 
         private final long index;
@@ -67,7 +67,7 @@ class StateHealingTest {
             return index > BEGIN;
         }
 
-        /** Who voted in an earlier epoch than the copy's has voted in none since. */
+        /** A copy from a later epoch advances the epoch and clears the vote. */
         private HardState promised() {
             return epoch > NodeOnDisk.PROMISED.epoch()
                     ? new HardState(epoch, ReplicaKey.NONE, ReplicaKey.NONE)
@@ -81,7 +81,7 @@ class StateHealingTest {
     }
 
     @Test
-    void nothingIsDoneUnlessItWasAskedFor() {
+    void healingRunsOnlyOnRequest() {
         NodeOnDisk node = new NodeOnDisk(folder.resolve("data")).make(BEGIN);
         List<String> before = node.names();
         healing(node, Map.of(), HealingTrace.NONE).runIfAsked();
@@ -91,7 +91,7 @@ class StateHealingTest {
 
     @ParameterizedTest
     @EnumSource
-    void aCrashAtAnyStepIsMadeGoodByTheNextStart(Copy copy) {
+    void theNextStartRecoversFromACrashAtAnyStep(Copy copy) {
         FakePeer peer = peer(copy);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
         List<HealingTrace.Step> steps = new ArrayList<>();
@@ -99,7 +99,7 @@ class StateHealingTest {
         images.add(node.image(folder.resolve("image-0")));
         int[] parts = new int[1];
         healing(node, peer.asConfigured(), step -> {
-            // Of those one in the middle: of the files some are there.
+            // Crash at one part in the middle, when only some files have arrived.
             if (step == HealingTrace.Step.PART_RECEIVED && ++parts[0] != IN_THE_MIDDLE) {
                 return;
             }
@@ -116,14 +116,14 @@ class StateHealingTest {
             int fetched = peer.fetched();
             healing(image, peer.asConfigured(), HealingTrace.NONE).runIfAsked();
             boolean done = last.compareTo(copy.isNoted() ? HealingTrace.Step.NOTED : HealingTrace.Step.SWITCHED) >= 0;
-            assertThat(peer.fetched() - fetched).as("copies that are asked for after %s", last).isEqualTo(done ? 0 : 1);
+            assertThat(peer.fetched() - fetched).as("copies requested after %s", last).isEqualTo(done ? 0 : 1);
             assertHealed(copy, image);
         }
     }
 
-    /** As a start that finds what a crash left, and crashes where it throws that away. */
+    /** A second crash, while startup cleans up after the first. */
     @Test
-    void aCrashWhileASwitchedStateIsDiscardedLeavesNoHalfOfIt() {
+    void aCrashWhileDiscardingLeavesNoPartialState() {
         FakePeer peer = peer(Copy.WITHIN);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
         List<NodeOnDisk> images = new ArrayList<>();
@@ -142,7 +142,7 @@ class StateHealingTest {
     }
 
     @Test
-    void theMembersOfItsOwnLogAreAskedFirstAndThoseOfTheSettingsThen() throws InterruptedException {
+    void addressesInTheLogAreTriedBeforeTheSettings() throws InterruptedException {
         FakePeer joined = peer(Copy.WITHIN);
         FakePeer listed = peer(Copy.WITHIN);
         Configuration known = Configuration.ofVoters(List.of(
@@ -160,7 +160,7 @@ class StateHealingTest {
         assertThat(listed.fetched()).isEqualTo(1);
     }
 
-    /** Another node may have its address by now, or it is asked what it does not have. */
+    /** The node has no state to send, and another node may now have its address. */
     @Test
     void aNodeDoesNotAskItself() {
         FakePeer itself = peer(Copy.WITHIN);
@@ -168,19 +168,19 @@ class StateHealingTest {
                 BEGIN, Configuration.ofVoters(List.of(NodeOnDisk.member("kv-2", itself.address()))));
         assertThatThrownBy(() -> healing(node, Map.of("kv-2", itself.address()), HealingTrace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
-                .hasMessageContainingAll("there is none", "restore a backup");
+                .hasMessageContainingAll("there are no peers", "restore a backup");
         assertThat(itself.fetched()).isZero();
     }
 
     @Test
-    void whereNoPeerHasAllThatIsLackedNothingChangesUntilOneHas() throws IOException {
+    void nothingChangesUntilAPeerHasARecentEnoughCopy() throws IOException {
         FakePeer behind = peer(BEGIN - 1, NodeOnDisk.EPOCH);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
         assertThatThrownBy(() -> healing(node, behind.asConfigured(), HealingTrace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll(
                         "kv-1 at 127.0.0.1:1: ", "Connection refused", "kv-1 at " + behind.address(), "up to 19 only, and 20 is asked for",
-                        "Nothing was changed", "Start this node when its peers run");
+                        "Nothing was changed", "Start this node when its peers are running");
         assertThat(node.names()).contains("HEAL").doesNotContain("state");
         assertThatThrownBy(node::start).hasMessageContaining("kvctl heal --data-dir " + node.data() + " ");
 
@@ -188,9 +188,9 @@ class StateHealingTest {
         assertHealed(Copy.WITHIN, node);
     }
 
-    /** Whatever it calls itself: what is short of the log's beginning would leave a gap. */
+    /** A copy that ends before the start of the log would leave a gap. */
     @Test
-    void aCopyThatIsShortOfTheLogIsRefusedHere() {
+    void theReceiverRejectsACopyThatIsTooOld() {
         FakePeer lies = FakePeer.lying(folder.resolve("liar"), BEGIN - 1, NodeOnDisk.EPOCH);
         peers.add(lies);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
@@ -200,7 +200,7 @@ class StateHealingTest {
     }
 
     @Test
-    void aPeerThatBreaksOffInTheMiddleIsAskedAgain() {
+    void anInterruptedTransferIsRetried() {
         FakePeer peer = peer(Copy.BEYOND);
         peer.breaksOffOnce();
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
@@ -217,7 +217,7 @@ class StateHealingTest {
     }
 
     @Test
-    void aPeerOfAnotherClusterOrNoAddressAtAllIsNotAskedForItsState() {
+    void aForeignPeerOrAnInvalidAddressIsSkipped() {
         FakePeer stranger = FakePeer.ofAnotherCluster(folder.resolve("stranger"));
         peers.add(stranger);
         NodeOnDisk node = setAside(
@@ -228,7 +228,7 @@ class StateHealingTest {
         assertThat(stranger.fetched()).isZero();
     }
 
-    /** The system takes its connections, and it never says a word: it is stopped, or its host is. */
+    /** The port accepts connections but never responds, like a paused process. */
     @Test
     void aPeerThatHangsDoesNotHoldUpTheNextOne() throws IOException {
         FakePeer peer = peer(Copy.WITHIN);
@@ -243,9 +243,9 @@ class StateHealingTest {
         }
     }
 
-    /** No crash leaves this: somebody took the state away. */
+    /** A crash cannot cause this. The state was deleted by hand. */
     @Test
-    void aNoteWithoutItsStateIsASentenceAndNothingChanges() throws IOException {
+    void aMarkerWithoutItsStateFailsAndChangesNothing() throws IOException {
         FakePeer peer = peer(Copy.WITHIN);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
         assertThatThrownBy(() -> healing(node, peer.asConfigured(), crashAt(HealingTrace.Step.NOTED)).runIfAsked())
@@ -253,7 +253,7 @@ class StateHealingTest {
         Path away = Files.move(node.state(), folder.resolve("away"));
         assertThatThrownBy(() -> healing(node, peer.asConfigured(), HealingTrace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
-                .hasMessageContainingAll("goes with a state up to " + new LogPosition(NodeOnDisk.EPOCH, 30), "put it back");
+                .hasMessageContainingAll("needs a state up to " + new LogPosition(NodeOnDisk.EPOCH, 30), "put it back");
         Files.move(away, node.state());
         healing(node, peer.asConfigured(), HealingTrace.NONE).runIfAsked();
         assertHealed(Copy.WITHIN, node);
@@ -302,7 +302,7 @@ class StateHealingTest {
         assertThat(node.names()).as("for analysis").anyMatch(name -> name.startsWith("state.damaged-"));
     }
 
-    /** After all that the node has in its log, or is sent with the copy. */
+    /** The expected state after the copy and the rest of the log are applied. */
     private StoreState stateAt(Copy copy) {
         return expected.computeIfAbsent(copy, _ -> {
             try (KvStore store = KvStore.open(folder.resolve("expected-" + copy))) {

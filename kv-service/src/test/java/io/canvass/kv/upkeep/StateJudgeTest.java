@@ -8,25 +8,25 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Who is right when states differ (HAZARDS H6). */
+/** Only a majority of all voters decides which state is correct. */
 class StateJudgeTest {
     private static final Set<String> THREE = Set.of("a", "b", "c");
 
     @Test
-    void repliesThatSpeakOfNoCommonIndexSayNothing() {
+    void reportsWithoutACommonIndexGiveNoVerdict() {
         assertThat(judge(Map.of("a", Map.of(1L, 7L), "b", Map.of(2L, 8L)), THREE)).isEqualTo(new Verdict.Nothing());
         assertThat(judge(Map.of("a", Map.of(1L, 7L)), THREE)).isEqualTo(new Verdict.Nothing());
     }
 
     @Test
-    void theSameAtTheHighestIndexOfAllIsTheSame() {
+    void equalHashesAtTheHighestCommonIndexAgree() {
         assertThat(judge(
                         Map.of("a", Map.of(1L, 7L, 5L, 9L), "b", Map.of(1L, 7L, 5L, 9L), "c", Map.of(5L, 9L)), THREE))
                 .isEqualTo(new Verdict.Same(5));
     }
 
     @Test
-    void theOneThatDiffersFromAMajorityIsOdd() {
+    void aReplicaThatDiffersFromTheMajorityIsIdentified() {
         assertThat(judge(Map.of("a", Map.of(5L, 9L), "b", Map.of(5L, 9L), "c", Map.of(5L, 1L)), THREE))
                 .isEqualTo(new Verdict.Odd(5, 9, Set.of("a", "b"), Map.of("c", 1L)));
     }
@@ -44,7 +44,7 @@ class StateJudgeTest {
     }
 
     @Test
-    void twoOfFiveAreNoMajorityHoweverFewAnswer() {
+    void twoOfFiveAreNotAMajorityEvenIfOthersAreSilent() {
         assertThat(judge(
                         Map.of("a", Map.of(5L, 9L), "b", Map.of(5L, 9L), "c", Map.of(5L, 1L)),
                         Set.of("a", "b", "c", "d", "e")))
@@ -52,7 +52,7 @@ class StateJudgeTest {
     }
 
     @Test
-    void anObserverCanBeOddButDecidesNothing() {
+    void anObserverCanDivergeButHasNoVote() {
         assertThat(judge(Map.of("a", Map.of(5L, 9L), "b", Map.of(5L, 9L), "watcher", Map.of(5L, 1L)), THREE))
                 .isEqualTo(new Verdict.Odd(5, 9, Set.of("a", "b"), Map.of("watcher", 1L)));
         assertThat(judge(Map.of("a", Map.of(5L, 9L), "watcher", Map.of(5L, 9L), "b", Map.of(5L, 1L)), THREE))
