@@ -48,9 +48,9 @@ public class AdminConfiguration {
             NodeGate gate,
             ClusterAlarms alarms,
             AdminService service) {
-        Currency currency = new Currency(
+        VoterHealth health = new VoterHealth(
                 properties.raft().electionTimeout(), properties.raft().promotion().maxLag());
-        LeaderAdmin leader = new LeaderAdmin(raft, plan.httpUrls(), currency, new VoterFaults(alarms));
+        LeaderAdmin leader = new LeaderAdmin(raft, plan.httpUrls(), health, new VoterFaults(alarms));
         service.attach(leader, raft.status().clusterId());
         return new RoutedAdmin(raft, gate, leader, peers, plan.httpUrls());
     }

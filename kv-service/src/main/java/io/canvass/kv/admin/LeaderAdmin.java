@@ -31,15 +31,15 @@ final class LeaderAdmin {
 
     private final RaftAccess raft;
     private final Map<String, String> urls;
-    private final Currency currency;
+    private final VoterHealth health;
     private final VoterFaults faults;
 
     /** @param urls fallback base URLs by node ID, for members whose configuration has none */
-    LeaderAdmin(RaftAccess raft, Map<String, String> urls, Currency currency, VoterFaults faults) {
+    LeaderAdmin(RaftAccess raft, Map<String, String> urls, VoterHealth health, VoterFaults faults) {
         this.faults = faults;
         this.raft = raft;
         this.urls = Map.copyOf(urls);
-        this.currency = currency;
+        this.health = health;
     }
 
     /** Runs a request, taking about {@code timeout} at most. Refuses it if this node is not the leader. */
@@ -56,17 +56,17 @@ final class LeaderAdmin {
     }
 
     private AdminReply done(AdminRequest request, Deadline deadline) throws InterruptedException {
-        Changes changes = new Changes(raft.status());
+        ChangePlanner changes = new ChangePlanner(raft.status());
         return switch (request.getKindCase()) {
             case DESCRIBE -> reply(0).build();
             case ADD -> change(changes.add(request.getAdd()), request, deadline);
             case UPDATE -> change(changes.update(request.getUpdate()), request, deadline);
             case REPLACE -> change(
-                    changes.replace(request.getReplace(), request.getForce() ? Changes.Insists.YES : Changes.Insists.NO),
+                    changes.replace(request.getReplace(), request.getForce() ? ChangePlanner.Force.YES : ChangePlanner.Force.NO),
                     request,
                     deadline);
             case PROMOTE -> change(
-                    new MemberChange.Promote(changes.member(request.getPromote().getId()).key(), currency.maxLag()),
+                    new MemberChange.Promote(changes.member(request.getPromote().getId()).key(), health.maxLag()),
                     request,
                     deadline);
             case REMOVE -> {
@@ -82,7 +82,7 @@ final class LeaderAdmin {
     }
 
     /** Turns off automatic promotion first. Otherwise the leader would promote the member again. */
-    private AdminReply demote(Changes changes, Member member, AdminRequest request, Deadline deadline)
+    private AdminReply demote(ChangePlanner changes, Member member, AdminRequest request, Deadline deadline)
             throws InterruptedException {
         MemberChange demotion = new MemberChange.Demote(member.key());
         Optional<MemberChange> before = changes.keepObserver(member);
@@ -111,7 +111,7 @@ final class LeaderAdmin {
 
     private boolean handedOver(ReplicaKey successor, Deadline deadline) throws InterruptedException {
         try {
-            await(raft.transfer(successor, deadline.atMost(currency.electionTimeout())), deadline, Refusal.NOT_READY);
+            await(raft.transfer(successor, deadline.atMost(health.electionTimeout())), deadline, Refusal.NOT_READY);
             return true;
         } catch (RefusedException e) {
             LOG.info("Could not transfer leadership to {} ({}); making the change while still the leader", successor.nodeId(), e.detail());
@@ -137,7 +137,7 @@ final class LeaderAdmin {
      * @throws RefusedException if the change was refused or its outcome is unknown
      */
     private long begin(MemberChange change, Try what, AdminRequest request, Deadline deadline) throws InterruptedException {
-        Deadline patience = new Deadline(System.nanoTime() + deadline.atMost(currency.electionTimeout()).toNanos());
+        Deadline patience = new Deadline(System.nanoTime() + deadline.atMost(health.electionTimeout()).toNanos());
         while (true) {
             try {
                 requireMajority(change, request);
@@ -149,7 +149,7 @@ final class LeaderAdmin {
             } catch (RaftException.ChangeRefused e) {
                 if (e.refusal() != MemberChange.Refusal.WOULD_LOSE_QUORUM || patience.isOver()) {
                     throw new RefusedException(
-                            Refusals.of(e.refusal()), new Changes(raft.status()).explain(e.refusal(), change, currency));
+                            AdminRefusals.of(e.refusal()), new ChangePlanner(raft.status()).explain(e.refusal(), change, health));
                 }
             }
             TimeUnit.MILLISECONDS.sleep(AGAIN_MILLIS);
@@ -158,7 +158,7 @@ final class LeaderAdmin {
 
     private void requireMajority(MemberChange change, AdminRequest request) {
         RaftStatus status = raft.status();
-        if (!request.getForce() && !currency.isMajorityThere(status, new Changes(status).votersAfter(change))) {
+        if (!request.getForce() && !health.isMajorityReachable(status, new ChangePlanner(status).votersAfter(change))) {
             throw new RaftException.ChangeRefused(MemberChange.Refusal.WOULD_LOSE_QUORUM);
         }
     }
@@ -172,7 +172,7 @@ final class LeaderAdmin {
         return 0;
     }
 
-    private AdminReply transfer(Changes changes, TransferLeadership transfer, AdminRequest request, Deadline deadline)
+    private AdminReply transfer(ChangePlanner changes, TransferLeadership transfer, AdminRequest request, Deadline deadline)
             throws InterruptedException {
         RaftStatus status = raft.status();
         ReplicaKey target = transfer.getTo().isEmpty()
@@ -186,12 +186,12 @@ final class LeaderAdmin {
         if (target.matches(status.self())) {
             throw new RefusedException(Refusal.NOTHING_TO_DO, id + " is already the leader");
         }
-        Optional<String> fault = currency.faultOf(status, id);
+        Optional<String> fault = health.faultOf(status, id);
         if (fault.isPresent()) {
             throw new RefusedException(Refusal.TRANSFER_FAILED, fault.get());
         }
         if (!request.getDryRun()) {
-            await(raft.transfer(target, deadline.atMost(currency.electionTimeout())), deadline, Refusal.OUTCOME_UNKNOWN);
+            await(raft.transfer(target, deadline.atMost(health.electionTimeout())), deadline, Refusal.OUTCOME_UNKNOWN);
             ReplicaKey leader = raft.leadership().leader();
             if (leader.isKnown() && !leader.nodeId().equals(id)) {
                 throw new RefusedException(Refusal.TRANSFER_FAILED, "The voters elected " + leader.nodeId() + ", not " + id);
@@ -204,7 +204,7 @@ final class LeaderAdmin {
     private Optional<ReplicaKey> successor() {
         RaftStatus status = raft.status();
         return status.peers().stream()
-                .filter(peer -> peer.voter() && currency.silence(peer).isEmpty())
+                .filter(peer -> peer.voter() && health.silence(peer).isEmpty())
                 .max(Comparator.comparingLong(RaftStatus.Peer::matchIndex))
                 .map(RaftStatus.Peer::key);
     }
@@ -216,7 +216,7 @@ final class LeaderAdmin {
         } catch (ReplicationException e) {
             throw new RefusedException(Refusal.OVERLOADED, String.valueOf(e.getMessage()));
         }
-        Currency.Judgement judgement = currency.ifStopped(raft.status(), id, told);
+        VoterHealth.Judgement judgement = health.ifStopped(raft.status(), id, told);
         return reply(0)
                 .setRefusal(judgement.safe() ? Refusal.NONE : Refusal.NOT_SAFE)
                 .setDetail(judgement.reason())
@@ -224,7 +224,7 @@ final class LeaderAdmin {
     }
 
     private AdminReply.Builder reply(long index) {
-        return AdminReply.newBuilder().setIndex(index).setCluster(Descriptions.of(raft.status(), urls));
+        return AdminReply.newBuilder().setIndex(index).setCluster(ClusterDescriptions.of(raft.status(), urls));
     }
 
     /**
@@ -241,7 +241,7 @@ final class LeaderAdmin {
             switch (e.getCause()) {
                 case RaftException.ChangeRefused refused -> throw refused;
                 case RaftException failure ->
-                    throw new RefusedException(Refusals.of(failure), String.valueOf(failure.getMessage()));
+                    throw new RefusedException(AdminRefusals.of(failure), String.valueOf(failure.getMessage()));
                 case null, default -> throw new RefusedException(
                         Refusal.OUTCOME_UNKNOWN, "The request failed unexpectedly: " + e.getCause());
             }

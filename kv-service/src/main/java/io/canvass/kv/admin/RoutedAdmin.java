@@ -81,7 +81,7 @@ final class RoutedAdmin implements ClusterAdmin {
                 inFlight.release();
             }
         }
-        return Descriptions.of(raft.status(), urls);
+        return ClusterDescriptions.of(raft.status(), urls);
     }
 
     private AdminReply untilAnswered(AdminRequest request, long timeoutNanos) throws InterruptedException {
@@ -93,7 +93,7 @@ final class RoutedAdmin implements ClusterAdmin {
         for (long left = timeoutNanos; left > enough; left = deadlineNanos - System.nanoTime()) {
             switch (tried(request, left)) {
                 case PeerReply.Answered<AdminReply>(AdminReply reply) -> {
-                    if (!Refusals.isPassing(reply.getRefusal())) {
+                    if (!AdminRefusals.isTemporary(reply.getRefusal())) {
                         return reply;
                     }
                     last = Optional.of(reply);

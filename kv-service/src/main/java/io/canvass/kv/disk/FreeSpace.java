@@ -41,11 +41,11 @@ public final class FreeSpace implements AutoCloseable {
     /** Asks the operating system; may block. */
     @FunctionalInterface
     interface Meter {
-        Room measure(Path directory) throws IOException;
+        Capacity measure(Path directory) throws IOException;
     }
 
     /** @param usableBytes the space available to this process */
-    record Room(long usableBytes, long totalBytes) {}
+    record Capacity(long usableBytes, long totalBytes) {}
 
     /**
      * The last measurement of one directory.
@@ -152,7 +152,7 @@ public final class FreeSpace implements AutoCloseable {
     }
 
     private Disk measured(Path directory, boolean wasLow) throws IOException {
-        Room room = meter.measure(directory);
+        Capacity room = meter.measure(directory);
         long reserve = Math.min(reserveBytes, room.totalBytes() / MAX_SHARE);
         long enough = wasLow ? reserve + reserve / HYSTERESIS : reserve;
         boolean low = room.usableBytes() < enough;
@@ -175,13 +175,13 @@ public final class FreeSpace implements AutoCloseable {
     }
 
     /** Measures the nearest existing parent if the directory does not exist yet. */
-    static Room measureDisk(Path directory) throws IOException {
+    static Capacity measureDisk(Path directory) throws IOException {
         Path existing = directory.toAbsolutePath().normalize();
         while (Files.notExists(existing) && existing.getParent() != null) {
             existing = existing.getParent();
         }
         FileStore store = Files.getFileStore(existing);
-        return new Room(store.getUsableSpace(), store.getTotalSpace());
+        return new Capacity(store.getUsableSpace(), store.getTotalSpace());
     }
 
     private static Alarm alarm(String code, String detail) {

@@ -41,7 +41,7 @@ class LeaseConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    LeaseKeeper leaseKeeper(
+    LeaseExpirer leaseExpirer(
             Replica replica,
             KvStore store,
             VersionGate versions,
@@ -50,17 +50,17 @@ class LeaseConfiguration {
             ObjectProvider<ExpiryListener> listeners) {
         ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
                 1, task -> Thread.ofPlatform().name("kv-leases").daemon(true).unstarted(task));
-        LeaseKeeper keeper = new LeaseKeeper(
+        LeaseExpirer expirer = new LeaseExpirer(
                 replica,
                 versions,
                 leases,
                 () -> store.state().appliedEpoch(),
-                new LeaseKeeper.Rhythm(
+                new LeaseExpirer.Timing(
                         properties.lease().tick(), properties.raft().electionTimeout()),
                 listeners.getIfAvailable(() -> ExpiryListener.NONE),
                 executor);
-        keeper.start(executor);
-        return keeper;
+        expirer.start(executor);
+        return expirer;
     }
 
     @Bean

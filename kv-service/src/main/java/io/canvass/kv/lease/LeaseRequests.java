@@ -47,8 +47,8 @@ import org.springframework.stereotype.Component;
 final class LeaseRequests implements Endpoints {
     static final String ROOT = "/v1/leases";
 
-    static final Duration LEAST_TTL = Duration.ofMillis(1);
-    static final Duration MOST_TTL = Duration.ofMillis(ApplyLimits.MAX_TTL_MILLIS);
+    static final Duration MIN_TTL = Duration.ofMillis(1);
+    static final Duration MAX_TTL = Duration.ofMillis(ApplyLimits.MAX_TTL_MILLIS);
 
     /** A principal sees only its own leases. */
     private static final Access HOLDERS = Access.to(Right.WRITE, Right.LOCK);
@@ -96,12 +96,12 @@ final class LeaseRequests implements Endpoints {
         LeaseInfo lease = granted(result);
         response.setStatus(HttpServletResponse.SC_CREATED);
         response.setHeader("Location", ROOT + "/" + KvJson.lease(lease.getId()));
-        standing(request, response, lease, beganNanos);
+        replyWithLease(request, response, lease, beganNanos);
     }
 
     /** Parses the {@code ttl} field of a request body. */
     static Duration ttl(String text) {
-        return Durations.parse("The field 'ttl'", text, LEAST_TTL, MOST_TTL);
+        return Durations.parse("The field 'ttl'", text, MIN_TTL, MAX_TTL);
     }
 
     private void keepAlive(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -115,7 +115,7 @@ final class LeaseRequests implements Endpoints {
                 .build();
         // Ignore any idempotency key, because a stored result would not renew the lease.
         LeaseInfo lease = granted(cluster.write(command, Problem.Repeat.SAFE));
-        standing(request, response, lease, beganNanos);
+        replyWithLease(request, response, lease, beganNanos);
     }
 
     private static LeaseInfo granted(Result result) {
@@ -127,7 +127,7 @@ final class LeaseRequests implements Endpoints {
     }
 
     /** The remaining time is a lower bound, because the leader starts the TTL after this node received the request. */
-    private void standing(HttpServletRequest request, HttpServletResponse response, LeaseInfo lease, long beganNanos)
+    private void replyWithLease(HttpServletRequest request, HttpServletResponse response, LeaseInfo lease, long beganNanos)
             throws IOException {
         long left = Math.max(
                 0, lease.getTtlMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));

@@ -30,9 +30,9 @@ import jakarta.servlet.http.HttpServletRequest;
  *
  * @param lease an existing lease; if empty, an anonymous lease is created with {@code ttl}
  * @param ttl zero if a lease is given
- * @param patience how long to wait in the queue; may be zero
+ * @param waitTime how long to wait in the queue; may be zero
  */
-record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong lease, Duration ttl, Duration patience) {
+record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong lease, Duration ttl, Duration waitTime) {
     private static final String WAIT = "wait";
     private static final String TTL = "ttl";
     private static final String LEASE = "lease";
@@ -41,7 +41,7 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
     static QueueClaim of(QueueKind kind, HttpServletRequest request, Duration maxWait) throws IOException {
         Bytes name = name(kind, request);
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(WAIT));
-        Duration patience = query.text(WAIT)
+        Duration waitTime = query.text(WAIT)
                 .map(text -> Durations.parse("The query parameter 'wait'", text, Duration.ZERO, maxWait))
                 .orElse(Duration.ZERO);
         requireUnconditional(kind, request);
@@ -60,7 +60,7 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
                 claimant,
                 lease.isPresent() ? OptionalLong.of(LeaseRequests.id(lease.get())) : OptionalLong.empty(),
                 ttl.map(LeaseRequests::ttl).orElse(Duration.ZERO),
-                patience);
+                waitTime);
     }
 
     /** @throws ProblemException 400 {@code invalid-key} */
@@ -102,7 +102,7 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
                 .setName(ByteString.copyFrom(name.array()))
                 .setOwner(ByteString.copyFromUtf8(claimant))
                 .setClaim(claimId)
-                .setWait(!patience.isZero());
+                .setWait(!waitTime.isZero());
         lease.ifPresentOrElse(
                 acquire::setLease,
                 () -> acquire.setTtlMillis(Math.min(ttl.plus(longer).toMillis(), ApplyLimits.MAX_TTL_MILLIS)));

@@ -55,7 +55,7 @@ final class QueueProblems {
     }
 
     /** The caller may still be in the queue. */
-    static Problem standingUnknown(QueueKind kind, String why) {
+    static Problem outcomeUnknown(QueueKind kind, String why) {
         return Problem.of(ProblemType.OUTCOME_UNKNOWN, "The " + kind.claimant() + " joined the queue of the " + kind.noun()
                 + " and may still be in it. " + why + " Send the request again: the same " + kind.claimant()
                 + " keeps its place. Otherwise the place ends with its lease.")

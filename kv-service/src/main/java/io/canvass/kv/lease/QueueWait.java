@@ -70,14 +70,14 @@ final class QueueWait {
     QueueWait(HttpServletRequest request, QueueClaim claim, Parts parts) {
         this.claim = claim;
         this.parts = parts;
-        this.claimId = claim.patience().isZero() ? 0 : RANDOM.nextLong(1, Long.MAX_VALUE);
+        this.claimId = claim.waitTime().isZero() ? 0 : RANDOM.nextLong(1, Long.MAX_VALUE);
         this.rule = parts.waits().begin(request, Need.on(Right.LOCK, claim.name()));
-        this.deadlineNanos = System.nanoTime() + claim.patience().toNanos();
+        this.deadlineNanos = System.nanoTime() + claim.waitTime().toNanos();
     }
 
     /** @throws ProblemException if it was not taken: 404, 409, 503 or 504; 401 or 403 */
     Taken take() {
-        if (claim.patience().isZero()) {
+        if (claim.waitTime().isZero()) {
             Result result = acquire(Duration.ZERO);
             return taken(result, result.getLockTaken().getRenewed());
         }
@@ -87,7 +87,7 @@ final class QueueWait {
             return waited(waiting);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw QueueProblems.standingUnknown(claim.kind(), "This node stopped.").asException();
+            throw QueueProblems.outcomeUnknown(claim.kind(), "This node stopped.").asException();
         }
     }
 
@@ -121,7 +121,7 @@ final class QueueWait {
     private ProblemException notTaken(Result result) {
         if (result.hasLockQueued()) {
             // The lock was acquired, but its lease expired before the next command.
-            return QueueProblems.standingUnknown(claim.kind(), "Its lease expired, and it is waiting again.").asException();
+            return QueueProblems.outcomeUnknown(claim.kind(), "Its lease expired, and it is waiting again.").asException();
         }
         if (!result.hasRefused()) {
             throw new IllegalStateException("Unexpected result of a lock command: " + result.getOutcomeCase());
@@ -163,7 +163,7 @@ final class QueueWait {
             giveUp();
             return failure;
         }
-        return QueueProblems.standingUnknown(claim.kind(), failure.problem().detail()).asException();
+        return QueueProblems.outcomeUnknown(claim.kind(), failure.problem().detail()).asException();
     }
 
     private static boolean isUnsupported(ProblemException failure) {
@@ -218,7 +218,7 @@ final class QueueWait {
             }
             long left = deadlineNanos - System.nanoTime();
             if (left <= 0) {
-                throw timeIsOver(giveUp());
+                throw timedOut(giveUp());
             }
             if (claim.lease().isEmpty() && System.nanoTime() - renewNanos >= 0) {
                 return false;
@@ -260,7 +260,7 @@ final class QueueWait {
 
     private ProblemException over(Waits.End end) {
         return switch (end) {
-            case CLIENT_LEFT -> timeIsOver(giveUp());
+            case CLIENT_LEFT -> timedOut(giveUp());
             case NODE_STOPS -> {
                 giveUp();
                 yield QueueProblems.draining(claim.kind()).asException();
@@ -286,21 +286,21 @@ final class QueueWait {
         try {
             result = parts.cluster().giveUp(release.toBuilder().setClaim(claimId).build());
         } catch (ProblemException e) {
-            throw QueueProblems.standingUnknown(claim.kind(), e.problem().detail()).asException();
+            throw QueueProblems.outcomeUnknown(claim.kind(), e.problem().detail()).asException();
         }
         return result.getRefused().hasHolder()
                 ? LockReleased.newBuilder().setHolder(result.getRefused().getHolder()).build()
                 : result.getLockReleased();
     }
 
-    private ProblemException timeIsOver(LockReleased withdrawal) {
-        String why = "The " + claim.kind().noun() + " did not become free within " + Durations.format(claim.patience()) + ". "
+    private ProblemException timedOut(LockReleased withdrawal) {
+        String why = "The " + claim.kind().noun() + " did not become free within " + Durations.format(claim.waitTime()) + ". "
                 + (withdrawal.getKept()
                         ? "Token " + place.orElseThrow().ticket().getToken() + " stays in the queue, because another request may be using it."
                         : "The request has left the queue.");
         if (withdrawal.getKept() && claim.lease().isPresent()) {
             // The client keeps this lease alive, so it must not assume that the place will expire.
-            return QueueProblems.standingUnknown(claim.kind(), why).asException();
+            return QueueProblems.outcomeUnknown(claim.kind(), why).asException();
         }
         Optional<Ticket> holder = claimId == 0
                 ? parts.reader().lock(claim.kind().space(), claim.name(), 1).holder()

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * Drives {@link Bootstrap} for a node with an empty data directory. It polls the initial voters and answers their
  * queries until there is a decision, with no time limit.
  *
- * <p>All state belongs to one thread. Any thread may call {@link #standing}, {@link #heard}, {@link #greeted} and
+ * <p>All state belongs to one thread. Any thread may call {@link #info}, {@link #heard}, {@link #greeted} and
  * {@link #waitsFor}.
  */
 final class Discovery implements MembersService.Node, AutoCloseable {
@@ -39,7 +39,7 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Discovery.class);
 
     private final BootstrapSettings settings;
-    private final NodeStanding self;
+    private final NodeInfo self;
     private final MemberCalls calls;
     private final Bootstrap bootstrap;
     private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
@@ -53,7 +53,7 @@ final class Discovery implements MembersService.Node, AutoCloseable {
      *
      * @param self this node's description during discovery
      */
-    Discovery(BootstrapSettings settings, NodeStanding self, MemberCalls calls) {
+    Discovery(BootstrapSettings settings, NodeInfo self, MemberCalls calls) {
         this.settings = settings;
         this.self = self;
         this.calls = calls;
@@ -89,22 +89,22 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     }
 
     @Override
-    public NodeStanding standing() {
+    public NodeInfo info() {
         return self;
     }
 
     /** A query also describes its sender. Both nodes therefore see a conflict, even if one of them exits first. */
     @Override
-    public void heard(NodeStanding other) {
+    public void heard(NodeInfo other) {
         onThread(() -> {
             boolean listed = settings.others().stream().anyMatch(member -> isNamed(member, other));
             if (listed) {
                 learn(other.nodeId(), other.report());
-            } else if (other.state() instanceof NodeStanding.Unformed(Configuration list, var _) && names(list)) {
+            } else if (other.state() instanceof NodeInfo.Unformed(Configuration list, var _) && names(list)) {
                 Bootstrap.contradiction(settings, other.nodeId(), other.report())
                         .ifPresent(why -> decided(new BootstrapDecision.Refuse(why)));
-            } else if (other.state() instanceof NodeStanding.Formed formed) {
-                MemberKeeper.memberOf(formed.configuration(), settings.nodeId())
+            } else if (other.state() instanceof NodeInfo.Formed formed) {
+                MembershipController.memberOf(formed.configuration(), settings.nodeId())
                         .ifPresent(member ->
                                 greeted(new Greeting(other.clusterId().orElseThrow(), other.replica(), member.key())));
             }
@@ -128,11 +128,11 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     }
 
     private boolean names(Configuration list) {
-        return MemberKeeper.memberOf(list, settings.nodeId()).isPresent();
+        return MembershipController.memberOf(list, settings.nodeId()).isPresent();
     }
 
-    private static boolean isNamed(Member member, NodeStanding standing) {
-        return member.key().nodeId().equals(standing.nodeId());
+    private static boolean isNamed(Member member, NodeInfo info) {
+        return member.key().nodeId().equals(info.nodeId());
     }
 
     // ---- discovery thread
@@ -142,8 +142,8 @@ final class Discovery implements MembersService.Node, AutoCloseable {
             String id = other.key().nodeId();
             if (asked.add(id)) {
                 CompletableFuture<?> _ = calls.discover(other.address(), Optional.of(self))
-                        .handle((standing, failure) -> failure == null
-                                ? answer(other, standing)
+                        .handle((info, failure) -> failure == null
+                                ? answer(other, info)
                                 : new NodeReport.Silent(MemberCalls.reason(failure)))
                         .thenAccept(answer -> onThread(() -> {
                             asked.remove(id);
@@ -153,10 +153,10 @@ final class Discovery implements MembersService.Node, AutoCloseable {
         }
     }
 
-    private static NodeReport answer(Member asked, NodeStanding standing) {
-        return isNamed(asked, standing)
-                ? standing.report()
-                : new NodeReport.Silent("a different node, " + standing.nodeId() + ", answers at " + asked.address());
+    private static NodeReport answer(Member asked, NodeInfo info) {
+        return isNamed(asked, info)
+                ? info.report()
+                : new NodeReport.Silent("a different node, " + info.nodeId() + ", answers at " + asked.address());
     }
 
     private void learn(String id, NodeReport what) {
@@ -170,7 +170,7 @@ final class Discovery implements MembersService.Node, AutoCloseable {
         }
         BootstrapDecision next = bootstrap.decide(System.nanoTime());
         if (next instanceof BootstrapDecision.Wait(Map<String, NodeReport> nodes, long listenNanos)) {
-            waitsFor = BootstrapWords.waits(nodes);
+            waitsFor = BootstrapMessages.waits(nodes);
             if (listenNanos > 0) {
                 ScheduledFuture<?> _ = thread.schedule(this::decide, listenNanos, TimeUnit.NANOSECONDS);
             }

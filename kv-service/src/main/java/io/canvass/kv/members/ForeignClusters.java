@@ -26,7 +26,7 @@ final class ForeignClusters {
     /** An alarm expires if its cause is not seen again within this time. */
     static final Duration REMEMBERED = Duration.ofSeconds(30);
 
-    private final BiFunction<String, NodeStanding, CompletableFuture<NodeStanding>> ask;
+    private final BiFunction<String, NodeInfo, CompletableFuture<NodeInfo>> ask;
     private final LongSupplier nanoTime;
     // Guarded by this. Limited to the maximum number of members.
     private final Map<String, Sighting> sightings = new LinkedHashMap<>();
@@ -35,18 +35,18 @@ final class ForeignClusters {
     private record Sighting(Alarm alarm, long atNanos) {}
 
     /** @param ask sends this node's description to an address and returns the other node's */
-    ForeignClusters(BiFunction<String, NodeStanding, CompletableFuture<NodeStanding>> ask, LongSupplier nanoTime) {
+    ForeignClusters(BiFunction<String, NodeInfo, CompletableFuture<NodeInfo>> ask, LongSupplier nanoTime) {
         this.ask = ask;
         this.nanoTime = nanoTime;
     }
 
     /** Call this about once a second. Does not block. */
-    void tick(RaftStatus status, NodeStanding self) {
-        if (!(self.state() instanceof NodeStanding.Formed) || !isDue()) {
+    void tick(RaftStatus status, NodeInfo self) {
+        if (!(self.state() instanceof NodeInfo.Formed) || !isDue()) {
             return;
         }
         for (Member member : status.configuration().members()) {
-            MemberKeeper.peer(status, member)
+            MembershipController.peer(status, member)
                     .filter(peer -> !peer.connected())
                     .ifPresent(peer -> ask(member, peer.address(), status, self));
         }
@@ -61,7 +61,7 @@ final class ForeignClusters {
         return true;
     }
 
-    private void ask(Member member, String address, RaftStatus status, NodeStanding self) {
+    private void ask(Member member, String address, RaftStatus status, NodeInfo self) {
         CompletableFuture<?> _ = ask.apply(address, self).thenAccept(answer -> {
             if (answer.nodeId().equals(member.key().nodeId()) && isForeign(answer, status)) {
                 see(answer.nodeId(), "Node " + answer.replica() + " at " + address + " belongs to another cluster, "
@@ -75,15 +75,15 @@ final class ForeignClusters {
      * Even with the same cluster ID, a node is foreign if it bootstrapped on a directory that this log has never
      * listed.
      */
-    private static boolean isForeign(NodeStanding answer, RaftStatus status) {
-        if (!(answer.state() instanceof NodeStanding.Formed formed)) {
+    private static boolean isForeign(NodeInfo answer, RaftStatus status) {
+        if (!(answer.state() instanceof NodeInfo.Formed formed)) {
             return false;
         }
         boolean sameId = answer.clusterId().filter(status.clusterId()::equals).isPresent();
         return !sameId || (formed.founded() && !status.hasNamed(answer.replica()) && !isNamedWithoutDirectory(answer, status));
     }
 
-    private static boolean isNamedWithoutDirectory(NodeStanding answer, RaftStatus status) {
+    private static boolean isNamedWithoutDirectory(NodeInfo answer, RaftStatus status) {
         return status.configuration().members().stream().anyMatch(member -> member.key().matches(answer.replica()));
     }
 
@@ -94,8 +94,8 @@ final class ForeignClusters {
      * @return a sentence without a full stop if this node is proven to have formed its cluster by mistake; otherwise
      *     empty
      */
-    Optional<String> heard(NodeStanding other, RaftStatus status, Optional<Long> formedAtMillis) {
-        if (!(other.state() instanceof NodeStanding.Formed formed)) {
+    Optional<String> heard(NodeInfo other, RaftStatus status, Optional<Long> formedAtMillis) {
+        if (!(other.state() instanceof NodeInfo.Formed formed)) {
             return Optional.empty();
         }
         Optional<ReplicaKey> meant = Outsider.otherDirectory(status.self(), formed.configuration());
@@ -107,7 +107,7 @@ final class ForeignClusters {
         if (Outsider.isProven(
                 status.self(), formedAtMillis,
                 new Outsider.Claim(formed.configuration(), leads, other.formattedAtMillis()))) {
-            String leader = MemberKeeper.memberOf(formed.configuration(), other.nodeId())
+            String leader = MembershipController.memberOf(formed.configuration(), other.nodeId())
                     .map(member -> other.nodeId() + "@" + member.address())
                     .orElse(other.nodeId());
             return Optional.of("This node formed cluster " + status.clusterId() + " on an empty data directory, but its old cluster "
@@ -119,8 +119,8 @@ final class ForeignClusters {
         return Optional.empty();
     }
 
-    private static String id(NodeStanding standing) {
-        return standing.clusterId().map(Object::toString).orElse("(unknown)");
+    private static String id(NodeInfo info) {
+        return info.clusterId().map(Object::toString).orElse("(unknown)");
     }
 
     private synchronized void see(String nodeId, String what) {

@@ -31,7 +31,7 @@ final class Joiner {
     private final RaftAccess raft;
     private final BiFunction<String, JoinRequest, CompletableFuture<JoinReply>> ask;
     private final String address;
-    private final About self;
+    private final MemberMetadata self;
     private final MembershipNotes notes;
     private final boolean autoJoin;
     private final boolean founder;
@@ -53,7 +53,7 @@ final class Joiner {
             RaftAccess raft,
             BiFunction<String, JoinRequest, CompletableFuture<JoinReply>> ask,
             String address,
-            About self,
+            MemberMetadata self,
             MembershipNotes notes,
             boolean autoJoin,
             boolean founder) {

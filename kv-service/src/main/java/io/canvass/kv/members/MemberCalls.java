@@ -49,21 +49,21 @@ final class MemberCalls implements AutoCloseable {
     }
 
     /** Returns the description of the node at this address. A failure has a message for operators. */
-    CompletableFuture<NodeStanding> discover(String address, Optional<NodeStanding> self) {
+    CompletableFuture<NodeInfo> discover(String address, Optional<NodeInfo> self) {
         DiscoverRequest.Builder request = DiscoverRequest.newBuilder();
-        self.ifPresent(standing -> request.setFrom(Standings.encode(standing)));
+        self.ifPresent(info -> request.setFrom(NodeInfoCodec.encode(info)));
         Shown shown = new Shown();
         return call(() -> ClientInterceptors.intercept(channelTo(address), shown), MembersGrpc.getDiscoverMethod(), request.build())
-                .thenApply(reply -> certified(Standings.decode(reply.getStanding()), shown));
+                .thenApply(reply -> certified(NodeInfoCodec.decode(reply.getStanding()), shown));
     }
 
     /** Rejects a description whose node ID is not in the peer's certificate. */
-    private NodeStanding certified(NodeStanding standing, Shown shown) {
-        if (!security.speaksFor(shown.attributes, standing.nodeId())) {
+    private NodeInfo certified(NodeInfo info, Shown shown) {
+        if (!security.speaksFor(shown.attributes, info.nodeId())) {
             throw new IllegalStateException(
-                    "the peer claims to be " + standing.nodeId() + ", but its certificate does not name that node");
+                    "the peer claims to be " + info.nodeId() + ", but its certificate does not name that node");
         }
-        return standing;
+        return info;
     }
 
     /** Captures a call's connection attributes when its response headers arrive. */
@@ -91,7 +91,7 @@ final class MemberCalls implements AutoCloseable {
     }
 
     /** Queries a node without sending this node's description. */
-    CompletableFuture<NodeStanding> discover(String address) {
+    CompletableFuture<NodeInfo> discover(String address) {
         return discover(address, Optional.empty());
     }
 

@@ -7,7 +7,7 @@ import java.util.Optional;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.Alarms;
-import io.canvass.kv.replica.Begin;
+import io.canvass.kv.replica.Bootstrapper;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.Replica;
 import io.canvass.raft.transport.PeerSecurity;
@@ -18,8 +18,8 @@ import org.springframework.context.annotation.Configuration;
 @Configuration(proxyBeanMethods = false)
 public class MembersConfiguration {
     @Bean
-    MembershipBoard members() {
-        return new MembershipBoard();
+    MembershipStatus members() {
+        return new MembershipStatus();
     }
 
     @Bean
@@ -33,14 +33,14 @@ public class MembersConfiguration {
     }
 
     @Bean
-    Begin begin(
+    Bootstrapper begin(
             ClusterPlan plan,
             KvProperties properties,
-            MembershipBoard board,
+            MembershipStatus membership,
             MembershipNotes notes,
             CopiedMarker copied,
             PeerSecurity security) {
-        return new NodeStart(plan, properties, board, notes, copied, security);
+        return new NodeBootstrapper(plan, properties, membership, notes, copied, security);
     }
 
     @Bean
@@ -60,40 +60,40 @@ public class MembersConfiguration {
             KvProperties properties,
             Replica replica,
             NodeGate gate,
-            MembershipBoard board,
+            MembershipStatus membership,
             MembershipNotes notes,
             MembersService service,
             PeerSecurity security) {
         noteFormatted(notes);
-        About self = About.self(plan, properties);
+        MemberMetadata self = MemberMetadata.self(plan, properties);
         boolean autoJoin = properties.cluster().autoJoin();
         MemberCalls calls = new MemberCalls(security);
-        Applicants applicants = new Applicants(calls::discover, autoJoin, properties.cluster().replaceAfter(), System::nanoTime);
-        MemberKeeper keeper = new MemberKeeper(
+        PendingJoins joins = new PendingJoins(calls::discover, autoJoin, properties.cluster().replaceAfter(), System::nanoTime);
+        MembershipController controller = new MembershipController(
                 replica,
-                applicants,
-                new Acquaintances(calls::discover, System::nanoTime),
+                joins,
+                new PeerInfoCache(calls::discover, System::nanoTime),
                 plan.address(),
                 self,
                 properties.raft().promotion().maxLag(),
                 System::nanoTime);
-        boolean founder = MemberKeeper.memberOf(replica.bootstrap(), plan.nodeId()).isPresent();
+        boolean founder = MembershipController.memberOf(replica.bootstrap(), plan.nodeId()).isPresent();
         MembersNode node = new MembersNode(
                 new MembersNode.Parts(
                         plan,
                         self,
                         replica,
                         gate,
-                        board,
+                        membership,
                         new RemovedMarker(properties.removedFile()),
                         notes,
                         calls,
-                        keeper,
-                        applicants,
+                        controller,
+                        joins,
                         new Joiner(replica, calls::join, plan.address(), self, notes, autoJoin, founder),
                         new RemovalInquiry(replica, calls::discover, System::nanoTime, founder),
                         new ForeignClusters(
-                                (address, standing) -> calls.discover(address, Optional.of(standing)), System::nanoTime)),
+                                (address, info) -> calls.discover(address, Optional.of(info)), System::nanoTime)),
                 replica.bootstrap());
         service.attach(node);
         node.start();

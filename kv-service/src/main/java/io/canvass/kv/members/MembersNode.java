@@ -52,15 +52,15 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
      */
     record Parts(
             ClusterPlan plan,
-            About self,
+            MemberMetadata self,
             RaftAccess raft,
             NodeGate gate,
-            MembershipBoard board,
+            MembershipStatus membership,
             RemovedMarker marker,
             MembershipNotes notes,
             MemberCalls calls,
-            MemberKeeper keeper,
-            Applicants applicants,
+            MembershipController controller,
+            PendingJoins joins,
             Joiner joiner,
             RemovalInquiry inquiry,
             ForeignClusters foreign) {}
@@ -70,7 +70,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         this.parts = parts;
         this.bootstrap = bootstrap;
         this.formedAtMillis = parts.notes().formedAtMillis();
-        parts.board().begun(this::state);
+        parts.membership().begun(this::state);
         parts.notes().outside().ifPresent(this::fence);
     }
 
@@ -102,9 +102,9 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         } else {
             parts.inquiry().tick().ifPresent(this::removed);
         }
-        parts.keeper().tick();
+        parts.controller().tick();
         parts.joiner().tick();
-        parts.foreign().tick(status, standing());
+        parts.foreign().tick(status, info());
         Set<String> addresses = new HashSet<>();
         status.peers().forEach(peer -> addresses.add(peer.address()));
         parts.calls().keepOnly(addresses);
@@ -112,17 +112,17 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
 
     /** Takes effect in memory immediately. Each tick retries writing the marker file until it exists. */
     private void removed(Removal removal) {
-        if (parts.board().removed().isEmpty()) {
+        if (parts.membership().removed().isEmpty()) {
             LOG.warn(
                     "{} was removed from its cluster (configuration at index {}). It rejects all requests and will not start again"
                             + " with this data",
                     parts.plan().nodeId(),
                     removal.index());
-            parts.board().removed(removal);
+            parts.membership().removed(removal);
             parts.gate().remove();
         }
         try {
-            parts.marker().write(parts.board().removed().orElse(removal));
+            parts.marker().write(parts.membership().removed().orElse(removal));
         } catch (IOException e) {
             if (!markerFailed) {
                 LOG.error("Could not record this node's removal on disk; will retry", e);
@@ -133,7 +133,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
 
     private void fence(String why) {
         LOG.error("{}", why);
-        parts.board().outside(why);
+        parts.membership().outside(why);
         parts.gate().remove(why);
     }
 
@@ -152,11 +152,11 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
 
     List<Alarm> alarms() {
         List<Alarm> alarms = new ArrayList<>();
-        if (parts.board().state() instanceof MemberState.Outside(String why)) {
+        if (parts.membership().state() instanceof MemberState.Outside(String why)) {
             alarms.add(Alarms.of("OUTSIDE_CLUSTER", why));
         }
         alarms.addAll(parts.foreign().alarms());
-        alarms.addAll(parts.applicants().alarms());
+        alarms.addAll(parts.joins().alarms());
         return alarms;
     }
 
@@ -172,13 +172,13 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     }
 
     private boolean isFounder() {
-        return MemberKeeper.memberOf(bootstrap, parts.plan().nodeId()).isPresent();
+        return MembershipController.memberOf(bootstrap, parts.plan().nodeId()).isPresent();
     }
 
     @Override
-    public NodeStanding standing() {
+    public NodeInfo info() {
         RaftStatus status = parts.raft().status();
-        return new NodeStanding(
+        return new NodeInfo(
                 status.self(),
                 Optional.of(status.clusterId()),
                 parts.plan().clusterIdIsExplicit(),
@@ -188,28 +188,28 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
                 Optional.of(processId));
     }
 
-    private NodeStanding.State state(RaftStatus status) {
+    private NodeInfo.State state(RaftStatus status) {
         long last = status.log().lastIndex();
         boolean founder = isFounder();
         if (founder ? last > 1 : last > 0) {
-            return new NodeStanding.Formed(
+            return new NodeInfo.Formed(
                     status.configuration(),
                     status.configurationIndex(),
                     status.configurationCommitted(),
                     status.leads(),
                     founder);
         }
-        return founder ? new NodeStanding.Unformed(bootstrap, ReplicaKey.UNASSIGNED) : new NodeStanding.Joining();
+        return founder ? new NodeInfo.Unformed(bootstrap, ReplicaKey.UNASSIGNED) : new NodeInfo.Joining();
     }
 
     @Override
-    public void heard(NodeStanding other) {
+    public void heard(NodeInfo other) {
         parts.foreign().heard(other, parts.raft().status(), formedAtMillis).ifPresent(why -> thread.execute(() -> outside(why)));
     }
 
     @Override
     public JoinReply join(JoinRequest request) {
-        return parts.applicants().join(request, parts.raft().status());
+        return parts.joins().join(request, parts.raft().status());
     }
 
     @Override

@@ -23,10 +23,10 @@ public final class MembersService extends MembersGrpc.MembersImplBase implements
 
     /** The implementation behind the service. Thread-safe and non-blocking. */
     interface Node {
-        NodeStanding standing();
+        NodeInfo info();
 
         /** Receives the description of a calling node. */
-        void heard(NodeStanding other);
+        void heard(NodeInfo other);
 
         /** @throws IllegalArgumentException if the request is malformed */
         JoinReply join(JoinRequest request);
@@ -42,12 +42,12 @@ public final class MembersService extends MembersGrpc.MembersImplBase implements
         answer(responses, () -> {
             Node answering = answering();
             if (request.hasFrom()) {
-                NodeStanding from = Standings.decode(request.getFrom());
+                NodeInfo from = NodeInfoCodec.decode(request.getFrom());
                 requireCaller(from.nodeId());
                 answering.heard(from);
             }
             return DiscoverReply.newBuilder()
-                    .setStanding(Standings.encode(answering.standing()))
+                    .setStanding(NodeInfoCodec.encode(answering.info()))
                     .build();
         });
     }

@@ -21,7 +21,7 @@ final class RemovalInquiry {
     static final Duration AFTER = Duration.ofSeconds(10);
 
     private final RaftAccess raft;
-    private final Function<String, CompletableFuture<NodeStanding>> ask;
+    private final Function<String, CompletableFuture<NodeInfo>> ask;
     private final LongSupplier nanoTime;
     private final boolean founder;
     private final AtomicReference<Optional<Removal>> found = new AtomicReference<>(Optional.empty());
@@ -32,7 +32,7 @@ final class RemovalInquiry {
      * @param founder whether this replica is an initial member
      */
     RemovalInquiry(
-            RaftAccess raft, Function<String, CompletableFuture<NodeStanding>> ask, LongSupplier nanoTime, boolean founder) {
+            RaftAccess raft, Function<String, CompletableFuture<NodeInfo>> ask, LongSupplier nanoTime, boolean founder) {
         this.raft = raft;
         this.ask = ask;
         this.nanoTime = nanoTime;
@@ -59,11 +59,11 @@ final class RemovalInquiry {
     }
 
     private void inquire(String address) {
-        CompletableFuture<?> _ = ask.apply(address).thenAccept(standing -> {
+        CompletableFuture<?> _ = ask.apply(address).thenAccept(info -> {
             RaftStatus status = raft.status();
-            boolean ours = standing.clusterId().filter(status.clusterId()::equals).isPresent();
+            boolean ours = info.clusterId().filter(status.clusterId()::equals).isPresent();
             if (ours
-                    && standing.state() instanceof NodeStanding.Formed formed
+                    && info.state() instanceof NodeInfo.Formed formed
                     && formed.leads()
                     && formed.committed()
                     && formed.index() > status.configurationIndex()

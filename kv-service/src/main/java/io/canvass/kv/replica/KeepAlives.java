@@ -8,7 +8,7 @@ import io.canvass.proto.kv.v1.Command;
 /** Records when the leader receives keep-alives, because a TTL starts at that time. Thread-safe. */
 public interface KeepAlives {
     /** Records nothing. */
-    KeepAlives UNHEARD = new KeepAlives() {
+    KeepAlives NONE = new KeepAlives() {
         @Override
         public boolean concern(Command command) {
             return false;

@@ -78,7 +78,7 @@ public final class Replica implements RaftAccess, PeerAccess {
             ClusterPlan plan,
             KvProperties properties,
             StoreLimits limits,
-            Begin begin,
+            Bootstrapper begin,
             PeerSecurity security,
             List<BindableService> services,
             RaftListener listener,

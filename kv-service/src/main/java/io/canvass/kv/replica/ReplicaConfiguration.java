@@ -31,7 +31,7 @@ public class ReplicaConfiguration {
             ClusterPlan plan,
             KvProperties properties,
             MemoryPlan memory,
-            Begin begin,
+            Bootstrapper begin,
             PeerSecurity security,
             ForwardService forwards,
             ObjectProvider<StartupHook> hooks,
@@ -53,8 +53,8 @@ public class ReplicaConfiguration {
     }
 
     /** Answers health probes while a first start waits for other nodes, because the real HTTP server opens last. */
-    private static Begin answering(
-            Begin begin, ClusterPlan plan, KvProperties properties, Environment environment, SslBundles bundles) {
+    private static Bootstrapper answering(
+            Bootstrapper begin, ClusterPlan plan, KvProperties properties, Environment environment, SslBundles bundles) {
         InetSocketAddress address = HttpPorts.api(environment);
         if (address.getPort() == 0 || plan.others().isEmpty() || RocksRaftStore.isFormatted(properties.raftDirectory())) {
             return begin;

@@ -23,10 +23,10 @@ import org.rocksdb.RocksDBException;
  * never applied after its right was revoked, even if a lagging node accepted it.
  */
 final class Auth {
-    private final Draft draft;
+    private final ApplyBatch draft;
     private AuthState state;
 
-    Auth(Draft draft, AuthState before) {
+    Auth(ApplyBatch draft, AuthState before) {
         this.draft = draft;
         state = before;
     }

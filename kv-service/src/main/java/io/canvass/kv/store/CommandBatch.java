@@ -22,21 +22,21 @@ import io.canvass.raft.core.RaftConfig;
 import org.rocksdb.RocksDBException;
 
 /**
- * Applies consecutive entries to a {@link Draft}, so that they share one write. Each command sees the effects of
+ * Applies consecutive entries to a {@link ApplyBatch}, so that they share one write. Each command sees the effects of
  * earlier ones. The store is unchanged until the batch is committed. Not thread-safe.
  *
  * <p>The result must depend only on the store and the entries, or replicas would diverge.
  */
 final class CommandBatch implements AutoCloseable {
     private final StateSamples samples;
-    private final Draft draft;
+    private final ApplyBatch draft;
     private final Leases leases;
     private final Keys keys;
     private final Locks locks;
     private final Expiry expiry;
     private final Txns txns;
     private final Counters counters;
-    private final Receipts receipts;
+    private final StoredResults receipts;
     private final Auth auth;
 
     private long appliedIndex;
@@ -44,14 +44,14 @@ final class CommandBatch implements AutoCloseable {
 
     CommandBatch(Database database, StoreState before, AuthState authBefore, StateSamples samples) {
         this.samples = samples;
-        draft = new Draft(database, before);
+        draft = new ApplyBatch(database, before);
         leases = new Leases(draft);
         keys = new Keys(draft, leases);
         locks = new Locks(draft, leases);
         expiry = new Expiry(draft, leases, locks);
         txns = new Txns(draft, leases, keys);
         counters = new Counters(draft, leases, keys);
-        receipts = new Receipts(draft);
+        receipts = new StoredResults(draft);
         auth = new Auth(draft, authBefore);
         appliedIndex = before.appliedIndex();
         appliedEpoch = before.appliedEpoch();
@@ -118,7 +118,7 @@ final class CommandBatch implements AutoCloseable {
         // The result of a command with an idempotency key is stored, so it is needed in full.
         keys.show(answer == ApplyRun.Answer.AWAITED || command.hasIdempotency() ? Keys.Shown.VALUES : Keys.Shown.VERSIONS);
         try {
-            bringUp(Commands.requiredVersion(command));
+            raiseFormat(Commands.requiredVersion(command));
             draft.reach(entry.timestampMillis());
             return answered(command, entry);
         } catch (RocksDBException e) {
@@ -132,15 +132,15 @@ final class CommandBatch implements AutoCloseable {
         }
     }
 
-    private void bringUp(int version) throws RocksDBException {
+    private void raiseFormat(int version) throws RocksDBException {
         if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
-            draft.bringUp(KeyLayout.CLAIMS_FORMAT);
+            draft.raiseFormat(KeyLayout.CLAIMS_FORMAT);
         } else if (version >= RaftConfig.PRINCIPALS_VERSION) {
-            draft.bringUp(KeyLayout.ROTATION_FORMAT);
+            draft.raiseFormat(KeyLayout.ROTATION_FORMAT);
         } else if (version >= RaftConfig.SECURITY_VERSION) {
-            draft.bringUp(KeyLayout.SECURITY_FORMAT);
+            draft.raiseFormat(KeyLayout.SECURITY_FORMAT);
         } else if (version >= RaftConfig.TRANSACTIONS_VERSION) {
-            draft.bringUp(KeyLayout.SYSTEM_FORMAT);
+            draft.raiseFormat(KeyLayout.SYSTEM_FORMAT);
         }
     }
 

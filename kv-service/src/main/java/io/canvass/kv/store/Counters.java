@@ -16,11 +16,11 @@ public final class Counters {
     /** The length of {@code Long.MIN_VALUE}, including its sign. */
     private static final int MAX_DIGITS = 20;
 
-    private final Draft draft;
+    private final ApplyBatch draft;
     private final Leases leases;
     private final Keys keys;
 
-    Counters(Draft draft, Leases leases, Keys keys) {
+    Counters(ApplyBatch draft, Leases leases, Keys keys) {
         this.draft = draft;
         this.leases = leases;
         this.keys = keys;

@@ -79,7 +79,7 @@ final class Database implements AutoCloseable {
 
     private void initialize() {
         try (WriteBatch batch = new WriteBatch()) {
-            // Draft upgrades the format when a command first needs it.
+            // ApplyBatch upgrades the format when a command first needs it.
             batch.put(meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(KeyLayout.OLDEST_FORMAT));
             batch.put(meta(), KeyLayout.STATE_KEY, StoreState.EMPTY.encode());
             write(batch);

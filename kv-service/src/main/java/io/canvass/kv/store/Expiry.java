@@ -15,11 +15,11 @@ import org.rocksdb.RocksDBException;
  * leader deletes the rest in later entries.
  */
 final class Expiry {
-    private final Draft draft;
+    private final ApplyBatch draft;
     private final Leases leases;
     private final Locks locks;
 
-    Expiry(Draft draft, Leases leases, Locks locks) {
+    Expiry(ApplyBatch draft, Leases leases, Locks locks) {
         this.draft = draft;
         this.leases = leases;
         this.locks = locks;

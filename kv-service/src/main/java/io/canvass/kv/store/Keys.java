@@ -10,13 +10,13 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.RocksDBException;
 
-/** Writes user keys to a {@link Draft} and maintains their lease attachments. */
+/** Writes user keys to a {@link ApplyBatch} and maintains their lease attachments. */
 final class Keys {
-    private final Draft draft;
+    private final ApplyBatch draft;
     private final Leases leases;
     private Shown shown = Shown.VALUES;
 
-    Keys(Draft draft, Leases leases) {
+    Keys(ApplyBatch draft, Leases leases) {
         this.draft = draft;
         this.leases = leases;
     }

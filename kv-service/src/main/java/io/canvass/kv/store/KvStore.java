@@ -41,7 +41,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private final StoreLimits limits;
     private final InstallTrace trace;
     private final StateSamples samples = new StateSamples();
-    private final Soundness soundness;
+    private final StoreStatus soundness;
     private final ActiveDatabase active;
 
     private final AtomicReference<StoreState> state;
@@ -61,7 +61,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         this.tuning = tuning;
         this.limits = limits;
         this.trace = trace;
-        this.soundness = new Soundness(directories.root());
+        this.soundness = new StoreStatus(directories.root());
         Path directory = directories.active().orElse(directories.first());
         Database database = openDatabase(directories, directory, tuning);
         try {
@@ -414,7 +414,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      *
      * @param why a sentence for the operator
      */
-    public void condemn(String why) {
+    public void markDamaged(String why) {
         soundness.found(why);
     }
 

@@ -10,11 +10,11 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.RocksDBException;
 
-/** Reads and writes leases and their attachments in a {@link Draft}. */
+/** Reads and writes leases and their attachments in a {@link ApplyBatch}. */
 final class Leases {
     private static final byte[] NOTHING = new byte[0];
 
-    private final Draft draft;
+    private final ApplyBatch draft;
     /** Leases to which the current transaction attaches a key. */
     private SortedSet<Long> inUse = Collections.emptySortedSet();
 
@@ -32,7 +32,7 @@ final class Leases {
         static final Author ANYBODY = new Author("", _ -> true);
     }
 
-    Leases(Draft draft) {
+    Leases(ApplyBatch draft) {
         this.draft = draft;
     }
 

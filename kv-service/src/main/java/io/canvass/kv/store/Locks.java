@@ -23,7 +23,7 @@ import org.rocksdb.RocksDBException;
  * the same write that removes its holder, so it cannot go to a ticket that no longer exists.
  */
 final class Locks {
-    private final Draft draft;
+    private final ApplyBatch draft;
     private final Leases leases;
 
     /** The row of a held lock: the holder's token and the number of waiters. */
@@ -43,7 +43,7 @@ final class Locks {
         }
     }
 
-    Locks(Draft draft, Leases leases) {
+    Locks(ApplyBatch draft, Leases leases) {
         this.draft = draft;
         this.leases = leases;
     }
@@ -65,7 +65,7 @@ final class Locks {
             return result;
         }
         refused = queue.isPresent() ? whyNotQueued(ask, lock, queue.get()) : Optional.empty();
-        refused = refused.or(() -> whyNoLife(ask));
+        refused = refused.or(() -> whyNoLease(ask));
         if (refused.isPresent()) {
             return Result.newBuilder().setRefused(refused.get());
         }
@@ -78,7 +78,7 @@ final class Locks {
                 : Optional.empty();
     }
 
-    private Optional<Refused> whyNoLife(LockAcquire ask) {
+    private Optional<Refused> whyNoLease(LockAcquire ask) {
         return ask.hasTtlMillis() ? leases.whyNotGranted() : Optional.empty();
     }
 
@@ -140,7 +140,7 @@ final class Locks {
         if (same) {
             leases.renew(lease, record, ask.hasLease() ? record.ttlMillis() : ask.getTtlMillis());
         } else {
-            Optional<Refused> refused = whyNoLife(ask);
+            Optional<Refused> refused = whyNoLease(ask);
             if (refused.isPresent()) {
                 return Result.newBuilder().setRefused(refused.get());
             }

@@ -14,7 +14,7 @@ import java.util.Arrays;
  *   <tr><th>type</th><th>rest of the key</th><th>value</th></tr>
  *   <tr><td>1 sample</td><td>time in milliseconds</td><td>the store's revision at that time</td></tr>
  *   <tr><td>2 stored result</td><td>the idempotency key; if scoped, prefixed with 0, the principal's name and
- *       0</td><td>{@link Receipts}: sequence, time, digest length (1 byte), digest, result</td></tr>
+ *       0</td><td>{@link StoredResults}: sequence, time, digest length (1 byte), digest, result</td></tr>
  *   <tr><td>3 eviction order</td><td>sequence</td><td>the idempotency key</td></tr>
  *   <tr><td>4 lease</td><td>ID</td><td>{@link LeaseRecord}: TTL in milliseconds, renewals, attachment count, flags (1
  *       byte) and, from format 3, an optional owner</td></tr>

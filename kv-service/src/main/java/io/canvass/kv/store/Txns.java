@@ -27,11 +27,11 @@ import org.rocksdb.RocksDBException;
 
 /** Transactions: comparisons, then one of two lists of operations, in one revision. */
 final class Txns {
-    private final Draft draft;
+    private final ApplyBatch draft;
     private final Leases leases;
     private final Keys keys;
 
-    Txns(Draft draft, Leases leases, Keys keys) {
+    Txns(ApplyBatch draft, Leases leases, Keys keys) {
         this.draft = draft;
         this.leases = leases;
         this.keys = keys;

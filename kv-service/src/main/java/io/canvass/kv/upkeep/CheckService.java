@@ -34,11 +34,11 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
     private final AtomicBoolean sending = new AtomicBoolean();
     private final AtomicBoolean judging = new AtomicBoolean();
     private final ServiceGate<Attached> gate = new ServiceGate<>();
-    private volatile Optional<Doubt> doubt = Optional.empty();
+    private volatile Optional<Mismatch> doubt = Optional.empty();
 
-    private record Attached(OwnState own, Executor executor, StateSender.Source source, Path copies) {}
+    private record Attached(LocalState own, Executor executor, StateSender.Source source, Path copies) {}
 
-    private record Doubt(String finding, long atNanos) {}
+    private record Mismatch(String finding, long atNanos) {}
 
     /** @param interval the time between the leader's checks */
     CheckService(Duration interval, LongSupplier clock) {
@@ -52,7 +52,7 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
      * @param executor runs tasks that block on the disk
      * @param copies a directory for temporary copies of the state
      */
-    void attach(UUID clusterId, OwnState own, Executor executor, StateSender.Source source, Path copies) {
+    void attach(UUID clusterId, LocalState own, Executor executor, StateSender.Source source, Path copies) {
         gate.open(clusterId, new Attached(own, executor, source, copies));
     }
 
@@ -64,8 +64,8 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
     }
 
     /** Records a difference between states for which no majority agreed. */
-    void doubtful(String finding) {
-        doubt = Optional.of(new Doubt(finding, clock.getAsLong()));
+    void recordMismatch(String finding) {
+        doubt = Optional.of(new Mismatch(finding, clock.getAsLong()));
     }
 
     @Override
@@ -91,7 +91,7 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
         if (request.hasMajority()) {
             judge(node.get(), request);
         } else {
-            doubtful(request.getFinding());
+            recordMismatch(request.getFinding());
         }
         responses.onNext(TellResponse.getDefaultInstance());
         responses.onCompleted();
@@ -129,7 +129,7 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
         if (judging.compareAndSet(false, true)) {
             node.executor().execute(() -> {
                 try {
-                    node.own().judged(request);
+                    node.own().applyFinding(request);
                 } finally {
                     judging.set(false);
                 }

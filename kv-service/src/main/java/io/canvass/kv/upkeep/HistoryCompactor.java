@@ -42,7 +42,7 @@ final class HistoryCompactor implements AutoCloseable {
     /** Local revision samples, oldest first. The store samples only on writes, and not at all in format 1. */
     private final Deque<Seen> seen = new ArrayDeque<>();
 
-    private volatile CompletableFuture<?> underWay = CompletableFuture.completedFuture(null);
+    private volatile CompletableFuture<?> inFlight = CompletableFuture.completedFuture(null);
 
     private record Seen(long nanos, long revision) {}
 
@@ -75,7 +75,7 @@ final class HistoryCompactor implements AutoCloseable {
     void tick() {
         try {
             look();
-            if (leads.getAsBoolean() && underWay.isDone()) {
+            if (leads.getAsBoolean() && inFlight.isDone()) {
                 target().ifPresent(this::compact);
             }
         } catch (RuntimeException e) {
@@ -128,7 +128,7 @@ final class HistoryCompactor implements AutoCloseable {
         Command command = Command.newBuilder()
                 .setCompact(Compact.newBuilder().setRevision(revision))
                 .build();
-        underWay = propose.apply(command).whenComplete((_, failure) -> {
+        inFlight = propose.apply(command).whenComplete((_, failure) -> {
             if (failure != null) {
                 // Expected while members run an older release. The next tick retries.
                 LOG.debug("Could not compact history up to revision {}: {}", revision, failure.toString());

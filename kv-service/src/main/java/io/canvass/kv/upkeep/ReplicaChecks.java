@@ -44,7 +44,7 @@ final class ReplicaChecks implements AutoCloseable {
 
     private final RaftAccess raft;
     private final PeerAccess peers;
-    private final OwnState own;
+    private final LocalState own;
     private final CheckService service;
     private final SpaceGuard space;
     private final Duration interval;
@@ -57,7 +57,7 @@ final class ReplicaChecks implements AutoCloseable {
     ReplicaChecks(
             RaftAccess raft,
             PeerAccess peers,
-            OwnState own,
+            LocalState own,
             CheckService service,
             SpaceGuard space,
             Duration interval,
@@ -170,19 +170,19 @@ final class ReplicaChecks implements AutoCloseable {
     // ---- states
 
     private void compare(RaftStatus status, Map<String, LookResponse> answers) {
-        Map<String, Map<Long, Long>> said = new HashMap<>();
+        Map<String, Map<Long, Long>> reported = new HashMap<>();
         Set<Long> indices = new HashSet<>();
         answers.forEach((node, answer) -> {
             Map<Long, Long> hashes = new HashMap<>();
             answer.getSamplesList().forEach(sample -> hashes.put(sample.getIndex(), sample.getHash()));
-            said.put(node, hashes);
+            reported.put(node, hashes);
             indices.addAll(hashes.keySet());
         });
-        said.put(status.self().nodeId(), own.hashes(indices));
-        switch (StateJudge.judge(said, voters(status))) {
-            case StateJudge.Verdict.Nothing _, StateJudge.Verdict.Same _ -> {}
-            case StateJudge.Verdict.Odd odd -> condemn(status, odd);
-            case StateJudge.Verdict.Undecided undecided -> doubt(status, undecided);
+        reported.put(status.self().nodeId(), own.hashes(indices));
+        switch (StateComparator.judge(reported, voters(status))) {
+            case StateComparator.Verdict.Nothing _, StateComparator.Verdict.Same _ -> {}
+            case StateComparator.Verdict.Diverged diverged -> markDamaged(status, diverged);
+            case StateComparator.Verdict.Undecided undecided -> doubt(status, undecided);
         }
     }
 
@@ -195,17 +195,17 @@ final class ReplicaChecks implements AutoCloseable {
         return voters;
     }
 
-    private void condemn(RaftStatus status, StateJudge.Verdict.Odd odd) {
-        StateSample majority = OwnState.message(odd.index(), odd.majority());
-        odd.odd().forEach((node, hash) -> {
-            String finding = "After log index " + odd.index() + " the state of " + node + " has the hash " + hex(hash)
-                    + ", but the majority (" + String.join(", ", odd.agreed()) + ") has " + hex(odd.majority()) + ".";
+    private void markDamaged(RaftStatus status, StateComparator.Verdict.Diverged diverged) {
+        StateSample majority = LocalState.message(diverged.index(), diverged.majority());
+        diverged.diverged().forEach((node, hash) -> {
+            String finding = "After log index " + diverged.index() + " the state of " + node + " has the hash " + hex(hash)
+                    + ", but the majority (" + String.join(", ", diverged.agreed()) + ") has " + hex(diverged.majority()) + ".";
             LOG.error("{} {} is taken out of service", finding, node);
-            tell(status, node, told(status, odd.index(), hash, finding).setMajority(majority).build());
+            tell(status, node, told(status, diverged.index(), hash, finding).setMajority(majority).build());
         });
     }
 
-    private void doubt(RaftStatus status, StateJudge.Verdict.Undecided undecided) {
+    private void doubt(RaftStatus status, StateComparator.Verdict.Undecided undecided) {
         List<String> parts = new ArrayList<>();
         undecided.hashes().forEach((node, hash) -> parts.add(node + " " + hex(hash)));
         String finding = "after log index " + undecided.index() + " the states have different hashes ("
@@ -219,7 +219,7 @@ final class ReplicaChecks implements AutoCloseable {
         return TellRequest.newBuilder()
                 .setClusterId(Uuids.bytes(status.clusterId()))
                 .setFrom(status.self().nodeId())
-                .setYours(OwnState.message(index, hash))
+                .setYours(LocalState.message(index, hash))
                 .setFinding(finding);
     }
 
@@ -228,9 +228,9 @@ final class ReplicaChecks implements AutoCloseable {
             // No retry is needed: the next round repeats the finding.
             peers.ask(node, CheckGrpc.getTellMethod(), request, timeout());
         } else if (request.hasMajority()) {
-            own.judged(request);
+            own.applyFinding(request);
         } else {
-            service.doubtful(request.getFinding());
+            service.recordMismatch(request.getFinding());
         }
     }
 

@@ -37,7 +37,7 @@ class UpkeepConfiguration {
     @Bean(destroyMethod = "close")
     ReplicaChecks replicaChecks(
             Replica replica, KvStore store, CheckService service, SpaceGuard space, KvProperties properties) {
-        OwnState own = new OwnState(store, space);
+        LocalState own = new LocalState(store, space);
         ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
                 1, task -> Thread.ofPlatform().name("kv-replica-checks").daemon(true).unstarted(task));
         ReplicaChecks checks = new ReplicaChecks(

@@ -48,7 +48,7 @@ class LeaderAdminTest {
 
     private final FakeLeader raft = new FakeLeader(Situations.leader());
     private List<ClusterAlarms.Member> told = List.of();
-    private final LeaderAdmin admin = new LeaderAdmin(raft, Map.of("kv-9", "http://kv-9:8080"), Situations.CURRENCY,
+    private final LeaderAdmin admin = new LeaderAdmin(raft, Map.of("kv-9", "http://kv-9:8080"), Situations.HEALTH,
             new VoterFaults(_ -> told));
 
     @Test
@@ -318,7 +318,7 @@ class LeaderAdminTest {
     void everyRefusalOfTheCoreIsExplained(MemberChange.Refusal refusal) {
         raft.refuses(refusal);
         AdminReply reply = ask(promote());
-        assertThat(reply.getRefusal()).isEqualTo(Refusals.of(refusal));
+        assertThat(reply.getRefusal()).isEqualTo(AdminRefusals.of(refusal));
         assertThat(reply.getDetail()).isNotBlank().doesNotContain(refusal.name()).doesNotEndWith(".");
     }
 

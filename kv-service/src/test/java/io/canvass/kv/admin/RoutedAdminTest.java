@@ -188,12 +188,12 @@ class RoutedAdminTest {
 
     private RoutedAdmin admin(NodeGate gate) {
         return new RoutedAdmin(
-                kv1, gate, new LeaderAdmin(kv1, Map.of(), Situations.CURRENCY, Situations.NO_FAULTS), peers, Map.of());
+                kv1, gate, new LeaderAdmin(kv1, Map.of(), Situations.HEALTH, Situations.NO_FAULTS), peers, Map.of());
     }
 
     private static AdminService service(FakeLeader raft, UUID cluster) {
         AdminService service = new AdminService();
-        service.attach(new LeaderAdmin(raft, Map.of(), Situations.CURRENCY, Situations.NO_FAULTS), cluster);
+        service.attach(new LeaderAdmin(raft, Map.of(), Situations.HEALTH, Situations.NO_FAULTS), cluster);
         return service;
     }
 

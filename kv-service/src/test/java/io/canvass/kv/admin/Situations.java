@@ -13,7 +13,7 @@ import io.canvass.raft.runtime.RaftStatus;
 /** kv-1 leads the voters kv-0 to kv-2 and the observer kv-4; its log ends at 5120. */
 final class Situations {
     static final Duration T = Duration.ofMillis(200);
-    static final Currency CURRENCY = new Currency(T, 1000);
+    static final VoterHealth HEALTH = new VoterHealth(T, 1000);
     static final VoterFaults NO_FAULTS = new VoterFaults(_ -> List.of());
 
     private Situations() {}

@@ -79,7 +79,7 @@ class FreeSpaceTest {
                     } catch (InterruptedException e) {
                         throw new IOException(e);
                     }
-                    return new FreeSpace.Room(TOTAL, TOTAL);
+                    return new FreeSpace.Capacity(TOTAL, TOTAL);
                 },
                 now::get);
         Thread measuring = Thread.ofPlatform().daemon(true).start(space::measure);
@@ -109,7 +109,7 @@ class FreeSpaceTest {
                     if (!failure.get().isEmpty()) {
                         throw new IOException(failure.get());
                     }
-                    return new FreeSpace.Room(usable.get(), TOTAL);
+                    return new FreeSpace.Capacity(usable.get(), TOTAL);
                 },
                 now::get);
     }

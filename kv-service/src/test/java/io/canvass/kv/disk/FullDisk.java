@@ -10,7 +10,7 @@ public final class FullDisk {
 
     public static FreeSpace measured() {
         FreeSpace space = new FreeSpace(
-                List.of(Path.of("")), 10, Duration.ofMinutes(1), _ -> new FreeSpace.Room(0, 100), System::nanoTime);
+                List.of(Path.of("")), 10, Duration.ofMinutes(1), _ -> new FreeSpace.Capacity(0, 100), System::nanoTime);
         space.measure();
         return space;
     }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 import io.canvass.kv.config.ConfigConfiguration;
 import io.canvass.kv.config.InvalidSettingException;
-import io.canvass.kv.replica.Begin;
+import io.canvass.kv.replica.Bootstrapper;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.transport.PeerSecurity;
 import org.junit.jupiter.api.Test;
@@ -37,7 +37,7 @@ class CopiedMarkerTest {
         node().run(context -> context.getBean(RaftListener.class).directoryCopied("Another process runs as kv-1"));
 
         node().run(context -> {
-            Begin begin = context.getBean(Begin.class);
+            Bootstrapper begin = context.getBean(Bootstrapper.class);
             assertThatThrownBy(begin::formation)
                     .isInstanceOf(InvalidSettingException.class)
                     .hasMessageContainingAll(data.toString(), "another process ran as kv-1 on a copy", "delete", "COPIED", "--disarm");

@@ -112,13 +112,13 @@ class DiscoveryTest {
                 new BootstrapSettings(
                         "kv-1", plan("kv-1", "kv-1").bootstrap(), Optional.empty(), BootstrapSettings.Reach.THIS_MACHINE, true,
                         LIMIT.toNanos()),
-                new NodeStanding(
+                new NodeInfo(
                         ReplicaKey.ofNode("kv-1"), Optional.of(CLUSTER), false,
-                        new NodeStanding.Unformed(plan("kv-1", "kv-1").bootstrap(), new UUID(4, 4)), Told.about("kv-1")),
+                        new NodeInfo.Unformed(plan("kv-1", "kv-1").bootstrap(), new UUID(4, 4)), FakeMembers.metadata("kv-1")),
                 calls);
         open.add(one);
         open.add(new ServicePort(
-                "127.0.0.1", port("kv-1"), PeerSecurity.plain(), List.of(new StrangerGreetings(one::greeted))));
+                "127.0.0.1", port("kv-1"), PeerSecurity.plain(), List.of(new EarlyHandshakes(one::greeted))));
         one.start();
         ReplicaKey old = new ReplicaKey("kv-1", new UUID(5, 5));
         ReplicaKey member = new ReplicaKey("kv-2", new UUID(6, 6));
@@ -153,9 +153,9 @@ class DiscoveryTest {
     @Test
     void aRunningNodeDescribesItselfAndAcceptsJoinRequests() throws Exception {
         serve("kv-2", running(5));
-        NodeStanding standing = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
-        assertThat(standing.replica()).isEqualTo(Statuses.replica(1));
-        assertThat(standing.state()).isEqualTo(new NodeStanding.Formed(Statuses.CONFIGURATION, 1, true, false, true));
+        NodeInfo info = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
+        assertThat(info.replica()).isEqualTo(Statuses.replica(1));
+        assertThat(info.state()).isEqualTo(new NodeInfo.Formed(Statuses.CONFIGURATION, 1, true, false, true));
         JoinReply reply = calls.join(address("kv-2"), JoinRequest.newBuilder()
                         .setClusterId(Uuids.bytes(Statuses.CLUSTER))
                         .setNodeId("kv-3")
@@ -172,8 +172,8 @@ class DiscoveryTest {
     @Test
     void anInitialVoterWithOnlyTheBootstrapEntryIsUnformed() throws Exception {
         serve("kv-2", running(1));
-        NodeStanding standing = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
-        assertThat(standing.state()).isEqualTo(new NodeStanding.Unformed(Statuses.CONFIGURATION, ReplicaKey.UNASSIGNED));
+        NodeInfo info = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
+        assertThat(info.state()).isEqualTo(new NodeInfo.Unformed(Statuses.CONFIGURATION, ReplicaKey.UNASSIGNED));
     }
 
     /** kv-1 follows kv-0, in a cluster of three. */
@@ -181,8 +181,8 @@ class DiscoveryTest {
         FakeRaft raft = new FakeRaft(Statuses.follower()
                 .log(new RaftStatus.Log(1, lastIndex, lastIndex, lastIndex, lastIndex, 0))
                 .get());
-        MembersNode node = Told.node(
-                raft, plan("kv-1", "kv-0", "kv-1", "kv-2"), new NodeGate(), new MembershipBoard(), folder.resolve("REMOVED"));
+        MembersNode node = FakeMembers.node(
+                raft, plan("kv-1", "kv-0", "kv-1", "kv-2"), new NodeGate(), new MembershipStatus(), folder.resolve("REMOVED"));
         open.add(node);
         MembersService service = new MembersService();
         service.attach(node);
@@ -199,9 +199,9 @@ class DiscoveryTest {
         Discovery discovery = new Discovery(
                 new BootstrapSettings(
                         nodeId, plan.bootstrap(), Optional.empty(), BootstrapSettings.Reach.THIS_MACHINE, false, 0),
-                new NodeStanding(
+                new NodeInfo(
                         ReplicaKey.ofNode(nodeId), Optional.of(CLUSTER), false,
-                        new NodeStanding.Unformed(plan.bootstrap(), new UUID(7, port(nodeId))), Told.about(nodeId)),
+                        new NodeInfo.Unformed(plan.bootstrap(), new UUID(7, port(nodeId))), FakeMembers.metadata(nodeId)),
                 own);
         MembersService service = new MembersService();
         service.attach(discovery);

@@ -14,9 +14,9 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.kv.members.Told.connected;
-import static io.canvass.kv.members.Told.described;
-import static io.canvass.kv.members.Told.gone;
+import static io.canvass.kv.members.FakeMembers.connected;
+import static io.canvass.kv.members.FakeMembers.described;
+import static io.canvass.kv.members.FakeMembers.gone;
 import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -26,9 +26,9 @@ class ForeignClustersTest {
     private static final ReplicaKey NEW_DISK = new ReplicaKey("kv-2", new UUID(8, 8));
     private static final long FORMED_AT = 1000;
 
-    private final Told told = new Told();
+    private final FakeMembers told = new FakeMembers();
     private final AtomicLong now = new AtomicLong(1);
-    private final List<NodeStanding> heard = new ArrayList<>();
+    private final List<NodeInfo> heard = new ArrayList<>();
     private final ForeignClusters foreign = new ForeignClusters(
             (address, self) -> {
                 heard.add(self);
@@ -42,8 +42,8 @@ class ForeignClustersTest {
 
     @Test
     void aMemberThatReportsAnotherClusterRaisesAnAlarm() {
-        told.says(standing(NEW_DISK, OTHER, Configuration.ofVoters(List.of(described(NEW_DISK))), true, 0));
-        NodeStanding self = standing(replica(1), Statuses.CLUSTER, lostKv2.configuration(), true, 0);
+        told.says(info(NEW_DISK, OTHER, Configuration.ofVoters(List.of(described(NEW_DISK))), true, 0));
+        NodeInfo self = info(replica(1), Statuses.CLUSTER, lostKv2.configuration(), true, 0);
         foreign.tick(lostKv2, self);
         assertThat(heard).as("only disconnected members are sent this node's description").containsExactly(self);
         assertThat(AlarmTexts.of(foreign.alarms())).singleElement().asString().startsWith("FOREIGN_CLUSTER: Node " + NEW_DISK).contains(OTHER.toString());
@@ -55,8 +55,8 @@ class ForeignClustersTest {
 
     @Test
     void aJoiningNodeWithANewDiskIsNotForeign() {
-        told.says(Told.joined(NEW_DISK));
-        foreign.tick(lostKv2, standing(replica(1), Statuses.CLUSTER, lostKv2.configuration(), true, 0));
+        told.says(FakeMembers.joined(NEW_DISK));
+        foreign.tick(lostKv2, info(replica(1), Statuses.CLUSTER, lostKv2.configuration(), true, 0));
         assertThat(foreign.alarms()).isEmpty();
     }
 
@@ -72,22 +72,22 @@ class ForeignClustersTest {
         assertThat(AlarmTexts.of(foreign.alarms())).singleElement().asString().startsWith("FOREIGN_CLUSTER: ");
         assertThat(foreign.heard(claim(true, FORMED_AT), lostKv2, Optional.of(FORMED_AT))).as("younger").isEmpty();
         assertThat(foreign.heard(claim(true, 0), lostKv2, Optional.empty())).as("restored, or joined").isEmpty();
-        NodeStanding member = standing(replica(0), Statuses.CLUSTER, lostKv2.configuration(), true, 0);
+        NodeInfo member = info(replica(0), Statuses.CLUSTER, lostKv2.configuration(), true, 0);
         assertThat(foreign.heard(member, lostKv2, Optional.of(FORMED_AT))).as("a member of this cluster").isEmpty();
     }
 
     /** The description of kv-0, which lists kv-1 with a different directory. */
-    private static NodeStanding claim(boolean leads, long formattedAtMillis) {
+    private static NodeInfo claim(boolean leads, long formattedAtMillis) {
         Member old = described(new ReplicaKey("kv-1", new UUID(7, 7)));
-        return standing(
+        return info(
                 replica(0), OTHER, Configuration.ofVoters(List.of(described(replica(0)), old, described(replica(2)))), leads,
                 formattedAtMillis);
     }
 
-    private static NodeStanding standing(
+    private static NodeInfo info(
             ReplicaKey replica, UUID cluster, Configuration configuration, boolean leads, long formattedAtMillis) {
-        return new NodeStanding(
-                replica, Optional.of(cluster), false, new NodeStanding.Formed(configuration, 5, true, leads, true),
-                Told.about(replica.nodeId()), formattedAtMillis, Optional.empty());
+        return new NodeInfo(
+                replica, Optional.of(cluster), false, new NodeInfo.Formed(configuration, 5, true, leads, true),
+                FakeMembers.metadata(replica.nodeId()), formattedAtMillis, Optional.empty());
     }
 }

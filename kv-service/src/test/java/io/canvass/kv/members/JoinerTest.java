@@ -19,8 +19,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-import static io.canvass.kv.members.Told.connected;
-import static io.canvass.kv.members.Told.described;
+import static io.canvass.kv.members.FakeMembers.connected;
+import static io.canvass.kv.members.FakeMembers.described;
 import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -183,8 +183,8 @@ class JoinerTest {
                     return replies.getLast();
                 },
                 "kv-1:9080",
-                Told.about("kv-1"),
-                Told.notes(folder.resolve("MEMBERSHIP")),
+                FakeMembers.metadata("kv-1"),
+                FakeMembers.notes(folder.resolve("MEMBERSHIP")),
                 autoJoin,
                 founder);
     }

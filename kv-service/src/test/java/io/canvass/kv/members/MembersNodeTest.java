@@ -27,13 +27,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** kv-1 is an initial voter. */
 class MembersNodeTest {
-    private static final Configuration WITHOUT = Configuration.ofVoters(List.of(Told.described(replica(0))));
+    private static final Configuration WITHOUT = Configuration.ofVoters(List.of(FakeMembers.described(replica(0))));
 
     @TempDir
     private Path folder;
 
     private final NodeGate gate = new NodeGate();
-    private final MembershipBoard board = new MembershipBoard();
+    private final MembershipStatus membership = new MembershipStatus();
     private final List<MembersNode> open = new ArrayList<>();
 
     @AfterEach
@@ -43,7 +43,7 @@ class MembersNodeTest {
 
     @Test
     void aNodeIsFormingUntilItStarts() {
-        MembershipBoard early = new MembershipBoard();
+        MembershipStatus early = new MembershipStatus();
         assertThat(early.state()).isEqualTo(new MemberState.Forming(Map.of()));
         early.forming(() -> Map.of("kv-2", "Connection refused"));
         assertThat(early.state()).isEqualTo(new MemberState.Forming(Map.of("kv-2", "Connection refused")));
@@ -52,24 +52,24 @@ class MembersNodeTest {
     @Test
     void aMemberIsOne() {
         node(Statuses.follower().get(), folder).tick();
-        assertThat(board.state()).isEqualTo(new MemberState.Member());
-        assertThat(board.removed()).isEmpty();
+        assertThat(membership.state()).isEqualTo(new MemberState.Member());
+        assertThat(membership.removed()).isEmpty();
         assertThat(gate.isRemoved()).isFalse();
     }
 
     @Test
     void aNonMemberIsJoiningAndReportsTheLastResponse() {
         node(Statuses.follower().configuration(WITHOUT, 4, true).get(), folder).tick();
-        assertThat(board.state()).isInstanceOfSatisfying(
+        assertThat(membership.state()).isInstanceOfSatisfying(
                 MemberState.Joining.class, joining -> assertThat(joining.answer()).isEqualTo("it is receiving the log"));
-        assertThat(board.removed()).isEmpty();
+        assertThat(membership.removed()).isEmpty();
     }
 
     @Test
     void removalIsPermanentAndStoredOnDisk() {
         node(removed(Statuses.follower().configuration(WITHOUT, 42, true).get()), folder).tick();
-        assertThat(board.removed()).hasValueSatisfying(removal -> assertThat(removal.index()).isEqualTo(42));
-        assertThat(board.state()).isInstanceOf(MemberState.Removed.class);
+        assertThat(membership.removed()).hasValueSatisfying(removal -> assertThat(removal.index()).isEqualTo(42));
+        assertThat(membership.state()).isInstanceOf(MemberState.Removed.class);
         assertThat(gate.isRemoved()).isTrue();
         assertThat(folder.resolve("REMOVED")).content().contains("epoch=7", "index=42");
     }
@@ -89,15 +89,15 @@ class MembersNodeTest {
     @ExtendWith(OutputCaptureExtension.class)
     void aNodeOutsideItsClusterLogsTheReasonAtEachStart(CapturedOutput output) throws Exception {
         String why = "This node formed a second cluster";
-        Told.notes(folder.resolve("MEMBERSHIP")).outside(why);
+        FakeMembers.notes(folder.resolve("MEMBERSHIP")).outside(why);
         node(Statuses.follower().get(), folder);
-        assertThat(board.state()).isEqualTo(new MemberState.Outside(why));
+        assertThat(membership.state()).isEqualTo(new MemberState.Outside(why));
         assertThat(gate.isRemoved()).isTrue();
         assertThat(output).contains(why);
     }
 
     private MembersNode node(RaftStatus status, Path data) {
-        MembersNode node = Told.node(new FakeRaft(status), plan(), gate, board, data.resolve("REMOVED"));
+        MembersNode node = FakeMembers.node(new FakeRaft(status), plan(), gate, membership, data.resolve("REMOVED"));
         open.add(node);
         return node;
     }

@@ -46,6 +46,6 @@ class MembershipNotesTest {
     }
 
     private MembershipNotes notes() {
-        return Told.notes(folder.resolve("MEMBERSHIP"));
+        return FakeMembers.notes(folder.resolve("MEMBERSHIP"));
     }
 }

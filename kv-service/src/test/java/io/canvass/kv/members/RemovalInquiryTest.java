@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-import static io.canvass.kv.members.Told.connected;
-import static io.canvass.kv.members.Told.described;
+import static io.canvass.kv.members.FakeMembers.connected;
+import static io.canvass.kv.members.FakeMembers.described;
 import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
@@ -26,23 +26,23 @@ class RemovalInquiryTest {
     private static final Configuration WITHOUT = Configuration.ofVoters(List.of(ZERO, described(replica(2))));
     private static final Configuration WITH = Configuration.ofVoters(List.of(ZERO, described(replica(1))));
 
-    private final Told told = new Told();
+    private final FakeMembers told = new FakeMembers();
     private final AtomicLong now = new AtomicLong(1);
     private final FakeRaft raft = new FakeRaft(leaderless().get());
     private final RemovalInquiry inquiry = new RemovalInquiry(raft, told::ask, now::get, true);
 
     static Stream<Arguments> onlyALeadersNewerConfigurationCounts() {
         return Stream.of(
-                arguments("a leader, without this node, newer", Told.formed(replica(0), WITHOUT, 8, true, true), true),
-                arguments("not newer", Told.formed(replica(0), WITHOUT, 7, true, true), false),
-                arguments("no leader", Told.formed(replica(0), WITHOUT, 8, true, false), false),
-                arguments("with this node", Told.formed(replica(0), WITH, 8, true, true), false),
-                arguments("not formed", Told.joined(replica(0)), false));
+                arguments("a leader, without this node, newer", FakeMembers.formed(replica(0), WITHOUT, 8, true, true), true),
+                arguments("not newer", FakeMembers.formed(replica(0), WITHOUT, 7, true, true), false),
+                arguments("no leader", FakeMembers.formed(replica(0), WITHOUT, 8, true, false), false),
+                arguments("with this node", FakeMembers.formed(replica(0), WITH, 8, true, true), false),
+                arguments("not formed", FakeMembers.joined(replica(0)), false));
     }
 
     @ParameterizedTest(name = "{0}: {2}")
     @MethodSource
-    void onlyALeadersNewerConfigurationCounts(String what, NodeStanding answer, boolean removed) {
+    void onlyALeadersNewerConfigurationCounts(String what, NodeInfo answer, boolean removed) {
         told.says(answer);
         inquiry.tick();
         now.addAndGet(RemovalInquiry.AFTER.toNanos());
@@ -54,7 +54,7 @@ class RemovalInquiryTest {
     @ParameterizedTest(name = "named by its log: {0}")
     @ValueSource(booleans = {true, false})
     void aJoiningNodeCountsAsRemovedOnlyIfItsOwnLogListedIt(boolean named) {
-        told.says(Told.formed(replica(0), WITHOUT, 8, true, true));
+        told.says(FakeMembers.formed(replica(0), WITHOUT, 8, true, true));
         raft.status(leaderless().configurations(named ? WITH : WITHOUT, WITHOUT));
         RemovalInquiry ofOneThatJoined = new RemovalInquiry(raft, told::ask, now::get, false);
         ofOneThatJoined.tick();
@@ -65,7 +65,7 @@ class RemovalInquiryTest {
 
     @Test
     void aNodeWithALeaderSendsNoInquiry() {
-        told.says(Told.formed(replica(0), WITHOUT, 8, true, true));
+        told.says(FakeMembers.formed(replica(0), WITHOUT, 8, true, true));
         inquiry.tick();
         raft.status(leaderless().leader(replica(0), 10));
         now.addAndGet(RemovalInquiry.AFTER.toNanos());

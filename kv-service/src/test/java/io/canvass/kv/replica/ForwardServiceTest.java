@@ -42,7 +42,7 @@ class ForwardServiceTest {
 
     ForwardServiceTest() {
         ForwardService service = new ForwardService(
-                WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.UNHEARD);
+                WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE);
         service.attach(raft);
         peers.serve("kv-0", service);
         requests = ForwardGrpc.newStub(peers.channelTo("kv-0")).write(answers);
@@ -74,7 +74,7 @@ class ForwardServiceTest {
     @Test
     void aWriteIsRetryableWhileResultMemoryIsFull() {
         ForwardService limited = new ForwardService(
-                WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.UNHEARD);
+                WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE);
         ResultMemory memory = new ResultMemory(1 << 20);
         limited.limitResults(command -> 1 << 20, memory);
         limited.attach(raft);
@@ -113,7 +113,7 @@ class ForwardServiceTest {
     private void assertHoldsUpNoOther(Command reading) {
         CountDownLatch diskAnswers = new CountDownLatch(1);
         ForwardService slow = new ForwardService(
-                WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.UNHEARD);
+                WINDOW, new VersionGate(command -> requiredVersion), Disks.withRoom(), KeepAlives.NONE);
         slow.limitResults(command -> command.equals(reading) ? sizeWhenRead(diskAnswers) : 0, new ResultMemory(1 << 20));
         slow.attach(raft);
         peers.serve("kv-1", slow);

@@ -283,7 +283,7 @@ class ForwardingTest {
     void aStreamOpenedWhileTheLeaderStartsWorksOnceItHasStarted() throws InterruptedException {
         peers.kill("kv-0");
         ForwardService starting = new ForwardService(
-                MAX_IN_FLIGHT, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.UNHEARD);
+                MAX_IN_FLIGHT, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE);
         peers.serve("kv-0", starting);
         peers.dialAgain("kv-0");
         CompletableFuture<Result> write = write("a");
@@ -314,7 +314,7 @@ class ForwardingTest {
 
     private ReplicatedStore store(ForwardClient client, SpaceGuard space) {
         return new ReplicatedStore(
-                new WriteAttempt.Context("kv-1", kv1, client, gate, delays, new VersionGate(_ -> requiredVersion.get()), KeepAlives.UNHEARD),
+                new WriteAttempt.Context("kv-1", kv1, client, gate, delays, new VersionGate(_ -> requiredVersion.get()), KeepAlives.NONE),
                 Map.of(),
                 100,
                 new WriteOutcomes(),
@@ -334,7 +334,7 @@ class ForwardingTest {
 
     private static ForwardService serviceOf(FakeRaft raft, SpaceGuard space) {
         ForwardService service =
-                new ForwardService(MAX_IN_FLIGHT, VersionGate.ofThisRelease(), space, KeepAlives.UNHEARD);
+                new ForwardService(MAX_IN_FLIGHT, VersionGate.ofThisRelease(), space, KeepAlives.NONE);
         service.attach(raft);
         return service;
     }

@@ -73,7 +73,7 @@ class ReplicatedStoreTest {
     void aLeaderWithALowDiskRejectsWritesThatNeedSpace() {
         ReplicatedStore full = new ReplicatedStore(
                 new WriteAttempt.Context(
-                        "kv-1", raft, forwards(), gate, delays, versions, KeepAlives.UNHEARD),
+                        "kv-1", raft, forwards(), gate, delays, versions, KeepAlives.NONE),
                 Map.of(), 10, outcomes, Disks.full(), revisions);
         CompletableFuture<Result> put = full.write(COMMAND, TIMEOUT);
         assertThat(put).isCompletedExceptionally();
@@ -384,7 +384,7 @@ class ReplicatedStoreTest {
 
     private ReplicatedStore store(NodeGate nodeGate, int maxInFlight) {
         WriteAttempt.Context context =
-                new WriteAttempt.Context("kv-1", raft, forwards(), nodeGate, delays, versions, KeepAlives.UNHEARD);
+                new WriteAttempt.Context("kv-1", raft, forwards(), nodeGate, delays, versions, KeepAlives.NONE);
         return new ReplicatedStore(context, Map.of("kv-0", "http://kv-0:8080"), maxInFlight, outcomes, Disks.withRoom(), revisions);
     }
 

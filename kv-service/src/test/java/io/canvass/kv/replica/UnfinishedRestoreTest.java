@@ -28,7 +28,7 @@ class UnfinishedRestoreTest {
                 .withBean(PeerSecurity.class, PeerSecurity::plain)
                 .withBean(ResultMemory.class, ResultMemory::new)
                 .withBean(SslBundles.class, DefaultSslBundleRegistry::new)
-                .withBean(Begin.class, () -> () -> {
+                .withBean(Bootstrapper.class, () -> () -> {
                     throw new AssertionError("It is refused before it is found out how to begin");
                 })
                 .withPropertyValues("kv.data-dir=" + dataDir, "server.address=127.0.0.1")

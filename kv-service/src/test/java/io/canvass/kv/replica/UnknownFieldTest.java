@@ -42,7 +42,7 @@ class UnknownFieldTest {
             peers, Statuses.CLUSTER, new ForwardClient.Bounds(8, 1 << 20), new ManualDelays());
 
     UnknownFieldTest() {
-        ForwardService service = new ForwardService(8, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.UNHEARD);
+        ForwardService service = new ForwardService(8, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE);
         service.attach(leader);
         peers.serve("kv-0", service);
     }
@@ -90,7 +90,7 @@ class UnknownFieldTest {
 
     private CompletableFuture<Result> write(FakeRaft raft, Command command) {
         WriteAttempt.Context context = new WriteAttempt.Context(
-                "kv-1", raft, forwards, Gates.open(), new ManualDelays(), VersionGate.ofThisRelease(), KeepAlives.UNHEARD);
+                "kv-1", raft, forwards, Gates.open(), new ManualDelays(), VersionGate.ofThisRelease(), KeepAlives.NONE);
         return new WriteAttempt(context, command, TIMEOUT.toNanos()).start();
     }
 

@@ -87,8 +87,8 @@ class KvStoreDamageTest {
         filled();
         List<String> told = new ArrayList<>();
         try (KvStore store = KvStore.open(folder)) {
-            store.condemn("It differs.");
-            store.condemn("It differs again.");
+            store.markDamaged("It differs.");
+            store.markDamaged("It differs again.");
             store.onDamage(told::add);
             assertThat(told).containsExactly("It differs.");
             assertNothingIsServed(store);

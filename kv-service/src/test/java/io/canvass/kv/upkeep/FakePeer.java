@@ -43,7 +43,7 @@ final class FakePeer implements AutoCloseable {
         this.base = new LogBase(
                 new LogPosition(epoch, index), Configuration.ofVoters(List.of(NodeOnDisk.member(NODE, "127.0.0.1:1"))));
         CheckService service = new CheckService(Duration.ofSeconds(1), System::nanoTime);
-        service.attach(cluster, new OwnState(store, Disks.withRoom()), Runnable::run, this::copyTo, folder.resolve("copies"));
+        service.attach(cluster, new LocalState(store, Disks.withRoom()), Runnable::run, this::copyTo, folder.resolve("copies"));
         server.serve(NODE, lies ? thatIgnoresWhatIsNeeded(service) : service);
     }
 

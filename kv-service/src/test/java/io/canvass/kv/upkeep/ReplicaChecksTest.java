@@ -69,7 +69,7 @@ class ReplicaChecksTest {
         private volatile boolean silent;
 
         Asked says(long index, long hash) {
-            answer = answer.toBuilder().clearSamples().addSamples(OwnState.message(index, hash)).build();
+            answer = answer.toBuilder().clearSamples().addSamples(LocalState.message(index, hash)).build();
             return this;
         }
 
@@ -106,18 +106,18 @@ class ReplicaChecksTest {
         ReplicaChecks checks = checks(INTERVAL);
         long hash = own().stateHash();
         Asked agrees = serve("kv-0").says(APPLIED, hash);
-        Asked odd = serve("kv-2").says(APPLIED, hash + 1);
+        Asked diverged = serve("kv-2").says(APPLIED, hash + 1);
         checks.round();
-        TellRequest told = odd.awaitTold();
+        TellRequest told = diverged.awaitTold();
         assertThat(told.getClusterId()).isEqualTo(Uuids.bytes(Statuses.CLUSTER));
         assertThat(told.getFrom()).isEqualTo("kv-1");
-        assertThat(told.getYours()).isEqualTo(OwnState.message(APPLIED, hash + 1));
-        assertThat(told.getMajority()).isEqualTo(OwnState.message(APPLIED, hash));
+        assertThat(told.getYours()).isEqualTo(LocalState.message(APPLIED, hash + 1));
+        assertThat(told.getMajority()).isEqualTo(LocalState.message(APPLIED, hash));
         assertThat(told.getFinding()).contains(
                 "the state of kv-2 has the hash " + String.format("%016x", hash + 1), "kv-0, kv-1) has "
                         + String.format("%016x", hash));
         checks.round();
-        odd.awaitTold();
+        diverged.awaitTold();
         assertThat(agrees.told).isEmpty();
         assertThat(own().damage()).isEmpty();
         assertThat(service.alarms()).isEmpty();
@@ -153,7 +153,7 @@ class ReplicaChecksTest {
 
         raft.status(leader(true, true));
         checks.round();
-        assertThat(differs.awaitTold().getMajority()).isEqualTo(OwnState.message(APPLIED, hash));
+        assertThat(differs.awaitTold().getMajority()).isEqualTo(LocalState.message(APPLIED, hash));
         clock.addAndGet(INTERVAL.multipliedBy(3).toNanos() + 1);
         assertThat(service.alarms()).as("the finding has expired").isEmpty();
     }
@@ -247,17 +247,17 @@ class ReplicaChecksTest {
     void onlyTheDivergedStoreIsMarkedAsDamaged() {
         ReplicaChecks checks = checks(INTERVAL);
         KvStore agrees = realNode("kv-0", "value");
-        KvStore odd = realNode("kv-2", "other");
+        KvStore diverged = realNode("kv-2", "other");
         checks.round();
-        await("the finding").atMost(Duration.ofSeconds(20)).until(() -> odd.damage().isPresent());
-        assertThat(odd.damage()).hasValueSatisfying(why -> assertThat(why).contains("the state of kv-2"));
+        await("the finding").atMost(Duration.ofSeconds(20)).until(() -> diverged.damage().isPresent());
+        assertThat(diverged.damage()).hasValueSatisfying(why -> assertThat(why).contains("the state of kv-2"));
         assertThat(agrees.damage()).isEmpty();
         assertThat(own().damage()).isEmpty();
     }
 
     private ReplicaChecks checks(Duration interval) {
         return new ReplicaChecks(
-                raft, peers, new OwnState(own(), space), service, space, interval, new ScheduledThreadPoolExecutor(0));
+                raft, peers, new LocalState(own(), space), service, space, interval, new ScheduledThreadPoolExecutor(0));
     }
 
     private KvStore own() {
@@ -289,7 +289,7 @@ class ReplicaChecksTest {
         CheckService answers = new CheckService(INTERVAL, clock::get);
         answers.attach(
                 Statuses.CLUSTER,
-                new OwnState(store, Disks.withRoom()),
+                new LocalState(store, Disks.withRoom()),
                 Runnable::run,
                 _ -> {
                     throw new AssertionError("no copy is asked for");

@@ -272,7 +272,7 @@ class StateHealingTest {
     private NodeOnDisk setAside(long beginsAfter, Configuration members) {
         NodeOnDisk node = new NodeOnDisk(folder.resolve("data")).make(beginsAfter, members);
         try (KvStore store = KvStore.open(node.state())) {
-            store.condemn("It is wrong.");
+            store.markDamaged("It is wrong.");
         }
         assertThat(Kvctl.run("heal", "--data-dir", node.data().toString())).isZero();
         assertThat(node.names()).contains("HEAL").doesNotContain("state");

@@ -16,14 +16,14 @@ import org.rocksdb.RocksDBException;
  * {@link ApplyLimits}. An expired result is ignored even while its row exists, so behaviour does not depend on when it
  * is evicted.
  */
-final class Receipts {
+final class StoredResults {
     private static final int FIXED_BYTES = 2 * Long.BYTES + 1;
 
-    private final Draft draft;
+    private final ApplyBatch draft;
 
     private record Receipt(long sequence, long timeMillis, ByteString digest, ByteString result, int rowBytes) {}
 
-    Receipts(Draft draft) {
+    StoredResults(ApplyBatch draft) {
         this.draft = draft;
     }
 
@@ -127,7 +127,7 @@ final class Receipts {
     }
 
     private Optional<Receipt> find(byte[] key) {
-        return draft.row(SystemLayout.receipt(key)).map(Receipts::decode);
+        return draft.row(SystemLayout.receipt(key)).map(StoredResults::decode);
     }
 
     private static byte[] encode(long sequence, long timeMillis, ByteString digest, ByteString result) {

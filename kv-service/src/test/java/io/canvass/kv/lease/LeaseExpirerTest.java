@@ -38,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Uses a real store. The test controls the clock and when proposals are applied. */
-class LeaseKeeperTest {
+class LeaseExpirerTest {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TTL = Duration.ofSeconds(10);
@@ -50,14 +50,14 @@ class LeaseKeeperTest {
 
     private final FakeRaft raft = new FakeRaft(leader(7, 3).get());
     private final List<String> ended = new ArrayList<>();
-    private final Queue<CompletableFuture<Applied<Result>>> underWay = new ArrayDeque<>();
+    private final Queue<CompletableFuture<Applied<Result>>> inFlight = new ArrayDeque<>();
     private final LeaseTimes times = new LeaseTimes(this::now);
     private long nowNanos = Long.MAX_VALUE - TIMEOUT.toNanos();
     private long index;
     private long epoch = 6;
     private long wallMillis = 1_000;
     private KvStore store;
-    private LeaseKeeper keeper;
+    private LeaseExpirer expirer;
 
     private long now() {
         return nowNanos;
@@ -78,19 +78,19 @@ class LeaseKeeperTest {
     void open() {
         store = KvStore.open(directory.resolve("state"));
         times.attach(store);
-        keeper = new LeaseKeeper(
+        expirer = new LeaseExpirer(
                 raft,
                 VersionGate.ofThisRelease(),
                 times,
                 () -> store.state().appliedEpoch(),
-                new LeaseKeeper.Rhythm(TICK, TIMEOUT),
+                new LeaseExpirer.Timing(TICK, TIMEOUT),
                 (leases, late) -> ended.add(leases + " late by " + TimeUnit.NANOSECONDS.toMillis(late) + " ms"),
                 Runnable::run);
     }
 
     @AfterEach
     void close() {
-        keeper.close();
+        expirer.close();
         store.close();
     }
 
@@ -104,7 +104,7 @@ class LeaseKeeperTest {
         epoch = newEpoch;
         raft.status(leader(newEpoch, 3));
         store.apply(List.of(new Entry(++index, epoch, EntryKind.LEADER_CHANGE, wallMillis, Bytes.EMPTY)));
-        keeper.tick();
+        expirer.tick();
     }
 
     private long grant() {
@@ -124,14 +124,14 @@ class LeaseKeeperTest {
         long end = nowNanos + time.toNanos();
         while (end - nowNanos > 0) {
             nowNanos += Math.min(TICK.toNanos(), end - nowNanos);
-            keeper.tick();
+            expirer.tick();
         }
     }
 
     /** The next proposals stay pending until {@link #commit}. */
     private void expectProposals(int count) {
         for (int i = 0; i < count; i++) {
-            underWay.add(raft.answersLater());
+            inFlight.add(raft.answersLater());
         }
     }
 
@@ -145,7 +145,7 @@ class LeaseKeeperTest {
 
     private Result commit(int number) {
         Result result = apply(Command.newBuilder().setLeaseExpire(proposed(number)).build());
-        underWay.remove().complete(new Applied<>(index, epoch, result));
+        inFlight.remove().complete(new Applied<>(index, epoch, result));
         return result;
     }
 
@@ -209,14 +209,14 @@ class LeaseKeeperTest {
     @Test
     void aMassExpiryIsProposedInConsecutiveBatches() {
         lead(7);
-        int leases = 2 * LeaseKeeper.MAX_DUE + 1;
+        int leases = 2 * LeaseExpirer.MAX_DUE + 1;
         for (int i = 0; i < leases; i++) {
             grant();
         }
         expectProposals(3);
         pass(TTL.plus(TICK));
         assertThat(raft.proposed()).as("one at a time").hasSize(1);
-        assertThat(proposed(0).getDueCount()).isEqualTo(LeaseKeeper.MAX_DUE);
+        assertThat(proposed(0).getDueCount()).isEqualTo(LeaseExpirer.MAX_DUE);
         commit(0);
         assertThat(raft.proposed()).as("the next batch does not wait for a tick").hasSize(2);
         pass(TICK);
@@ -350,7 +350,7 @@ class LeaseKeeperTest {
         lead(7);
         long lease = grant();
         nowNanos += TTL.multipliedBy(6).toNanos();
-        keeper.tick();
+        expirer.tick();
         assertThat(raft.proposed()).as("keep-alives wait in its sockets").isEmpty();
         pass(TIMEOUT.minus(TICK));
         CompletableFuture<?> _ = times.during(keepAlive(lease), CompletableFuture<String>::new);
@@ -366,7 +366,7 @@ class LeaseKeeperTest {
     @Test
     void aPauseDuringAnExpiryAlsoSuspendsTheNextBatch() {
         lead(7);
-        for (int i = 0; i <= LeaseKeeper.MAX_DUE; i++) {
+        for (int i = 0; i <= LeaseExpirer.MAX_DUE; i++) {
             grant();
         }
         expectProposals(1);
@@ -383,9 +383,9 @@ class LeaseKeeperTest {
         grant();
         expectProposals(1);
         nowNanos += TTL.multipliedBy(2).toNanos();
-        keeper.tick();
+        expirer.tick();
         nowNanos += TTL.multipliedBy(2).toNanos();
-        keeper.tick();
+        expirer.tick();
         assertThat(raft.proposed()).hasSize(1);
     }
 

@@ -4,8 +4,8 @@ import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.MemberChange.Refusal;
 
 /** Describes membership changes for log messages. */
-final class Words {
-    private Words() {}
+final class MemberMessages {
+    private MemberMessages() {}
 
     static String wanted(MemberChange change) {
         return switch (change) {

@@ -4,7 +4,7 @@ import io.canvass.raft.storage.Formation;
 
 /** Decides whether a node forms a cluster, joins one or reopens its data directory. */
 @FunctionalInterface
-public interface Begin {
+public interface Bootstrapper {
     /**
      * Returns the identity with which to open the Raft directory. The data directory already exists. This may wait for
      * other nodes indefinitely, but stops when interrupted.

@@ -11,7 +11,7 @@ import java.util.concurrent.ExecutionException;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.InvalidSettingException;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.replica.Begin;
+import io.canvass.kv.replica.Bootstrapper;
 import io.canvass.raft.bootstrap.Bootstrap;
 import io.canvass.raft.bootstrap.BootstrapDecision;
 import io.canvass.raft.bootstrap.BootstrapSettings;
@@ -27,27 +27,27 @@ import org.slf4j.LoggerFactory;
  * Decides how this node starts. It reuses a formatted directory. For an empty one, it runs discovery and follows the
  * decision of {@link Bootstrap}.
  */
-final class NodeStart implements Begin {
-    private static final Logger LOG = LoggerFactory.getLogger(NodeStart.class);
+final class NodeBootstrapper implements Bootstrapper {
+    private static final Logger LOG = LoggerFactory.getLogger(NodeBootstrapper.class);
 
     private final ClusterPlan plan;
     private final KvProperties properties;
-    private final MembershipBoard board;
+    private final MembershipStatus membership;
     private final MembershipNotes notes;
     private final CopiedMarker copied;
     private final PeerSecurity security;
 
-    NodeStart(
+    NodeBootstrapper(
             ClusterPlan plan,
             KvProperties properties,
-            MembershipBoard board,
+            MembershipStatus membership,
             MembershipNotes notes,
             CopiedMarker copied,
             PeerSecurity security) {
         this.security = security;
         this.plan = plan;
         this.properties = properties;
-        this.board = board;
+        this.membership = membership;
         this.notes = notes;
         this.copied = copied;
     }
@@ -71,7 +71,7 @@ final class NodeStart implements Begin {
                 LOG.info("{} joins cluster {}, whose members are {}", plan.nodeId(), join.clusterId(), Bootstrap.list(join.known()));
                 yield Formation.joining(plan.nodeId(), join.clusterId(), join.known(), Optional.of(directoryId));
             }
-            case BootstrapDecision.Refuse refuse -> throw BootstrapWords.refused(refuse.reason(), settings, dataDirectory());
+            case BootstrapDecision.Refuse refuse -> throw BootstrapMessages.refused(refuse.reason(), settings, dataDirectory());
             case BootstrapDecision.Wait _ -> throw new IllegalStateException("Discovery ended without a decision");
         };
     }
@@ -97,7 +97,7 @@ final class NodeStart implements Begin {
     private BootstrapDecision discover(BootstrapSettings settings, UUID directoryId) {
         MembersService service = new MembersService();
         CompletableFuture<Discovery> opened = new CompletableFuture<>();
-        StrangerGreetings greetings = new StrangerGreetings(greeting -> {
+        EarlyHandshakes greetings = new EarlyHandshakes(greeting -> {
             CompletableFuture<?> _ = opened.thenAccept(one -> one.greeted(greeting));
         });
         try (MemberCalls calls = new MemberCalls(security);
@@ -105,7 +105,7 @@ final class NodeStart implements Begin {
                 Discovery discovery = new Discovery(settings, self(directoryId), calls)) {
             service.attach(discovery);
             opened.complete(discovery);
-            board.forming(discovery::waitsFor);
+            membership.forming(discovery::waitsFor);
             discovery.start();
             // No timeout is needed: Spring interrupts this thread when the process is asked to stop.
             return discovery.decision().get();
@@ -119,7 +119,7 @@ final class NodeStart implements Begin {
         }
     }
 
-    private ServicePort listen(MembersService service, StrangerGreetings greetings) {
+    private ServicePort listen(MembersService service, EarlyHandshakes greetings) {
         try {
             return new ServicePort(plan.bindHost(), plan.bindPort(), security, List.of(service, greetings));
         } catch (RuntimeException e) {
@@ -128,15 +128,15 @@ final class NodeStart implements Begin {
     }
 
     /** This node's description during discovery. */
-    private NodeStanding self(UUID directoryId) {
-        NodeStanding.State state = plan.isListed()
-                ? new NodeStanding.Unformed(plan.bootstrap(), directoryId)
-                : new NodeStanding.Joining();
-        return new NodeStanding(
+    private NodeInfo self(UUID directoryId) {
+        NodeInfo.State state = plan.isListed()
+                ? new NodeInfo.Unformed(plan.bootstrap(), directoryId)
+                : new NodeInfo.Joining();
+        return new NodeInfo(
                 ReplicaKey.ofNode(plan.nodeId()),
                 plan.isListed() ? Optional.of(plan.clusterId()) : Optional.empty(),
                 plan.clusterIdIsExplicit(),
                 state,
-                About.self(plan, properties));
+                MemberMetadata.self(plan, properties));
     }
 }

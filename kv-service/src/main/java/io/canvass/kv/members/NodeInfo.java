@@ -13,20 +13,20 @@ import io.canvass.raft.core.ReplicaKey;
  * @param replica its key; the directory ID is unassigned until the directory is formatted
  * @param clusterId the ID that its directory has or would get; empty for a joining node that has not found its cluster
  * @param clusterIdIsExplicit whether an operator configured that ID
- * @param about its details for the configuration
+ * @param metadata its details for the configuration
  * @param formattedAtMillis when its data directory was formatted, on its own clock; 0 if unknown
  * @param processId a random ID per start; earlier releases do not send it
  */
-record NodeStanding(
+record NodeInfo(
         ReplicaKey replica,
         Optional<UUID> clusterId,
         boolean clusterIdIsExplicit,
         State state,
-        About about,
+        MemberMetadata metadata,
         long formattedAtMillis,
         Optional<UUID> processId) {
-    NodeStanding(ReplicaKey replica, Optional<UUID> clusterId, boolean clusterIdIsExplicit, State state, About about) {
-        this(replica, clusterId, clusterIdIsExplicit, state, about, 0, Optional.empty());
+    NodeInfo(ReplicaKey replica, Optional<UUID> clusterId, boolean clusterIdIsExplicit, State state, MemberMetadata metadata) {
+        this(replica, clusterId, clusterIdIsExplicit, state, metadata, 0, Optional.empty());
     }
 
     sealed interface State {}

@@ -3,13 +3,13 @@ package io.canvass.kv.upkeep;
 import java.util.Map;
 import java.util.Set;
 
-import io.canvass.kv.upkeep.StateJudge.Verdict;
+import io.canvass.kv.upkeep.StateComparator.Verdict;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Only a majority of all voters decides which state is correct. */
-class StateJudgeTest {
+class StateComparatorTest {
     private static final Set<String> THREE = Set.of("a", "b", "c");
 
     @Test
@@ -28,7 +28,7 @@ class StateJudgeTest {
     @Test
     void aReplicaThatDiffersFromTheMajorityIsIdentified() {
         assertThat(judge(Map.of("a", Map.of(5L, 9L), "b", Map.of(5L, 9L), "c", Map.of(5L, 1L)), THREE))
-                .isEqualTo(new Verdict.Odd(5, 9, Set.of("a", "b"), Map.of("c", 1L)));
+                .isEqualTo(new Verdict.Diverged(5, 9, Set.of("a", "b"), Map.of("c", 1L)));
     }
 
     @Test
@@ -54,12 +54,12 @@ class StateJudgeTest {
     @Test
     void anObserverCanDivergeButHasNoVote() {
         assertThat(judge(Map.of("a", Map.of(5L, 9L), "b", Map.of(5L, 9L), "watcher", Map.of(5L, 1L)), THREE))
-                .isEqualTo(new Verdict.Odd(5, 9, Set.of("a", "b"), Map.of("watcher", 1L)));
+                .isEqualTo(new Verdict.Diverged(5, 9, Set.of("a", "b"), Map.of("watcher", 1L)));
         assertThat(judge(Map.of("a", Map.of(5L, 9L), "watcher", Map.of(5L, 9L), "b", Map.of(5L, 1L)), THREE))
                 .isInstanceOf(Verdict.Undecided.class);
     }
 
-    private static Verdict judge(Map<String, Map<Long, Long>> said, Set<String> voters) {
-        return StateJudge.judge(said, voters);
+    private static Verdict judge(Map<String, Map<Long, Long>> reported, Set<String> voters) {
+        return StateComparator.judge(reported, voters);
     }
 }

@@ -14,21 +14,21 @@ import io.canvass.raft.transport.TransportConfig;
  * @param minVersion the lowest peer protocol version that it supports
  * @param maxVersion the highest peer protocol version that it supports
  */
-record About(String url, short minVersion, short maxVersion) {
+record MemberMetadata(String url, short minVersion, short maxVersion) {
     private static final int MAX_URL = 2048;
 
     /** @throws IllegalArgumentException if the URL is too long or the version range is invalid */
-    static About of(String url, int minVersion, int maxVersion) {
+    static MemberMetadata of(String url, int minVersion, int maxVersion) {
         if (url.length() > MAX_URL) {
             throw new IllegalArgumentException("its URL has more than " + MAX_URL + " characters");
         }
         if (minVersion < 0 || maxVersion < minVersion || maxVersion > Short.MAX_VALUE) {
             throw new IllegalArgumentException("its protocol version range " + minVersion + " to " + maxVersion + " is invalid");
         }
-        return new About(url, (short) minVersion, (short) maxVersion);
+        return new MemberMetadata(url, (short) minVersion, (short) maxVersion);
     }
 
-    static About self(ClusterPlan plan, KvProperties properties) {
+    static MemberMetadata self(ClusterPlan plan, KvProperties properties) {
         return of(plan.url(), TransportConfig.OLDEST_PROTOCOL_VERSION, properties.raft().protocolVersion());
     }
 

@@ -16,62 +16,62 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.ReplicaKey;
 
-/** Converts {@link NodeStanding} to and from its wire form. Stateless. */
-final class Standings {
+/** Converts {@link NodeInfo} to and from its wire form. Stateless. */
+final class NodeInfoCodec {
     private static final int MAX_NODE_ID = 63;
 
-    private Standings() {}
+    private NodeInfoCodec() {}
 
-    static Standing encode(NodeStanding standing) {
+    static Standing encode(NodeInfo info) {
         Standing.Builder wire = Standing.newBuilder()
-                .setNodeId(standing.nodeId())
-                .setClusterIdIsExplicit(standing.clusterIdIsExplicit())
-                .setUrl(standing.about().url())
-                .setMinVersion(standing.about().minVersion())
-                .setMaxVersion(standing.about().maxVersion())
-                .setFormattedAtMillis(standing.formattedAtMillis());
-        standing.clusterId().ifPresent(id -> wire.setClusterId(Uuids.bytes(id)));
-        standing.processId().ifPresent(id -> wire.setProcessId(Uuids.bytes(id)));
-        if (!standing.replica().directoryId().equals(ReplicaKey.UNASSIGNED)) {
-            wire.setDirectoryId(Uuids.bytes(standing.replica().directoryId()));
+                .setNodeId(info.nodeId())
+                .setClusterIdIsExplicit(info.clusterIdIsExplicit())
+                .setUrl(info.metadata().url())
+                .setMinVersion(info.metadata().minVersion())
+                .setMaxVersion(info.metadata().maxVersion())
+                .setFormattedAtMillis(info.formattedAtMillis());
+        info.clusterId().ifPresent(id -> wire.setClusterId(Uuids.bytes(id)));
+        info.processId().ifPresent(id -> wire.setProcessId(Uuids.bytes(id)));
+        if (!info.replica().directoryId().equals(ReplicaKey.UNASSIGNED)) {
+            wire.setDirectoryId(Uuids.bytes(info.replica().directoryId()));
         }
-        switch (standing.state()) {
-            case NodeStanding.Unformed unformed -> wire.setUnformed(encode(unformed));
-            case NodeStanding.Formed formed ->
+        switch (info.state()) {
+            case NodeInfo.Unformed unformed -> wire.setUnformed(encode(unformed));
+            case NodeInfo.Formed formed ->
                 wire.setFormed(Formed.newBuilder()
                         .setConfiguration(encode(formed.configuration()))
                         .setConfigurationIndex(formed.index())
                         .setConfigurationCommitted(formed.committed())
                         .setLeads(formed.leads())
                         .setFounded(formed.founded()));
-            case NodeStanding.Joining _ -> wire.setJoining(Joining.getDefaultInstance());
+            case NodeInfo.Joining _ -> wire.setJoining(Joining.getDefaultInstance());
         }
         return wire.build();
     }
 
     /** @throws IllegalArgumentException if the description is malformed */
-    static NodeStanding decode(Standing wire) {
+    static NodeInfo decode(Standing wire) {
         UUID directory = wire.getDirectoryId().isEmpty()
                 ? ReplicaKey.UNASSIGNED
                 : uuid(wire.getDirectoryId(), "directory id");
         Optional<UUID> cluster = wire.getClusterId().isEmpty()
                 ? Optional.empty()
                 : Optional.of(uuid(wire.getClusterId(), "cluster id"));
-        NodeStanding.State state = switch (wire.getStateCase()) {
+        NodeInfo.State state = switch (wire.getStateCase()) {
             case UNFORMED -> unformed(wire.getUnformed());
             case FORMED -> formed(wire.getFormed());
-            case JOINING -> new NodeStanding.Joining();
+            case JOINING -> new NodeInfo.Joining();
             case STATE_NOT_SET -> throw new IllegalArgumentException("its state is missing or unknown to this version");
         };
-        if (cluster.isEmpty() && !(state instanceof NodeStanding.Joining)) {
+        if (cluster.isEmpty() && !(state instanceof NodeInfo.Joining)) {
             throw new IllegalArgumentException("it names no cluster");
         }
-        return new NodeStanding(
+        return new NodeInfo(
                 new ReplicaKey(nodeId(wire.getNodeId()), directory),
                 cluster,
                 wire.getClusterIdIsExplicit(),
                 state,
-                About.of(wire.getUrl(), wire.getMinVersion(), wire.getMaxVersion()),
+                MemberMetadata.of(wire.getUrl(), wire.getMinVersion(), wire.getMaxVersion()),
                 wire.getFormattedAtMillis(),
                 wire.getProcessId().isEmpty() ? Optional.empty() : Optional.of(uuid(wire.getProcessId(), "process id")));
     }
@@ -88,7 +88,7 @@ final class Standings {
         return nodeId;
     }
 
-    private static Unformed encode(NodeStanding.Unformed unformed) {
+    private static Unformed encode(NodeInfo.Unformed unformed) {
         Unformed.Builder wire = Unformed.newBuilder()
                 .addAllVoters(Bootstrap.list(unformed.voters()))
                 .setConfiguration(encode(unformed.voters()));
@@ -102,8 +102,8 @@ final class Standings {
         return ByteString.copyFrom(configuration.encode().array());
     }
 
-    private static NodeStanding.Unformed unformed(Unformed wire) {
-        return new NodeStanding.Unformed(
+    private static NodeInfo.Unformed unformed(Unformed wire) {
+        return new NodeInfo.Unformed(
                 wire.getConfiguration().isEmpty() ? listed(wire.getVotersList()) : decode(wire.getConfiguration()),
                 wire.getNextDirectoryId().isEmpty() ? ReplicaKey.UNASSIGNED : uuid(wire.getNextDirectoryId(), "next directory id"));
     }
@@ -125,8 +125,8 @@ final class Standings {
         return Configuration.decode(Bytes.wrap(configuration.toByteArray()));
     }
 
-    private static NodeStanding.Formed formed(Formed wire) {
-        return new NodeStanding.Formed(
+    private static NodeInfo.Formed formed(Formed wire) {
+        return new NodeInfo.Formed(
                 decode(wire.getConfiguration()),
                 wire.getConfigurationIndex(),
                 wire.getConfigurationCommitted(),

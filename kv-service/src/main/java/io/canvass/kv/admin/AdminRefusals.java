@@ -5,8 +5,8 @@ import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.runtime.RaftException;
 
 /** Maps the replica's refusals and failures to admin reply codes. */
-final class Refusals {
-    private Refusals() {}
+final class AdminRefusals {
+    private AdminRefusals() {}
 
     static Refusal of(MemberChange.Refusal refusal) {
         return switch (refusal) {
@@ -40,7 +40,7 @@ final class Refusals {
     }
 
     /** Whether the request had no effect and may succeed if retried shortly. */
-    static boolean isPassing(Refusal refusal) {
+    static boolean isTemporary(Refusal refusal) {
         return switch (refusal) {
             case NOT_LEADER, STOPPING, NOT_READY, SUPERSEDED -> true;
             case NONE, OVERLOADED, INVALID, CHANGE_PENDING, WOULD_LOSE_QUORUM, ALREADY_A_MEMBER, NOT_A_MEMBER, NOTHING_TO_DO,

@@ -14,13 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** This node's side of a state comparison: it reports its hashes and acts on the result. Thread-safe. */
-final class OwnState {
-    private static final Logger LOG = LoggerFactory.getLogger(OwnState.class);
+final class LocalState {
+    private static final Logger LOG = LoggerFactory.getLogger(LocalState.class);
 
     private final KvStore store;
     private final SpaceGuard space;
 
-    OwnState(KvStore store, SpaceGuard space) {
+    LocalState(KvStore store, SpaceGuard space) {
         this.store = store;
         this.space = space;
     }
@@ -55,7 +55,7 @@ final class OwnState {
      *
      * @return whether the state was marked
      */
-    boolean judged(TellRequest told) {
+    boolean applyFinding(TellRequest told) {
         long index = told.getYours().getIndex();
         Optional<Long> own = store.hashAt(index);
         boolean spokenOf = own.isPresent() && own.get() == told.getYours().getHash();
@@ -66,7 +66,7 @@ final class OwnState {
             LOG.warn("Ignoring a finding from {} that does not match this node's state: {}", told.getFrom(), told.getFinding());
             return false;
         }
-        store.condemn(told.getFinding());
+        store.markDamaged(told.getFinding());
         return true;
     }
 

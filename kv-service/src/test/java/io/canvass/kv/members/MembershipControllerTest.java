@@ -18,29 +18,29 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.kv.members.Told.connected;
-import static io.canvass.kv.members.Told.described;
-import static io.canvass.kv.members.Told.founder;
-import static io.canvass.kv.members.Told.gone;
-import static io.canvass.kv.members.Told.joined;
-import static io.canvass.kv.members.Told.unnamed;
+import static io.canvass.kv.members.FakeMembers.connected;
+import static io.canvass.kv.members.FakeMembers.described;
+import static io.canvass.kv.members.FakeMembers.founder;
+import static io.canvass.kv.members.FakeMembers.gone;
+import static io.canvass.kv.members.FakeMembers.joined;
+import static io.canvass.kv.members.FakeMembers.unnamed;
 import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** kv-1 is the leader, and its log ends at index 5120. */
-class MemberKeeperTest {
+class MembershipControllerTest {
     private static final long MAX_LAG = 1000;
     private static final ReplicaKey OBSERVER = replica(3);
 
-    private final Told told = new Told();
+    private final FakeMembers told = new FakeMembers();
     private final AtomicLong now = new AtomicLong(1);
     private final FakeRaft raft = new FakeRaft(Statuses.leader().get());
-    private final MemberKeeper keeper = new MemberKeeper(
+    private final MembershipController controller = new MembershipController(
             raft,
-            new Applicants(told::ask, true, Duration.ofMinutes(15), now::get),
-            new Acquaintances(told::ask, now::get),
-            Told.address("kv-1"),
-            Told.about("kv-1"),
+            new PendingJoins(told::ask, true, Duration.ofMinutes(15), now::get),
+            new PeerInfoCache(told::ask, now::get),
+            FakeMembers.address("kv-1"),
+            FakeMembers.metadata("kv-1"),
             MAX_LAG,
             now::get);
 
@@ -98,8 +98,8 @@ class MemberKeeperTest {
         Member two = unnamed(replica(2));
         members(List.of(zero, described(replica(1)), two), List.of());
         // kv-0 does not respond, and the wrong replica responds for kv-2.
-        told.isSilent("kv-0").says(new NodeStanding(
-                replica(5), Optional.of(Statuses.CLUSTER), false, new NodeStanding.Joining(), Told.about("kv-5")));
+        told.isSilent("kv-0").says(new NodeInfo(
+                replica(5), Optional.of(Statuses.CLUSTER), false, new NodeInfo.Joining(), FakeMembers.metadata("kv-5")));
         peers(connected(zero, replica(0), -1), gone(two, 60_000, ReplicaKey.ofNode("kv-2")));
         ticks(5);
         assertThat(raft.changes()).isEmpty();
@@ -132,7 +132,7 @@ class MemberKeeperTest {
         MemberChange first = new MemberChange.Update(described(replica(0)));
         assertThat(raft.changes()).containsExactly(first, new MemberChange.Update(described(replica(2))));
         var _ = raft.changesLater();
-        pass(MemberKeeper.AGAIN);
+        pass(MembershipController.AGAIN);
         ticks(2);
         assertThat(raft.changes()).hasSize(3).last().isEqualTo(first);
     }
@@ -179,7 +179,7 @@ class MemberKeeperTest {
         observer(Promotion.AUTO, 5120);
         ticks(9);
         raft.status(Statuses.follower());
-        keeper.tick();
+        controller.tick();
         observer(Promotion.AUTO, 5120);
         ticks(10);
         assertThat(raft.changes()).isEmpty();
@@ -192,8 +192,8 @@ class MemberKeeperTest {
         raft.status(Statuses.follower()
                 .configuration(new Configuration(List.of(zero, unnamed(replica(1))), List.of()), 1, true)
                 .peers(connected(zero, replica(0), -1)));
-        keeper.tick();
-        keeper.tick();
+        controller.tick();
+        controller.tick();
         assertThat(raft.changes()).isEmpty();
     }
 
@@ -201,7 +201,7 @@ class MemberKeeperTest {
 
     private void observer(Promotion promotion, long matchIndex) {
         told.says(joined(OBSERVER));
-        Member observer = Told.about("kv-3").of(OBSERVER, "kv-3:9080", promotion);
+        Member observer = FakeMembers.metadata("kv-3").of(OBSERVER, "kv-3:9080", promotion);
         members(List.of(described(replica(1))), List.of(observer));
         peers(connected(observer, OBSERVER, matchIndex));
     }
@@ -218,7 +218,7 @@ class MemberKeeperTest {
 
     private void ticks(int count) {
         for (int i = 0; i < count; i++) {
-            keeper.tick();
+            controller.tick();
             pass(Duration.ofSeconds(1));
         }
     }

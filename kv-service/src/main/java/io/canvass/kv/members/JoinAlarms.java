@@ -12,7 +12,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.ReplicaKey;
 
 /** Alarms about nodes that try to take an existing member's place. Thread-safe. */
-final class ApplicantAlarms {
+final class JoinAlarms {
     /** An alarm expires after this time. A node that keeps asking renews it every second. */
     static final Duration RENEWED_WITHIN = Duration.ofSeconds(10);
     /** A replacement alarm lasts longer, so that an operator sees it before discarding the old disk. */
@@ -24,7 +24,7 @@ final class ApplicantAlarms {
 
     private record Raised(Alarm alarm, long untilNanos) {}
 
-    ApplicantAlarms(LongSupplier nanoTime) {
+    JoinAlarms(LongSupplier nanoTime) {
         this.nanoTime = nanoTime;
     }
 

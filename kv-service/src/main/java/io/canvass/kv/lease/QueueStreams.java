@@ -42,7 +42,7 @@ import org.springframework.stereotype.Component;
  * newest state, so nothing is buffered for it.
  */
 @Component
-final class QueueWatches implements Endpoints {
+final class QueueStreams implements Endpoints {
     private static final String SUFFIX = "/watch";
     private static final String REQUIRE_LEADER = "require-leader";
     /** Maximum number of waiters listed in an event. */
@@ -57,7 +57,7 @@ final class QueueWatches implements Endpoints {
     private final Security security;
     private final Waits waits;
 
-    QueueWatches(
+    QueueStreams(
             KvQueries queries,
             WatchHub hub,
             ClusterCalls cluster,

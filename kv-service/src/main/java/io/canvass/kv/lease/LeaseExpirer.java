@@ -38,23 +38,23 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Everything except {@link #start} and {@link #close} runs on one executor, which must be single-threaded.
  */
-final class LeaseKeeper implements AutoCloseable {
+final class LeaseExpirer implements AutoCloseable {
     /** Maximum number of leases per expiry entry. */
     static final int MAX_DUE = 1000;
 
-    private static final Logger LOG = LoggerFactory.getLogger(LeaseKeeper.class);
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseExpirer.class);
 
     private final RaftAccess raft;
     private final VersionGate versions;
     private final LeaseTimes times;
     private final LongSupplier appliedEpoch;
-    private final Rhythm rhythm;
+    private final Timing timing;
     private final ExpiryListener listener;
     private final Executor executor;
     private @Nullable ScheduledExecutorService timer;
 
     private long epoch;
-    private boolean underWay;
+    private boolean inFlight;
     private long lastTickNanos;
     private boolean listening;
     private long listenUntilNanos;
@@ -63,22 +63,22 @@ final class LeaseKeeper implements AutoCloseable {
      * @param tick the interval between checks for expired leases
      * @param electionTimeout the replica's election timeout
      */
-    record Rhythm(Duration tick, Duration electionTimeout) {}
+    record Timing(Duration tick, Duration electionTimeout) {}
 
     /** @param appliedEpoch the epoch of the last entry that the store has applied */
-    LeaseKeeper(
+    LeaseExpirer(
             RaftAccess raft,
             VersionGate versions,
             LeaseTimes times,
             LongSupplier appliedEpoch,
-            Rhythm rhythm,
+            Timing timing,
             ExpiryListener listener,
             Executor executor) {
         this.raft = raft;
         this.versions = versions;
         this.times = times;
         this.appliedEpoch = appliedEpoch;
-        this.rhythm = rhythm;
+        this.timing = timing;
         this.listener = listener;
         this.executor = executor;
         lastTickNanos = times.nanoTime();
@@ -87,7 +87,7 @@ final class LeaseKeeper implements AutoCloseable {
     /** @param scheduler the executor passed to the constructor, which {@link #close} shuts down */
     void start(ScheduledExecutorService scheduler) {
         timer = scheduler;
-        long nanos = rhythm.tick().toNanos();
+        long nanos = timing.tick().toNanos();
         ScheduledFuture<?> _ = scheduler.scheduleWithFixedDelay(this::tick, nanos, nanos, TimeUnit.NANOSECONDS);
     }
 
@@ -95,9 +95,9 @@ final class LeaseKeeper implements AutoCloseable {
         try {
             long now = times.nanoTime();
             follow(now);
-            boolean stoodStill = now - lastTickNanos > rhythm.tick().plus(rhythm.electionTimeout()).toNanos();
+            boolean wasPaused = now - lastTickNanos > timing.tick().plus(timing.electionTimeout()).toNanos();
             lastTickNanos = now;
-            if (mayEnd(now, stoodStill)) {
+            if (mayEnd(now, wasPaused)) {
                 end(now);
             }
         } catch (RuntimeException e) {
@@ -112,7 +112,7 @@ final class LeaseKeeper implements AutoCloseable {
         if (leadership.here() && appliedEpoch.getAsLong() == leadership.epoch()) {
             if (epoch != leadership.epoch()) {
                 epoch = leadership.epoch();
-                times.clock().lead(epoch, now, rhythm.electionTimeout().toNanos());
+                times.clock().lead(epoch, now, timing.electionTimeout().toNanos());
             }
         } else if (epoch != 0) {
             epoch = 0;
@@ -121,10 +121,10 @@ final class LeaseKeeper implements AutoCloseable {
     }
 
     /** A further pause does not extend the suspension, so leases expire even if the process pauses on every tick. */
-    private boolean mayEnd(long now, boolean stoodStill) {
-        if (stoodStill && !listening) {
+    private boolean mayEnd(long now, boolean wasPaused) {
+        if (wasPaused && !listening) {
             listening = true;
-            listenUntilNanos = now + rhythm.electionTimeout().toNanos();
+            listenUntilNanos = now + timing.electionTimeout().toNanos();
         }
         if (listening && now - listenUntilNanos < 0) {
             return false;
@@ -135,7 +135,7 @@ final class LeaseKeeper implements AutoCloseable {
 
     private void end(long now) {
         LeaseClock clock = times.clock();
-        if (epoch == 0 || underWay || !isDue(now)) {
+        if (epoch == 0 || inFlight || !isDue(now)) {
             return;
         }
         Optional<VersionGate.Refusal> tooNew = VersionGate.refusal(versions.requiredVersion(command(LeaseExpire.getDefaultInstance())),
@@ -155,7 +155,7 @@ final class LeaseKeeper implements AutoCloseable {
     }
 
     private void propose(LeaseExpire due, long deadlineNanos) {
-        underWay = true;
+        inFlight = true;
         CompletableFuture<Applied<Result>> proposal;
         try {
             proposal = raft.propose(Bytes.wrap(command(due).toByteArray()));
@@ -173,7 +173,7 @@ final class LeaseKeeper implements AutoCloseable {
     }
 
     private void ended(long deadlineNanos, @Nullable Applied<Result> applied, @Nullable Throwable failure) {
-        underWay = false;
+        inFlight = false;
         if (applied == null) {
             // The expiry is retried after an election timeout, if this node is still the leader.
             LOG.debug("A lease expiry was not applied", failure);

@@ -12,11 +12,11 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
 /** Serves the peer protocol before this node has a replica. It reports each handshake and closes the stream. */
-final class StrangerGreetings extends PeerGrpc.PeerImplBase {
+final class EarlyHandshakes extends PeerGrpc.PeerImplBase {
     private final Consumer<Greeting> heard;
 
     /** @param heard called on transport threads; must not block */
-    StrangerGreetings(Consumer<Greeting> heard) {
+    EarlyHandshakes(Consumer<Greeting> heard) {
         this.heard = heard;
     }
 
@@ -59,7 +59,7 @@ final class StrangerGreetings extends PeerGrpc.PeerImplBase {
         try {
             ReplicaKey from = key(hello.getFrom());
             if (caller.objection(from.nodeId()).isEmpty()) {
-                heard.accept(new Greeting(Standings.uuid(hello.getClusterId(), "cluster id"), from, key(hello.getTo())));
+                heard.accept(new Greeting(NodeInfoCodec.uuid(hello.getClusterId(), "cluster id"), from, key(hello.getTo())));
             }
         } catch (IllegalArgumentException _) {
             // Ignore a malformed handshake.
@@ -68,7 +68,7 @@ final class StrangerGreetings extends PeerGrpc.PeerImplBase {
 
     private static ReplicaKey key(io.canvass.proto.raft.v1.ReplicaKey wire) {
         return new ReplicaKey(
-                Standings.nodeId(wire.getNodeId()),
-                wire.getDirectoryId().isEmpty() ? ReplicaKey.UNASSIGNED : Standings.uuid(wire.getDirectoryId(), "directory id"));
+                NodeInfoCodec.nodeId(wire.getNodeId()),
+                wire.getDirectoryId().isEmpty() ? ReplicaKey.UNASSIGNED : NodeInfoCodec.uuid(wire.getDirectoryId(), "directory id"));
     }
 }

@@ -7,16 +7,16 @@ import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.kv.admin.Situations.CURRENCY;
+import static io.canvass.kv.admin.Situations.HEALTH;
 import static io.canvass.kv.admin.Situations.lost;
 import static io.canvass.kv.admin.Situations.peer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** A node may stop only if a majority of the voters stays connected and up to date. */
-class CurrencyTest {
+class VoterHealthTest {
     @Test
     void oneOfThreeHealthyVotersMayStop() {
-        Currency.Judgement judgement = CURRENCY.ifStopped(Situations.leader(), "kv-2", Map.of());
+        VoterHealth.Judgement judgement = HEALTH.ifStopped(Situations.leader(), "kv-2", Map.of());
         assertThat(judgement.safe()).isTrue();
         assertThat(judgement.reason())
                 .isEqualTo("Stopping kv-2 leaves 2 of 3 voters current (kv-0, kv-1), and 2 are needed");
@@ -24,60 +24,60 @@ class CurrencyTest {
 
     @Test
     void theLeaderMayStopIfTheOthersAreAMajority() {
-        assertThat(CURRENCY.ifStopped(Situations.leader(), "kv-1", Map.of()).safe()).isTrue();
+        assertThat(HEALTH.ifStopped(Situations.leader(), "kv-1", Map.of()).safe()).isTrue();
     }
 
     @Test
     void aVoterThatIsFarBehindDoesNotCount() {
         RaftStatus status = Situations.leader(peer(0, 3920), peer(2, 5120), peer(4, 5120));
-        Currency.Judgement judgement = CURRENCY.ifStopped(status, "kv-2", Map.of());
+        VoterHealth.Judgement judgement = HEALTH.ifStopped(status, "kv-2", Map.of());
         assertThat(judgement.safe()).isFalse();
         assertThat(judgement.reason()).isEqualTo("kv-0 is 1200 entries behind, and 1000 may be; stopping kv-2 leaves 1 of 3"
                 + " voters current (kv-1), and 2 are needed");
-        assertThat(CURRENCY.ifStopped(status, "kv-0", Map.of()).safe()).isTrue();
-        assertThat(CURRENCY.ifStopped(Situations.leader(peer(0, 4120), peer(2, 5120)), "kv-2", Map.of()).safe())
+        assertThat(HEALTH.ifStopped(status, "kv-0", Map.of()).safe()).isTrue();
+        assertThat(HEALTH.ifStopped(Situations.leader(peer(0, 4120), peer(2, 5120)), "kv-2", Map.of()).safe())
                 .as("1000 behind")
                 .isTrue();
     }
 
     @Test
     void anUnreachableVoterDoesNotCount() {
-        Currency.Judgement judgement = CURRENCY.ifStopped(Situations.leader(lost(0), peer(2, 5120)), "kv-2", Map.of());
+        VoterHealth.Judgement judgement = HEALTH.ifStopped(Situations.leader(lost(0), peer(2, 5120)), "kv-2", Map.of());
         assertThat(judgement.safe()).isFalse();
         assertThat(judgement.reason()).startsWith("kv-0 is not connected (Connection refused); stopping kv-2 leaves 1 of 3");
-        assertThat(CURRENCY.ifStopped(Situations.leader(peer(0, 5120, 200, Statuses.replica(0)), peer(2, 5120)), "kv-2", Map.of()).reason())
+        assertThat(HEALTH.ifStopped(Situations.leader(peer(0, 5120, 200, Statuses.replica(0)), peer(2, 5120)), "kv-2", Map.of()).reason())
                 .startsWith("kv-0 was last heard 200 ms ago");
-        assertThat(CURRENCY.ifStopped(Situations.leader(peer(0, 5120, 199, Statuses.replica(0)), peer(2, 5120)), "kv-2", Map.of()).safe())
+        assertThat(HEALTH.ifStopped(Situations.leader(peer(0, 5120, 199, Statuses.replica(0)), peer(2, 5120)), "kv-2", Map.of()).safe())
                 .isTrue();
-        assertThat(CURRENCY.ifStopped(Situations.leader(peer(2, 5120)), "kv-2", Map.of()).reason())
+        assertThat(HEALTH.ifStopped(Situations.leader(peer(2, 5120)), "kv-2", Map.of()).reason())
                 .startsWith("kv-0 was not heard from yet");
     }
 
     @Test
     void anUnreachableVoterMayStopIfTheOthersAreAMajority() {
-        assertThat(CURRENCY.ifStopped(Situations.leader(lost(0), peer(2, 5120)), "kv-0", Map.of()).safe()).isTrue();
+        assertThat(HEALTH.ifStopped(Situations.leader(lost(0), peer(2, 5120)), "kv-0", Map.of()).safe()).isTrue();
     }
 
     @Test
     void theOnlyVoterMayNotStop() {
-        Currency.Judgement judgement = CURRENCY.ifStopped(Situations.alone(), "kv-1", Map.of());
+        VoterHealth.Judgement judgement = HEALTH.ifStopped(Situations.alone(), "kv-1", Map.of());
         assertThat(judgement.safe()).isFalse();
         assertThat(judgement.reason()).isEqualTo("Stopping kv-1 leaves 0 of 1 voters current, and 1 is needed");
     }
 
     @Test
     void anObserverMayStopIfAMajorityOfVotersIsHealthy() {
-        assertThat(CURRENCY.ifStopped(Situations.leader(), "kv-4", Map.of()).reason())
+        assertThat(HEALTH.ifStopped(Situations.leader(), "kv-4", Map.of()).reason())
                 .isEqualTo("Without kv-4, which does not vote, there are 3 of 3 voters current (kv-0, kv-1, kv-2), and 2 are"
                         + " needed");
-        assertThat(CURRENCY.ifStopped(Situations.leader(lost(0), lost(2)), "kv-4", Map.of()).safe()).isFalse();
+        assertThat(HEALTH.ifStopped(Situations.leader(lost(0), lost(2)), "kv-4", Map.of()).safe()).isFalse();
     }
 
     @Test
     void aQuorumRefusalNamesTheUnreachableVoters() {
-        assertThat(CURRENCY.missing(Situations.leader(peer(0, 5120), lost(2)), List.of("kv-1", "kv-2")))
+        assertThat(HEALTH.missing(Situations.leader(peer(0, 5120), lost(2)), List.of("kv-1", "kv-2")))
                 .isEqualTo("After it the voters would be kv-1, kv-2, of which 2 must answer; but kv-2 is not connected (Connection"
                         + " refused)");
-        assertThat(CURRENCY.missing(Situations.alone(), List.of())).startsWith("It is the last voter");
+        assertThat(HEALTH.missing(Situations.alone(), List.of())).startsWith("It is the last voter");
     }
 }

@@ -16,7 +16,7 @@ import io.canvass.raft.runtime.RaftStatus;
  * @param electionTimeout the replica's election timeout
  * @param maxLag the maximum lag of a current member, in entries
  */
-record Currency(Duration electionTimeout, long maxLag) {
+record VoterHealth(Duration electionTimeout, long maxLag) {
     /** Whether the cluster would stay available, and why. */
     record Judgement(boolean safe, String reason) {}
 
@@ -64,7 +64,7 @@ record Currency(Duration electionTimeout, long maxLag) {
             if (peer.matchIndex() < 0) {
                 return Optional.of("the leader does not know yet how far " + id + " is behind");
             }
-            long lag = Descriptions.lag(status, peer);
+            long lag = ClusterDescriptions.lag(status, peer);
             return lag > maxLag
                     ? Optional.of(id + " is " + lag + " entries behind, and the limit is " + maxLag)
                     : Optional.empty();
@@ -90,7 +90,7 @@ record Currency(Duration electionTimeout, long maxLag) {
      * Whether a majority of these voters is reachable. Unlike the core's check, this also excludes disconnected voters,
      * so that one that has just died is not counted.
      */
-    boolean isMajorityThere(RaftStatus status, List<String> voters) {
+    boolean isMajorityReachable(RaftStatus status, List<String> voters) {
         return voters.size() - silent(status, voters).size() >= voters.size() / 2 + 1;
     }
 

@@ -14,12 +14,12 @@ import io.canvass.raft.bootstrap.Greeting;
 import io.canvass.raft.bootstrap.NodeReport;
 
 /** Turns the decisions of {@link Bootstrap} into messages for operators. */
-final class BootstrapWords {
+final class BootstrapMessages {
     private static final String VOTERS = "kv.cluster.voters";
     private static final String CLUSTER_ID = "kv.cluster.id";
     private static final String DATA_DIR = "kv.data-dir";
 
-    private BootstrapWords() {}
+    private BootstrapMessages() {}
 
     /** @param dataDirectory this node's empty data directory */
     static InvalidSettingException refused(BootstrapRefusal refusal, BootstrapSettings settings, Path dataDirectory) {

@@ -19,25 +19,25 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.transport.PeerSecurity;
 
 /** Scripted node descriptions, by address. */
-final class Told {
-    private final Map<String, CompletableFuture<NodeStanding>> answers = new ConcurrentHashMap<>();
+final class FakeMembers {
+    private final Map<String, CompletableFuture<NodeInfo>> answers = new ConcurrentHashMap<>();
 
-    CompletableFuture<NodeStanding> ask(String address) {
+    CompletableFuture<NodeInfo> ask(String address) {
         return answers.getOrDefault(
                 address, CompletableFuture.failedFuture(new IllegalStateException("Connection refused: " + address)));
     }
 
-    Told says(NodeStanding standing) {
-        answers.put(address(standing.nodeId()), CompletableFuture.completedFuture(standing));
+    FakeMembers says(NodeInfo info) {
+        answers.put(address(info.nodeId()), CompletableFuture.completedFuture(info));
         return this;
     }
 
-    Told says(String address, NodeStanding standing) {
-        answers.put(address, CompletableFuture.completedFuture(standing));
+    FakeMembers says(String address, NodeInfo info) {
+        answers.put(address, CompletableFuture.completedFuture(info));
         return this;
     }
 
-    Told isSilent(String nodeId) {
+    FakeMembers isSilent(String nodeId) {
         answers.remove(address(nodeId));
         return this;
     }
@@ -46,30 +46,30 @@ final class Told {
         return nodeId + ":9080";
     }
 
-    static About about(String nodeId) {
-        return About.of("http://" + nodeId + ":8080", 0, 2);
+    static MemberMetadata metadata(String nodeId) {
+        return MemberMetadata.of("http://" + nodeId + ":8080", 0, 2);
     }
 
-    static NodeStanding founder(ReplicaKey replica) {
+    static NodeInfo founder(ReplicaKey replica) {
         return formed(replica, Statuses.CONFIGURATION, 1, true, false);
     }
 
-    static NodeStanding joined(ReplicaKey replica) {
-        return standing(replica, new NodeStanding.Joining());
+    static NodeInfo joined(ReplicaKey replica) {
+        return info(replica, new NodeInfo.Joining());
     }
 
-    static NodeStanding formed(
+    static NodeInfo formed(
             ReplicaKey replica, Configuration configuration, long index, boolean founded, boolean leads) {
-        return standing(replica, new NodeStanding.Formed(configuration, index, true, leads, founded));
+        return info(replica, new NodeInfo.Formed(configuration, index, true, leads, founded));
     }
 
-    private static NodeStanding standing(ReplicaKey replica, NodeStanding.State state) {
-        return new NodeStanding(replica, Optional.of(Statuses.CLUSTER), false, state, about(replica.nodeId()));
+    private static NodeInfo info(ReplicaKey replica, NodeInfo.State state) {
+        return new NodeInfo(replica, Optional.of(Statuses.CLUSTER), false, state, metadata(replica.nodeId()));
     }
 
     /** A member with all details recorded. */
     static Member described(ReplicaKey replica) {
-        return about(replica.nodeId()).of(replica, address(replica.nodeId()), Promotion.AUTO);
+        return metadata(replica.nodeId()).of(replica, address(replica.nodeId()), Promotion.AUTO);
     }
 
     /** A member with only a node ID and an address. */
@@ -93,24 +93,24 @@ final class Told {
     }
 
     /** A running node without reachable peers. The test runs its ticks. */
-    static MembersNode node(FakeRaft raft, ClusterPlan plan, NodeGate gate, MembershipBoard board, Path removedFile) {
-        Told nobody = new Told();
+    static MembersNode node(FakeRaft raft, ClusterPlan plan, NodeGate gate, MembershipStatus membership, Path removedFile) {
+        FakeMembers nobody = new FakeMembers();
         MembershipNotes notes = notes(removedFile.resolveSibling("MEMBERSHIP"));
-        About self = about("kv-1");
-        Applicants applicants = new Applicants(nobody::ask, true, Duration.ofMinutes(15), System::nanoTime);
-        Acquaintances acquaintances = new Acquaintances(nobody::ask, System::nanoTime);
+        MemberMetadata self = metadata("kv-1");
+        PendingJoins joins = new PendingJoins(nobody::ask, true, Duration.ofMinutes(15), System::nanoTime);
+        PeerInfoCache peerInfo = new PeerInfoCache(nobody::ask, System::nanoTime);
         return new MembersNode(
                 new MembersNode.Parts(
                         plan,
                         self,
                         raft,
                         gate,
-                        board,
+                        membership,
                         new RemovedMarker(removedFile),
                         notes,
                         new MemberCalls(PeerSecurity.plain()),
-                        new MemberKeeper(raft, applicants, acquaintances, address("kv-1"), self, 1000, System::nanoTime),
-                        applicants,
+                        new MembershipController(raft, joins, peerInfo, address("kv-1"), self, 1000, System::nanoTime),
+                        joins,
                         new Joiner(raft, (_, _) -> new CompletableFuture<>(), "kv-1:9080", self, notes, true, false),
                         new RemovalInquiry(raft, nobody::ask, System::nanoTime, true),
                         new ForeignClusters((address, _) -> nobody.ask(address), System::nanoTime)),

@@ -24,11 +24,11 @@ import io.canvass.raft.runtime.RaftStatus;
  * Converts an operator's request, which names a node, into a membership change for a specific replica. Each instance
  * works on one status snapshot.
  */
-final class Changes {
-    private static final short NOT_TOLD = 0;
+final class ChangePlanner {
+    private static final short UNKNOWN_VERSION = 0;
     private final RaftStatus status;
 
-    Changes(RaftStatus status) {
+    ChangePlanner(RaftStatus status) {
         this.status = status;
     }
 
@@ -74,7 +74,7 @@ final class Changes {
     }
 
     /** @param asked whether to replace the member even if it is connected */
-    MemberChange replace(ReplaceMember replace, Insists asked) {
+    MemberChange replace(ReplaceMember replace, Force asked) {
         Member lost = member(replace.getId());
         Optional<RaftStatus.Peer> peer = status.peers().stream()
                 .filter(other -> other.key().nodeId().equals(replace.getId()))
@@ -89,7 +89,7 @@ final class Changes {
         }
         boolean self = lost.key().matches(status.self());
         boolean connected = peer.map(RaftStatus.Peer::connected).orElse(false) && seen.equals(lost.key().directoryId());
-        if (self || (connected && asked == Insists.NO)) {
+        if (self || (connected && asked == Force.NO)) {
             throw new RefusedException(
                     Refusal.DIRECTORY_IN_USE,
                     replace.getId() + (self ? " leads" : " is connected") + " with its directory " + lost.key().directoryId());
@@ -108,7 +108,7 @@ final class Changes {
     }
 
     /** Whether the operator forced the change. */
-    enum Insists {
+    enum Force {
         NO,
         YES
     }
@@ -147,7 +147,7 @@ final class Changes {
 
     private static Member described(ReplicaKey key, String address, String url, Promotion promotion) {
         try {
-            return new Member(key, address, url, promotion, NOT_TOLD, NOT_TOLD);
+            return new Member(key, address, url, promotion, UNKNOWN_VERSION, UNKNOWN_VERSION);
         } catch (IllegalArgumentException e) {
             throw new RefusedException(Refusal.INVALID, String.valueOf(e.getMessage()));
         }
@@ -172,7 +172,7 @@ final class Changes {
     }
 
     /** Explains a refusal in a sentence without a full stop. */
-    String explain(MemberChange.Refusal refusal, MemberChange change, Currency currency) {
+    String explain(MemberChange.Refusal refusal, MemberChange change, VoterHealth health) {
         String id = nodeOf(change);
         return switch (refusal) {
             case CHANGE_PENDING -> "The previous change is not committed yet: index " + status.configurationIndex()
@@ -180,7 +180,7 @@ final class Changes {
             case NO_COMMIT_IN_EPOCH ->
                 status.self().nodeId() + " was just elected and has not committed an entry in epoch " + status.epoch() + " yet";
             case TRANSFERRING -> status.self().nodeId() + " is handing leadership over";
-            case WOULD_LOSE_QUORUM -> currency.missing(status, votersAfter(change));
+            case WOULD_LOSE_QUORUM -> health.missing(status, votersAfter(change));
             case ALREADY_A_MEMBER -> id + " is " + (isVoter(id) ? "a voter" : "an observer") + " of the cluster already";
             case NOT_A_MEMBER -> id + " is not a member of the cluster";
             case NOTHING_TO_DO -> switch (change) {
@@ -189,8 +189,8 @@ final class Changes {
                 case MemberChange.Replace _ -> id + " has this directory already";
                 case MemberChange.Update _, MemberChange.Add _, MemberChange.Remove _ -> id + " already has these settings";
             };
-            case TOO_FAR_BEHIND -> currency.faultOf(status, id)
-                    .orElse(id + " was not within " + currency.maxLag() + " entries of the log's end");
+            case TOO_FAR_BEHIND -> health.faultOf(status, id)
+                    .orElse(id + " was not within " + health.maxLag() + " entries of the log's end");
             case TOO_MANY_MEMBERS -> "The cluster has " + Configuration.MAX_MEMBERS + " members";
             case OLD_VERSION -> "A member uses an older version of the peer protocol, or has not been heard from, so it may not"
                     + " support this change";

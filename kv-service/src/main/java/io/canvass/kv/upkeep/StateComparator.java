@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** Compares the state hashes of replicas, to detect corruption and non-deterministic apply. Stateless. */
-final class StateJudge {
-    private StateJudge() {}
+final class StateComparator {
+    private StateComparator() {}
 
     /** The result of a comparison. */
     sealed interface Verdict {
@@ -24,9 +24,9 @@ final class StateJudge {
         /**
          * A majority of all voters agrees, and some replicas differ.
          *
-         * @param odd the hash of each differing node
+         * @param diverged the hash of each differing node
          */
-        record Odd(long index, long majority, Set<String> agreed, Map<String, Long> odd) implements Verdict {}
+        record Diverged(long index, long majority, Set<String> agreed, Map<String, Long> diverged) implements Verdict {}
 
         /**
          * The hashes differ and no majority of all voters agrees, so the correct one is unknown.
@@ -40,16 +40,16 @@ final class StateJudge {
      * Compares at the index that the most replicas reported, preferring the highest. One index is enough, because
      * hashes that have diverged stay different.
      *
-     * @param said each node's hashes by index
+     * @param reported each node's hashes by index
      * @param voters all voters, including those that did not respond
      */
-    static Verdict judge(Map<String, Map<Long, Long>> said, Set<String> voters) {
-        Optional<Long> index = index(said.values());
+    static Verdict judge(Map<String, Map<Long, Long>> reported, Set<String> voters) {
+        Optional<Long> index = index(reported.values());
         if (index.isEmpty()) {
             return new Verdict.Nothing();
         }
         Map<String, Long> hashes = new TreeMap<>();
-        said.forEach((node, samples) -> {
+        reported.forEach((node, samples) -> {
             Long hash = samples.get(index.get());
             if (hash != null) {
                 hashes.put(node, hash);
@@ -64,16 +64,16 @@ final class StateJudge {
         for (Map.Entry<Long, Set<String>> group : groups.entrySet()) {
             long agreeing = group.getValue().stream().filter(voters::contains).count();
             if (agreeing > voters.size() / 2) {
-                Map<String, Long> odd = new TreeMap<>(hashes);
-                odd.keySet().removeAll(group.getValue());
-                return new Verdict.Odd(index.get(), group.getKey(), group.getValue(), odd);
+                Map<String, Long> diverged = new TreeMap<>(hashes);
+                diverged.keySet().removeAll(group.getValue());
+                return new Verdict.Diverged(index.get(), group.getKey(), group.getValue(), diverged);
             }
         }
         return new Verdict.Undecided(index.get(), hashes);
     }
 
-    private static Optional<Long> index(Collection<Map<Long, Long>> said) {
-        Map<Long, Long> speakers = said.stream()
+    private static Optional<Long> index(Collection<Map<Long, Long>> reported) {
+        Map<Long, Long> speakers = reported.stream()
                 .flatMap(samples -> samples.keySet().stream())
                 .collect(Collectors.groupingBy(index -> index, Collectors.counting()));
         return speakers.entrySet().stream()

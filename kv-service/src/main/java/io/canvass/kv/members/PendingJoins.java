@@ -21,7 +21,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 
 /** The leader's pending join requests. A request expires unless the node repeats it. Thread-safe. */
-final class Applicants {
+final class PendingJoins {
     /** A join request expires if it is not repeated within this time. */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -29,15 +29,15 @@ final class Applicants {
     static final Duration OBSERVER_GONE = Duration.ofSeconds(10);
 
     private static final int MAX_ADDRESS = 512;
-    private static final String TAKEN_UP = "its request was accepted";
+    private static final String ACCEPTED = "its request was accepted";
 
-    private final Function<String, CompletableFuture<NodeStanding>> ask;
+    private final Function<String, CompletableFuture<NodeInfo>> ask;
     private final boolean autoJoin;
     private final Duration replaceAfter;
     private final LongSupplier nanoTime;
-    private final ApplicantAlarms alarms;
+    private final JoinAlarms alarms;
     // Guarded by this. Limited to the maximum number of members.
-    private final Map<ReplicaKey, Applicant> applicants = new LinkedHashMap<>();
+    private final Map<ReplicaKey, PendingJoin> joins = new LinkedHashMap<>();
 
     /**
      * @param oldAddress the replica's address in the configuration, if it has moved
@@ -45,14 +45,14 @@ final class Applicants {
      * @param verified whether this replica has responded at the address it gave
      * @param answer the status to report on its next request
      */
-    private record Applicant(
+    private record PendingJoin(
             Request request, Optional<String> oldAddress, long askedAtNanos, boolean verified, String answer) {
-        Applicant asked(Request again, long atNanos) {
-            return new Applicant(again, oldAddress, atNanos, verified && again.address().equals(request.address()), answer);
+        PendingJoin asked(Request again, long atNanos) {
+            return new PendingJoin(again, oldAddress, atNanos, verified && again.address().equals(request.address()), answer);
         }
 
-        Applicant told(boolean nowVerified, String nextAnswer) {
-            return new Applicant(request, oldAddress, askedAtNanos, nowVerified, nextAnswer);
+        PendingJoin told(boolean nowVerified, String nextAnswer) {
+            return new PendingJoin(request, oldAddress, askedAtNanos, nowVerified, nextAnswer);
         }
     }
 
@@ -74,7 +74,7 @@ final class Applicants {
      * @param besideMember whether an earlier request was refused because a member with its node ID was connected
      */
     private record Request(
-            ReplicaKey key, String address, About about, long lastIndex, long committedIndex, boolean besideMember) {
+            ReplicaKey key, String address, MemberMetadata metadata, long lastIndex, long committedIndex, boolean besideMember) {
         private Request {
             if (committedIndex < 0 || committedIndex > lastIndex) {
                 throw new IllegalArgumentException("its log ends at " + lastIndex + " and is committed up to " + committedIndex);
@@ -82,7 +82,7 @@ final class Applicants {
         }
 
         Member member(boolean plain) {
-            return plain ? new Member(key, address) : about.of(key, address, Promotion.AUTO);
+            return plain ? new Member(key, address) : metadata.of(key, address, Promotion.AUTO);
         }
     }
 
@@ -91,15 +91,15 @@ final class Applicants {
      * @param autoJoin whether to accept join requests
      * @param replaceAfter how long a voter must be disconnected before a new directory of its node may replace it
      */
-    Applicants(
-            Function<String, CompletableFuture<NodeStanding>> ask,
+    PendingJoins(
+            Function<String, CompletableFuture<NodeInfo>> ask,
             boolean autoJoin,
             Duration replaceAfter,
             LongSupplier nanoTime) {
         this.ask = ask;
         this.autoJoin = autoJoin;
         this.replaceAfter = replaceAfter;
-        this.alarms = new ApplicantAlarms(nanoTime);
+        this.alarms = new JoinAlarms(nanoTime);
         this.nanoTime = nanoTime;
     }
 
@@ -110,13 +110,13 @@ final class Applicants {
      */
     JoinReply join(JoinRequest wire, RaftStatus status) {
         Request request = new Request(
-                new ReplicaKey(Standings.nodeId(wire.getNodeId()), Standings.uuid(wire.getDirectoryId(), "directory id")),
+                new ReplicaKey(NodeInfoCodec.nodeId(wire.getNodeId()), NodeInfoCodec.uuid(wire.getDirectoryId(), "directory id")),
                 address(wire.getAddress()),
-                About.of(wire.getUrl(), wire.getMinVersion(), wire.getMaxVersion()),
+                MemberMetadata.of(wire.getUrl(), wire.getMinVersion(), wire.getMaxVersion()),
                 wire.getLastIndex(),
                 wire.getCommittedIndex(),
                 wire.getRefusedBesideMember());
-        if (!Standings.uuid(wire.getClusterId(), "cluster id").equals(status.clusterId())) {
+        if (!NodeInfoCodec.uuid(wire.getClusterId(), "cluster id").equals(status.clusterId())) {
             return reply(JoinReply.Answer.REFUSED, "this is a node of cluster " + status.clusterId());
         }
         if (!status.leads()) {
@@ -144,12 +144,12 @@ final class Applicants {
         if (refused.isPresent()) {
             return refuse(request, refused.get());
         }
-        Applicant known = applicants.get(request.key());
-        if (known == null && applicants.size() >= Configuration.MAX_MEMBERS) {
-            return reply(JoinReply.Answer.WAITS, applicants.size() + " other nodes are waiting to join");
+        PendingJoin known = joins.get(request.key());
+        if (known == null && joins.size() >= Configuration.MAX_MEMBERS) {
+            return reply(JoinReply.Answer.WAITS, joins.size() + " other nodes are waiting to join");
         }
-        Applicant next = known == null ? new Applicant(request, oldAddress(request, status), now, false, TAKEN_UP) : known.asked(request, now);
-        applicants.put(request.key(), next);
+        PendingJoin next = known == null ? new PendingJoin(request, oldAddress(request, status), now, false, ACCEPTED) : known.asked(request, now);
+        joins.put(request.key(), next);
         return reply(JoinReply.Answer.ACCEPTED, next.answer());
     }
 
@@ -165,17 +165,17 @@ final class Applicants {
     }
 
     private static Optional<String> oldAddress(Request request, RaftStatus status) {
-        return MemberKeeper.memberOf(status.configuration(), request.key().nodeId())
+        return MembershipController.memberOf(status.configuration(), request.key().nodeId())
                 .filter(member -> member.key().equals(request.key()) && !member.address().equals(request.address()))
                 .map(Member::address);
     }
 
     private void forgetSilent(long now) {
-        applicants.values().removeIf(old -> now - old.askedAtNanos() >= PATIENCE.toNanos());
+        joins.values().removeIf(old -> now - old.askedAtNanos() >= PATIENCE.toNanos());
     }
 
     private static JoinReply notLeader(RaftStatus status) {
-        Optional<Member> leader = MemberKeeper.memberOf(status.configuration(), status.leader().nodeId());
+        Optional<Member> leader = MembershipController.memberOf(status.configuration(), status.leader().nodeId());
         return JoinReply.newBuilder()
                 .setAnswer(JoinReply.Answer.NOT_LEADER)
                 .setDetail(leader.isEmpty()
@@ -215,7 +215,7 @@ final class Applicants {
      * because its volume may just not be mounted yet.
      */
     private Optional<Objection> objection(Request request, RaftStatus status) {
-        Optional<Member> member = MemberKeeper.memberOf(status.configuration(), request.key().nodeId());
+        Optional<Member> member = MembershipController.memberOf(status.configuration(), request.key().nodeId());
         if (member.isEmpty() || member.get().key().matches(request.key())) {
             return Optional.empty();
         }
@@ -224,7 +224,7 @@ final class Applicants {
         if (old.matches(status.self())) {
             return Optional.of(new Objection(both + " is the leader: two nodes have the same id. Stop one, or give it another id", true, false));
         }
-        Optional<RaftStatus.Peer> peer = MemberKeeper.peer(status, member.get());
+        Optional<RaftStatus.Peer> peer = MembershipController.peer(status, member.get());
         if (peer.filter(RaftStatus.Peer::connected).isPresent()) {
             return Optional.of(new Objection(
                     both + " is a member and is connected: two nodes have the same id. Stop one, or give it another id", true, false));
@@ -251,33 +251,33 @@ final class Applicants {
 
     /** Checks that each unverified node responds at the address it gave. */
     void verify() {
-        List<Applicant> unverified = new ArrayList<>();
+        List<PendingJoin> unverified = new ArrayList<>();
         synchronized (this) {
-            applicants.values().stream().filter(one -> !one.verified()).forEach(unverified::add);
+            joins.values().stream().filter(one -> !one.verified()).forEach(unverified::add);
         }
-        for (Applicant applicant : unverified) {
+        for (PendingJoin applicant : unverified) {
             Request request = applicant.request();
-            CompletableFuture<Optional<NodeStanding>> old = applicant
+            CompletableFuture<Optional<NodeInfo>> old = applicant
                     .oldAddress()
-                    .map(address -> ask.apply(address).handle((standing, _) -> Optional.ofNullable(standing)))
+                    .map(address -> ask.apply(address).handle((info, _) -> Optional.ofNullable(info)))
                     .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
-            CompletableFuture<?> _ = ask.apply(request.address()).whenComplete((standing, failure) -> {
+            CompletableFuture<?> _ = ask.apply(request.address()).whenComplete((info, failure) -> {
                 if (failure != null) {
                     told(request, false, "it does not answer at " + request.address() + ": " + MemberCalls.reason(failure));
-                } else if (!standing.replica().equals(request.key())) {
-                    told(request, false, "a different node, " + standing.replica() + ", answers at " + request.address());
+                } else if (!info.replica().equals(request.key())) {
+                    told(request, false, "a different node, " + info.replica() + ", answers at " + request.address());
                 } else {
-                    CompletableFuture<?> _ = old.thenAccept(other -> move(applicant, standing, other));
+                    CompletableFuture<?> _ = old.thenAccept(other -> move(applicant, info, other));
                 }
             });
         }
     }
 
     /** Accepts a new address only if the replica has left the old one. Two processes mean a copied data directory. */
-    private void move(Applicant applicant, NodeStanding here, Optional<NodeStanding> there) {
+    private void move(PendingJoin applicant, NodeInfo here, Optional<NodeInfo> there) {
         Request request = applicant.request();
         boolean copied = there.filter(other -> other.replica().equals(request.key()))
-                .flatMap(NodeStanding::processId)
+                .flatMap(NodeInfo::processId)
                 .filter(process -> !here.processId().equals(Optional.of(process)))
                 .isPresent();
         if (copied) {
@@ -291,7 +291,7 @@ final class Applicants {
     }
 
     private synchronized void told(Request request, boolean verified, String answer) {
-        applicants.computeIfPresent(
+        joins.computeIfPresent(
                 request.key(),
                 (_, known) -> known.request().address().equals(request.address()) ? known.told(verified, answer) : known);
     }
@@ -304,10 +304,10 @@ final class Applicants {
      */
     synchronized List<MemberChange> wanted(RaftStatus status, boolean plain) {
         forgetSilent(nanoTime.getAsLong());
-        applicants.values().removeIf(one -> admission(one.request(), status.configuration(), plain).isEmpty()
+        joins.values().removeIf(one -> admission(one.request(), status.configuration(), plain).isEmpty()
                 || removal(one.request(), status).isPresent());
         List<MemberChange> wanted = new ArrayList<>();
-        for (Applicant applicant : applicants.values()) {
+        for (PendingJoin applicant : joins.values()) {
             Request request = applicant.request();
             if (applicant.verified() && objection(request, status).isEmpty()) {
                 admission(request, status.configuration(), plain).ifPresent(wanted::add);
@@ -317,7 +317,7 @@ final class Applicants {
     }
 
     private static Optional<MemberChange> admission(Request request, Configuration configuration, boolean plain) {
-        Optional<Member> known = MemberKeeper.memberOf(configuration, request.key().nodeId());
+        Optional<Member> known = MembershipController.memberOf(configuration, request.key().nodeId());
         if (known.isEmpty()) {
             return Optional.of(new MemberChange.Add(request.member(plain)));
         }
@@ -332,14 +332,14 @@ final class Applicants {
 
     /** Removes the request that this change fulfilled. */
     synchronized void done(MemberChange change) {
-        if (change instanceof MemberChange.Replace replace && applicants.containsKey(replace.by().key())) {
+        if (change instanceof MemberChange.Replace replace && joins.containsKey(replace.by().key())) {
             alarms.replaced(replace.lost(), replace.by().key());
         }
-        keyOf(change).ifPresent(applicants::remove);
+        keyOf(change).ifPresent(joins::remove);
     }
 
     synchronized void refused(MemberChange change, String why) {
-        keyOf(change).ifPresent(key -> applicants.computeIfPresent(key, (_, known) -> known.told(known.verified(), "postponed: "
+        keyOf(change).ifPresent(key -> joins.computeIfPresent(key, (_, known) -> known.told(known.verified(), "postponed: "
                 + why)));
     }
 
@@ -348,7 +348,7 @@ final class Applicants {
     }
 
     synchronized void forget() {
-        applicants.clear();
+        joins.clear();
     }
 
     private static Optional<ReplicaKey> keyOf(MemberChange change) {

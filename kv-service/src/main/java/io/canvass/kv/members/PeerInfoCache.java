@@ -14,20 +14,20 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 
 /** Caches the self-descriptions of connected members and refreshes them periodically. Thread-safe. */
-final class Acquaintances {
+final class PeerInfoCache {
     /** The refresh interval. A member may have restarted with different settings. */
     static final Duration FRESH = Duration.ofSeconds(30);
 
-    private final Function<String, CompletableFuture<NodeStanding>> ask;
+    private final Function<String, CompletableFuture<NodeInfo>> ask;
     private final LongSupplier nanoTime;
     // Guarded by this. At most one entry per member.
     private final Map<ReplicaKey, Known> known = new HashMap<>();
     private final Set<ReplicaKey> asked = new HashSet<>();
 
-    private record Known(NodeStanding standing, long atNanos) {}
+    private record Known(NodeInfo info, long atNanos) {}
 
     /** @param ask queries the node at an address */
-    Acquaintances(Function<String, CompletableFuture<NodeStanding>> ask, LongSupplier nanoTime) {
+    PeerInfoCache(Function<String, CompletableFuture<NodeInfo>> ask, LongSupplier nanoTime) {
         this.ask = ask;
         this.nanoTime = nanoTime;
     }
@@ -46,8 +46,8 @@ final class Acquaintances {
         keepOnly(seen);
     }
 
-    synchronized Optional<NodeStanding> of(ReplicaKey replica) {
-        return Optional.ofNullable(known.get(replica)).map(Known::standing);
+    synchronized Optional<NodeInfo> of(ReplicaKey replica) {
+        return Optional.ofNullable(known.get(replica)).map(Known::info);
     }
 
     synchronized void forget() {
@@ -66,11 +66,11 @@ final class Acquaintances {
 
     /** Discards a response from a different replica, which may have taken over the address. */
     private void ask(ReplicaKey replica, String address) {
-        CompletableFuture<?> _ = ask.apply(address).whenComplete((standing, failure) -> {
+        CompletableFuture<?> _ = ask.apply(address).whenComplete((info, failure) -> {
             synchronized (this) {
                 asked.remove(replica);
-                if (failure == null && standing.replica().equals(replica)) {
-                    known.put(replica, new Known(standing, nanoTime.getAsLong()));
+                if (failure == null && info.replica().equals(replica)) {
+                    known.put(replica, new Known(info, nanoTime.getAsLong()));
                 }
             }
         });

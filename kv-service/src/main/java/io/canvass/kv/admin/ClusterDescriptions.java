@@ -14,8 +14,8 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 
 /** Converts a replica's status into a cluster description message. */
-final class Descriptions {
-    private Descriptions() {}
+final class ClusterDescriptions {
+    private ClusterDescriptions() {}
 
     /** @param urls fallback base URLs by node ID, for members whose configuration has none */
     static ClusterDescription of(RaftStatus status, Map<String, String> urls) {

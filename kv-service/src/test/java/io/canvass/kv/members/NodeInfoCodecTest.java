@@ -20,31 +20,31 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-class StandingsTest {
+class NodeInfoCodecTest {
     private static final UUID CLUSTER = new UUID(7, 8);
     private static final ReplicaKey REPLICA = new ReplicaKey("kv-2", new UUID(3, 4));
 
-    static Stream<NodeStanding> aDescriptionSurvivesARoundTrip() {
-        About about = About.of("http://kv-2:8080", 0, 2);
+    static Stream<NodeInfo> aDescriptionSurvivesARoundTrip() {
+        MemberMetadata metadata = MemberMetadata.of("http://kv-2:8080", 0, 2);
         Configuration configuration =
-                Configuration.ofVoters(List.of(about.of(REPLICA, "kv-2:9080", Configuration.Promotion.AUTO)));
+                Configuration.ofVoters(List.of(metadata.of(REPLICA, "kv-2:9080", Configuration.Promotion.AUTO)));
         return Stream.of(
-                new NodeStanding(
+                new NodeInfo(
                         ReplicaKey.ofNode("kv-2"), Optional.of(CLUSTER), true,
-                        new NodeStanding.Unformed(configuration, new UUID(5, 6)), about),
-                new NodeStanding(
-                        REPLICA, Optional.of(CLUSTER), true, new NodeStanding.Unformed(configuration, ReplicaKey.UNASSIGNED), about,
+                        new NodeInfo.Unformed(configuration, new UUID(5, 6)), metadata),
+                new NodeInfo(
+                        REPLICA, Optional.of(CLUSTER), true, new NodeInfo.Unformed(configuration, ReplicaKey.UNASSIGNED), metadata,
                         17, Optional.of(new UUID(8, 9))),
-                new NodeStanding(
+                new NodeInfo(
                         REPLICA, Optional.of(CLUSTER), false,
-                        new NodeStanding.Formed(configuration, 17, true, true, false), about),
-                new NodeStanding(REPLICA, Optional.empty(), false, new NodeStanding.Joining(), About.of("", 1, 1)));
+                        new NodeInfo.Formed(configuration, 17, true, true, false), metadata),
+                new NodeInfo(REPLICA, Optional.empty(), false, new NodeInfo.Joining(), MemberMetadata.of("", 1, 1)));
     }
 
     @ParameterizedTest
     @MethodSource
-    void aDescriptionSurvivesARoundTrip(NodeStanding standing) {
-        assertThat(Standings.decode(Standings.encode(standing))).isEqualTo(standing);
+    void aDescriptionSurvivesARoundTrip(NodeInfo info) {
+        assertThat(NodeInfoCodec.decode(NodeInfoCodec.encode(info))).isEqualTo(info);
     }
 
     static Stream<Standing> aMalformedDescriptionIsRejected() {
@@ -70,27 +70,27 @@ class StandingsTest {
     @ParameterizedTest
     @MethodSource
     void aMalformedDescriptionIsRejected(Standing wrong) {
-        assertThatThrownBy(() -> Standings.decode(wrong)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> NodeInfoCodec.decode(wrong)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
     void onlyAJoiningNodeMayOmitTheClusterId() {
         Standing joining = Standing.newBuilder().setNodeId("kv-9").setJoining(Joining.getDefaultInstance()).build();
-        assertThat(Standings.decode(joining).clusterId()).isEmpty();
+        assertThat(NodeInfoCodec.decode(joining).clusterId()).isEmpty();
     }
 
     @Test
     void theListOfAnEarlierReleaseIsUnderstood() {
-        Standing standing = Standing.newBuilder()
+        Standing info = Standing.newBuilder()
                 .setNodeId("kv-2")
                 .setClusterId(Uuids.bytes(CLUSTER))
                 .setUnformed(Unformed.newBuilder().addVoters("kv-1@a:1").addVoters("kv-2@b:2"))
                 .build();
         Configuration list = Configuration.ofVoters(List.of(
                 new Configuration.Member(ReplicaKey.ofNode("kv-1"), "a:1"), new Configuration.Member(ReplicaKey.ofNode("kv-2"), "b:2")));
-        assertThat(Standings.decode(standing).report())
+        assertThat(NodeInfoCodec.decode(info).report())
                 .isEqualTo(new NodeReport.Empty(list, Optional.empty(), ReplicaKey.UNASSIGNED));
-        Standing formatted = standing.toBuilder().setDirectoryId(Uuids.bytes(new UUID(3, 4))).build();
-        assertThat(Standings.decode(formatted).report()).isEqualTo(new NodeReport.Formatted(CLUSTER, list));
+        Standing formatted = info.toBuilder().setDirectoryId(Uuids.bytes(new UUID(3, 4))).build();
+        assertThat(NodeInfoCodec.decode(formatted).report()).isEqualTo(new NodeReport.Formatted(CLUSTER, list));
     }
 }

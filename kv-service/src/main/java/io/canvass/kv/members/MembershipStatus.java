@@ -5,7 +5,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Holds this node's membership status, which discovery and then the running node supply. Thread-safe. */
-final class MembershipBoard implements Members {
+final class MembershipStatus implements Members {
     private volatile Supplier<MemberState> state = () -> new MemberState.Forming(Map.of());
     private volatile Optional<Removal> removal = Optional.empty();
     private volatile Optional<String> outside = Optional.empty();

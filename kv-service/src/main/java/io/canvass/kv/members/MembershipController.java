@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Manages membership on the leader. It records the members' directory IDs and details, admits joining nodes and
  * promotes observers that have caught up. Each {@link #tick} starts at most one change. Thread-safe.
  */
-final class MemberKeeper {
+final class MembershipController {
     /** How long an observer must stay caught up before it is promoted. */
     static final Duration STEADY = Duration.ofSeconds(10);
     /** The retry delay for a refused change. Other changes can proceed meanwhile. */
@@ -35,13 +35,13 @@ final class MemberKeeper {
     /** How long to use the old configuration format after a member turned out not to support the new one. */
     static final Duration PLAIN_FOR = Duration.ofMinutes(1);
 
-    private static final Logger LOG = LoggerFactory.getLogger(MemberKeeper.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MembershipController.class);
 
     private final RaftAccess raft;
-    private final Applicants applicants;
-    private final Acquaintances acquaintances;
+    private final PendingJoins joins;
+    private final PeerInfoCache peerInfo;
     private final String address;
-    private final About self;
+    private final MemberMetadata self;
     private final long maxLag;
     private final LongSupplier nanoTime;
 
@@ -49,7 +49,7 @@ final class MemberKeeper {
     private long epoch = -1;
     private final Map<ReplicaKey, Long> nearSince = new HashMap<>();
     private final Map<MemberChange, Long> refusedAt = new LinkedHashMap<>();
-    private Optional<MemberChange> underWay = Optional.empty();
+    private Optional<MemberChange> inFlight = Optional.empty();
     private Optional<Long> plainSince = Optional.empty();
 
     /**
@@ -57,17 +57,17 @@ final class MemberKeeper {
      * @param self this node's details for the configuration
      * @param maxLag the maximum lag, in entries, at which an observer can be promoted
      */
-    MemberKeeper(
+    MembershipController(
             RaftAccess raft,
-            Applicants applicants,
-            Acquaintances acquaintances,
+            PendingJoins joins,
+            PeerInfoCache peerInfo,
             String address,
-            About self,
+            MemberMetadata self,
             long maxLag,
             LongSupplier nanoTime) {
         this.raft = raft;
-        this.applicants = applicants;
-        this.acquaintances = acquaintances;
+        this.joins = joins;
+        this.peerInfo = peerInfo;
         this.address = address;
         this.self = self;
         this.maxLag = maxLag;
@@ -82,8 +82,8 @@ final class MemberKeeper {
             return;
         }
         beginEpoch(status.epoch());
-        acquaintances.meet(status);
-        applicants.verify();
+        peerInfo.meet(status);
+        joins.verify();
         next(status).ifPresent(this::begin);
     }
 
@@ -99,8 +99,8 @@ final class MemberKeeper {
         nearSince.clear();
         refusedAt.clear();
         plainSince = Optional.empty();
-        acquaintances.forget();
-        applicants.forget();
+        peerInfo.forget();
+        joins.forget();
     }
 
     /** The change to begin now, if there is one. */
@@ -110,7 +110,7 @@ final class MemberKeeper {
         plainSince = plainSince.filter(since -> now - since < PLAIN_FOR.toNanos());
         List<MemberChange> wanted = wanted(status, now);
         refusedAt.keySet().retainAll(wanted);
-        if (underWay.isPresent() || !status.configurationCommitted()) {
+        if (inFlight.isPresent() || !status.configurationCommitted()) {
             return Optional.empty();
         }
         Optional<MemberChange> next = wanted.stream()
@@ -119,7 +119,7 @@ final class MemberKeeper {
                     return refused == null || now - refused >= AGAIN.toNanos();
                 })
                 .findFirst();
-        underWay = next;
+        inFlight = next;
         return next;
     }
 
@@ -148,7 +148,7 @@ final class MemberKeeper {
         for (Member member : status.configuration().members()) {
             described(status, member).ifPresent(wanted::add);
         }
-        wanted.addAll(applicants.wanted(status, plainSince.isPresent()));
+        wanted.addAll(joins.wanted(status, plainSince.isPresent()));
         nearSince.forEach((observer, since) -> {
             if (now - since >= STEADY.toNanos()) {
                 wanted.add(new MemberChange.Promote(observer, maxLag));
@@ -166,27 +166,27 @@ final class MemberKeeper {
         if (member.key().matches(status.self())) {
             return update(member, said(member.at(address), status.self(), self));
         }
-        Optional<NodeStanding> known = peer(status, member)
+        Optional<NodeInfo> known = peer(status, member)
                 .filter(RaftStatus.Peer::connected)
-                .flatMap(peer -> acquaintances.of(peer.seen()))
-                .filter(standing -> standing.replica().matches(member.key()));
+                .flatMap(peer -> peerInfo.of(peer.seen()))
+                .filter(info -> info.replica().matches(member.key()));
         if (known.isEmpty()) {
             return Optional.empty();
         }
-        NodeStanding standing = known.get();
+        NodeInfo info = known.get();
         boolean unnamed = member.key().directoryId().equals(ReplicaKey.UNASSIGNED);
-        if (unnamed && !standing.isFounder()) {
-            return Optional.of(new MemberChange.Replace(member.key(), said(member, standing.replica(), standing.about())));
+        if (unnamed && !info.isFounder()) {
+            return Optional.of(new MemberChange.Replace(member.key(), said(member, info.replica(), info.metadata())));
         }
-        return update(member, said(member, standing.replica(), standing.about()));
+        return update(member, said(member, info.replica(), info.metadata()));
     }
 
     private static Optional<MemberChange> update(Member member, Member next) {
         return next.equals(member) ? Optional.empty() : Optional.of(new MemberChange.Update(next));
     }
 
-    private Member said(Member member, ReplicaKey key, About about) {
-        return plainSince.isPresent() ? member.as(key) : about.of(key, member.address(), member.promotion());
+    private Member said(Member member, ReplicaKey key, MemberMetadata metadata) {
+        return plainSince.isPresent() ? member.as(key) : metadata.of(key, member.address(), member.promotion());
     }
 
     static Optional<RaftStatus.Peer> peer(RaftStatus status, Member member) {
@@ -209,10 +209,10 @@ final class MemberKeeper {
 
     private synchronized void ended(
             MemberChange change, @Nullable Long index, @Nullable Throwable failure) {
-        underWay = Optional.empty();
+        inFlight = Optional.empty();
         if (failure == null) {
-            LOG.info("{} (log index {})", Words.done(change), index);
-            applicants.done(change);
+            LOG.info("{} (log index {})", MemberMessages.done(change), index);
+            joins.done(change);
             return;
         }
         Throwable cause = failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
@@ -223,12 +223,12 @@ final class MemberKeeper {
                 return;
             }
             if (refusedAt.put(change, now) == null) {
-                LOG.info("{} is postponed: {}", Words.wanted(change), Words.why(refused.refusal()));
+                LOG.info("{} is postponed: {}", MemberMessages.wanted(change), MemberMessages.why(refused.refusal()));
             }
-            applicants.refused(change, Words.why(refused.refusal()));
+            joins.refused(change, MemberMessages.why(refused.refusal()));
         } else if (epoch != -1) {
             refusedAt.put(change, now);
-            LOG.info("{} has an unknown outcome: {}", Words.wanted(change), cause.getMessage());
+            LOG.info("{} has an unknown outcome: {}", MemberMessages.wanted(change), cause.getMessage());
         }
     }
 

@@ -11,12 +11,12 @@ import org.rocksdb.RocksDBException;
  * Tracks whether the store is usable. Damage blocks reads and writes. A failed write blocks further writes, because the
  * in-memory state is then unknown. Thread-safe.
  */
-final class Soundness {
+final class StoreStatus {
     private final DamageMark damage;
     private volatile Optional<String> failure = Optional.empty();
 
     /** @throws DamagedStateException if an earlier run marked the state as corrupt */
-    Soundness(Path root) {
+    StoreStatus(Path root) {
         damage = new DamageMark(root);
         damage.requireAbsent();
     }

@@ -23,7 +23,7 @@ import org.rocksdb.WriteBatch;
  *
  * <p>Its maps are sorted, so that every replica iterates in the same order.
  */
-final class Draft implements AutoCloseable {
+final class ApplyBatch implements AutoCloseable {
     /** Minimum interval between samples that map log time to a revision. */
     static final long SAMPLE_MILLIS = 10_000;
 
@@ -44,7 +44,7 @@ final class Draft implements AutoCloseable {
     private final Optional<byte[]> systemBefore;
     private final SystemState system;
     /** Whether the store, including this draft, is at format 2 or later. */
-    private boolean broughtUp;
+    private boolean hasSystemRows;
     /** The format, including this draft; 0 until it is read or raised. */
     private long knownFormat;
     private long revision;
@@ -52,12 +52,12 @@ final class Draft implements AutoCloseable {
     private long keyCount;
     private long stateHash;
 
-    Draft(Database database, StoreState before) {
+    ApplyBatch(Database database, StoreState before) {
         this.database = database;
         Optional<SystemState> stored = database.systemState(database.latest());
         systemBefore = stored.map(SystemState::encode);
         system = stored.orElseGet(SystemState::new);
-        broughtUp = stored.isPresent();
+        hasSystemRows = stored.isPresent();
         revision = before.revision();
         compactRevision = before.compactRevision();
         keyCount = before.keyCount();
@@ -76,12 +76,12 @@ final class Draft implements AutoCloseable {
      * Upgrades the store's format, which happens at the same entry on every replica. Until then, an older release can
      * open the store. The leader accepts a command that needs a new format only when all members support it.
      */
-    void bringUp(long format) throws RocksDBException {
+    void raiseFormat(long format) throws RocksDBException {
         boolean withAuth = format >= KeyLayout.SECURITY_FORMAT;
         // The system row shows formats 2 and 3, which saves most commands a read.
-        if (!broughtUp || (withAuth && !system.withAuth) || (format > KeyLayout.SECURITY_FORMAT && format > format())) {
+        if (!hasSystemRows || (withAuth && !system.withAuth) || (format > KeyLayout.SECURITY_FORMAT && format > format())) {
             knownFormat = format;
-            broughtUp = true;
+            hasSystemRows = true;
             system.withAuth |= withAuth;
             writes.put(database.meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(format));
         }
@@ -121,7 +121,7 @@ final class Draft implements AutoCloseable {
 
     /** Advances log time. It never goes back, even if a leader's clock does. */
     void reach(long timeMillis) {
-        if (broughtUp) {
+        if (hasSystemRows) {
             system.timeMillis = Math.max(system.timeMillis, timeMillis);
         }
     }
@@ -187,7 +187,7 @@ final class Draft implements AutoCloseable {
         }
         writes.put(database.changes(), KeyLayout.number(revision), changes.size() == 1 ? changes.getFirst() : joined());
         changes.clear();
-        if (broughtUp && system.timeMillis >= system.sampledMillis + SAMPLE_MILLIS) {
+        if (hasSystemRows && system.timeMillis >= system.sampledMillis + SAMPLE_MILLIS) {
             system.sampledMillis = system.timeMillis;
             writes.put(
                     database.system(), SystemLayout.sample(system.timeMillis), KeyLayout.number(revision));
@@ -282,7 +282,7 @@ final class Draft implements AutoCloseable {
                 new StoreState(appliedIndex, appliedEpoch, revision, compactRevision, keyCount, stateHash);
         writes.put(database.meta(), KeyLayout.STATE_KEY, after.encode());
         byte[] systemAfter = system.encode();
-        if (broughtUp && !systemBefore.filter(before -> Arrays.equals(before, systemAfter)).isPresent()) {
+        if (hasSystemRows && !systemBefore.filter(before -> Arrays.equals(before, systemAfter)).isPresent()) {
             writes.put(database.meta(), KeyLayout.SYSTEM_KEY, systemAfter);
         }
         database.write(writes);
