@@ -108,6 +108,9 @@ logging:
   pattern:
     # The id of a request in brackets, on the lines of one.
     console: "%d{yyyy-MM-dd'T'HH:mm:ss.SSSXXX} %-5level %logger{0}%replace( [%X{http.request.id}]){' \\[\\]', ''}: %msg%n%wEx"
+  group:
+    # The documented logger name for following a forwarded write.
+    "[io.canvass.kv.cluster]": io.canvass.kv.replica, io.canvass.kv.upkeep, io.canvass.kv.lease
   level:
     root: warn
     io.canvass: info
