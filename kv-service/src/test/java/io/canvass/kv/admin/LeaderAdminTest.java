@@ -98,7 +98,7 @@ class LeaderAdminTest {
         raft.status(Situations.leader(peer(0, 5120), peer(2, 5120), peer(4, 120))).refuses(MemberChange.Refusal.TOO_FAR_BEHIND);
         AdminReply refused = ask(promote());
         assertThat(refused.getRefusal()).isEqualTo(Refusal.TOO_FAR_BEHIND);
-        assertThat(refused.getDetail()).isEqualTo("kv-4 is 5000 entries behind, and 1000 may be");
+        assertThat(refused.getDetail()).isEqualTo("kv-4 is 5000 entries behind, and the limit is 1000");
     }
 
     @Test
@@ -232,7 +232,7 @@ class LeaderAdminTest {
         raft.status(Situations.leader(peer(0, 5120), lost(2)));
         AdminReply reply = ask(remove("kv-0"));
         assertThat(reply.getRefusal()).isEqualTo(Refusal.WOULD_LOSE_QUORUM);
-        assertThat(reply.getDetail()).isEqualTo("After it the voters would be kv-1, kv-2, of which 2 must answer; but kv-2 is not"
+        assertThat(reply.getDetail()).isEqualTo("After the change the voters would be kv-1, kv-2, of which 2 must answer; but kv-2 is not"
                 + " connected (Connection refused)");
         assertThat(raft.changes()).isEmpty();
     }
@@ -288,7 +288,7 @@ class LeaderAdminTest {
     @Test
     void aTransferTargetMustBeAHealthyVoter() {
         raft.status(Situations.leader(peer(0, 3000), lost(2), peer(4, 5120)));
-        assertThat(ask(transfer("kv-0")).getDetail()).isEqualTo("kv-0 is 2120 entries behind, and 1000 may be");
+        assertThat(ask(transfer("kv-0")).getDetail()).isEqualTo("kv-0 is 2120 entries behind, and the limit is 1000");
         assertThat(ask(transfer("kv-2")).getRefusal()).isEqualTo(Refusal.TRANSFER_FAILED);
         assertThat(ask(transfer("kv-4")).getRefusal()).isEqualTo(Refusal.NOT_A_VOTER);
         assertThat(ask(transfer("kv-1")).getRefusal()).isEqualTo(Refusal.NOTHING_TO_DO);

@@ -32,7 +32,7 @@ class VoterHealthTest {
         RaftStatus status = Situations.leader(peer(0, 3920), peer(2, 5120), peer(4, 5120));
         VoterHealth.Judgement judgement = HEALTH.ifStopped(status, "kv-2", Map.of());
         assertThat(judgement.safe()).isFalse();
-        assertThat(judgement.reason()).isEqualTo("kv-0 is 1200 entries behind, and 1000 may be; stopping kv-2 leaves 1 of 3"
+        assertThat(judgement.reason()).isEqualTo("kv-0 is 1200 entries behind, and the limit is 1000; stopping kv-2 leaves 1 of 3"
                 + " voters current (kv-1), and 2 are needed");
         assertThat(HEALTH.ifStopped(status, "kv-0", Map.of()).safe()).isTrue();
         assertThat(HEALTH.ifStopped(Situations.leader(peer(0, 4120), peer(2, 5120)), "kv-2", Map.of()).safe())
@@ -76,7 +76,7 @@ class VoterHealthTest {
     @Test
     void aQuorumRefusalNamesTheUnreachableVoters() {
         assertThat(HEALTH.missing(Situations.leader(peer(0, 5120), lost(2)), List.of("kv-1", "kv-2")))
-                .isEqualTo("After it the voters would be kv-1, kv-2, of which 2 must answer; but kv-2 is not connected (Connection"
+                .isEqualTo("After the change the voters would be kv-1, kv-2, of which 2 must answer; but kv-2 is not connected (Connection"
                         + " refused)");
         assertThat(HEALTH.missing(Situations.alone(), List.of())).startsWith("It is the last voter");
     }

@@ -146,7 +146,7 @@ class DiscoveryTest {
         serve("kv-2", running(5));
         Discovery three = begin("kv-3", "kv-2", "kv-3");
         await().atMost(LIMIT)
-                .until(() -> three.waitsFor().getOrDefault("kv-2", "").equals("there is kv-1 at " + address("kv-2")));
+                .until(() -> three.waitsFor().getOrDefault("kv-2", "").equals("a different node, kv-1, answers at " + address("kv-2")));
         assertThat(three.decision()).isNotDone();
     }
 

@@ -79,7 +79,7 @@ class PendingJoinsTest {
         joins.join(request(NEW), leader);
         joins.verify();
         assertThat(joins.wanted(leader, false)).isEmpty();
-        assertThat(joins.join(request(NEW), leader).getDetail()).contains("there is kv-3/");
+        assertThat(joins.join(request(NEW), leader).getDetail()).contains("a different node, kv-3/");
     }
 
     @Test
@@ -129,7 +129,7 @@ class PendingJoinsTest {
         assertThat(joins.wanted(lost, false)).containsExactly(replace);
         assertThat(joins.wanted(restarts, false)).isEmpty();
         joins.refused(replace, "no majority");
-        assertThat(joins.join(request(NEW_DISK), lost).getDetail()).isEqualTo("not now: no majority");
+        assertThat(joins.join(request(NEW_DISK), lost).getDetail()).isEqualTo("postponed: no majority");
         joins.done(replace);
         assertThat(AlarmTexts.of(joins.alarms())).singleElement().asString().startsWith("MEMBER_REPLACED: ");
     }

@@ -224,7 +224,7 @@ class ReplicatedStoreTest {
     @Test
     void aStoppingNodeRejectsNewRequests() {
         gate.drain();
-        assertFailed(write(), Reason.DRAINING, "This node stops");
+        assertFailed(write(), Reason.DRAINING, "This node is stopping");
     }
 
     @Test

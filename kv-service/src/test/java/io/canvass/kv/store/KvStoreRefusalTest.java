@@ -61,7 +61,7 @@ class KvStoreRefusalTest {
                 .build();
         byte[] cutShort = put.toByteString().substring(0, 5).toByteArray();
         return Stream.of(
-                Arguments.of("says nothing of what to do", new byte[0]),
+                Arguments.of("has no kind", new byte[0]),
                 Arguments.of("the command has the unknown fields [99]", UNKNOWN.toByteArray()),
                 Arguments.of("the command has the unknown fields [99]", unknownBesidePut.toByteArray()),
                 Arguments.of("its put has the unknown fields [99]", nested.toByteArray()),

@@ -179,7 +179,7 @@ class StateHealingTest {
         assertThatThrownBy(() -> healing(node, behind.asConfigured(), HealingTrace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll(
-                        "kv-1 at 127.0.0.1:1: ", "Connection refused", "kv-1 at " + behind.address(), "up to 19 only, and 20 is asked for",
+                        "kv-1 at 127.0.0.1:1: ", "Connection refused", "kv-1 at " + behind.address(), "up to 19 only, but the request needs 20",
                         "Nothing was changed", "Start this node when its peers are running");
         assertThat(node.names()).contains("HEAL").doesNotContain("state");
         assertThatThrownBy(node::start).hasMessageContaining("kvctl heal --data-dir " + node.data() + " ");
