@@ -146,7 +146,7 @@ class ClusterScriptIT {
         assertThat(transferred.out()).startsWith("kv-2 leads epoch ");
         Shell.Result again = cluster("transfer", "2");
         assertThat(again.exitValue()).as("%s", again).isEqualTo(1);
-        assertThat(again.err()).contains("kv-2 leads already");
+        assertThat(again.err()).contains("kv-2 is already the leader");
         String two = "http://127.0.0.1:" + (http + 1);
         Shell.Result unsafe = kvctl("safe-to-stop", "kv-1", "--url", two);
         assertThat(unsafe.exitValue()).as("%s", unsafe).isEqualTo(1);

@@ -26,10 +26,11 @@ class UnfinishedRestoreTest {
                 .withUserConfiguration(
                         ConfigConfiguration.class, ReplicaConfiguration.class, ClusterConfiguration.class)
                 .withBean(PeerSecurity.class, PeerSecurity::plain)
+                .withBean(KeepAlives.class, () -> KeepAlives.NONE)
                 .withBean(ResultMemory.class, ResultMemory::new)
                 .withBean(SslBundles.class, DefaultSslBundleRegistry::new)
                 .withBean(Bootstrapper.class, () -> () -> {
-                    throw new AssertionError("It is refused before it is found out how to begin");
+                    throw new AssertionError("Startup must fail before bootstrap");
                 })
                 .withPropertyValues("kv.data-dir=" + dataDir, "server.address=127.0.0.1")
                 .run(context -> assertThat(context)
