@@ -1,5 +1,6 @@
 package io.canvass.kv;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -7,6 +8,8 @@ import java.util.Optional;
 import io.canvass.kv.config.ConfigConfiguration;
 import io.canvass.kv.health.HealthConfiguration;
 import io.canvass.kv.health.StorageSizes;
+import io.canvass.kv.lease.LeaseTimes;
+import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Members;
 import io.canvass.kv.replica.ClusterConfiguration;
@@ -79,5 +82,15 @@ class FakeNode {
                 return 900;
             }
         };
+    }
+
+    @Bean
+    LeaseTimes leaseTimes() {
+        return new LeaseTimes(System::nanoTime);
+    }
+
+    @Bean
+    QueueWatch queueWatch() {
+        return new QueueWatch(Duration.ofMinutes(1), 1);
     }
 }

@@ -17,22 +17,22 @@ final class AlarmList {
     private AlarmList() {}
 
     /**
-     * @param seenMessages the number of rejected messages that an operator has acknowledged
-     * @param others further alarms, each as "CODE: detail" ({@link io.canvass.kv.replica.Alarms})
+     * @param seenMessages how many refused messages an operator has seen
+     * @param others the alarms of other components
      */
-    static List<Alarm> of(NodeStatus nodeStatus, long seenMessages, List<String> others) {
+    static List<Alarm> of(NodeStatus nodeStatus, long seenMessages, List<Alarm> others) {
         RaftStatus status = nodeStatus.status();
         List<Alarm> alarms = new ArrayList<>();
         // If another alarm explains the halt, there is no damaged data to repair.
         nodeStatus.damage()
-                .filter(what -> others.stream().noneMatch(other -> other.endsWith(MARK + what)))
+                .filter(what -> others.stream().noneMatch(other -> other.getDetail().equals(what)))
                 .ifPresent(what -> alarms.add(alarm("CORRUPT", what)));
         nodeStatus.stuck().ifPresent(what -> alarms.add(alarm("STUCK", what)));
         if (nodeStatus.stuck().isEmpty() && status.stalledWriteMillis() > nodeStatus.electionTimeoutMillis()) {
             alarms.add(alarm("DISK_SLOW", "A write has waited for the disk for " + NodeStatus.formatAge(status.stalledWriteMillis())));
         }
         strangeMessages(status, seenMessages).ifPresent(alarms::add);
-        others.stream().map(AlarmList::parsed).forEach(alarms::add);
+        alarms.addAll(others);
         return alarms;
     }
 
@@ -54,14 +54,8 @@ final class AlarmList {
         return alarm.getCode() + MARK + alarm.getDetail();
     }
 
-    /** @param text "CODE: detail" */
-    static Alarm remembered(String text) {
-        return parsed(text).toBuilder().setRemembered(true).build();
-    }
-
-    private static Alarm parsed(String text) {
-        int mark = text.indexOf(MARK);
-        return alarm(text.substring(0, mark), text.substring(mark + MARK.length()));
+    static Alarm remembered(Alarm alarm) {
+        return alarm.toBuilder().setRemembered(true).build();
     }
 
     private static Alarm alarm(String code, String detail) {

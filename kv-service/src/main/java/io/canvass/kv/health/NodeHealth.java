@@ -75,7 +75,7 @@ final class NodeHealth implements NodeAlarms {
     }
 
     List<Alarm> alarms(NodeStatus nodeStatus) {
-        List<String> more = others.stream().flatMap(each -> each.current().stream()).toList();
+        List<Alarm> more = others.stream().flatMap(each -> each.current().stream()).toList();
         List<Alarm> alarms = AlarmList.of(nodeStatus, seenMessages.get(), more);
         alarms.addAll(remembered());
         return alarms;

@@ -26,13 +26,13 @@ import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * What a {@code PUT} of a lock or election asks for.
+ * A parsed {@code PUT} request for a lock or election.
  *
- * @param lease the life of what is claimed; empty: a lease of its own, of {@code ttl}
- * @param ttl zero where a lease is given
- * @param patience how long to wait for it; zero: not at all
+ * @param lease an existing lease; if empty, an anonymous lease is created with {@code ttl}
+ * @param ttl zero if a lease is given
+ * @param waitTime how long to wait in the queue; may be zero
  */
-record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong lease, Duration ttl, Duration patience) {
+record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong lease, Duration ttl, Duration waitTime) {
     private static final String WAIT = "wait";
     private static final String TTL = "ttl";
     private static final String LEASE = "lease";
@@ -41,7 +41,7 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
     static QueueClaim of(QueueKind kind, HttpServletRequest request, Duration maxWait) throws IOException {
         Bytes name = name(kind, request);
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(WAIT));
-        Duration patience = query.text(WAIT)
+        Duration waitTime = query.text(WAIT)
                 .map(text -> Durations.parse("The query parameter 'wait'", text, Duration.ZERO, maxWait))
                 .orElse(Duration.ZERO);
         requireUnconditional(kind, request);
@@ -51,8 +51,8 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
         Optional<String> ttl = body.text(TTL);
         Optional<String> lease = body.text(LEASE);
         if (ttl.isPresent() == lease.isPresent()) {
-            throw QueryParameters.invalid("The body must have either 'ttl', for a lease of the " + kind.noun()
-                    + "'s own, or 'lease', for one that exists; it has " + (ttl.isPresent() ? "both." : "neither."));
+            throw QueryParameters.invalid("The body must have either 'ttl', to create a lease for the " + kind.noun()
+                    + ", or 'lease', to use an existing one; it has " + (ttl.isPresent() ? "both." : "neither."));
         }
         return new QueueClaim(
                 kind,
@@ -60,7 +60,7 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
                 claimant,
                 lease.isPresent() ? OptionalLong.of(LeaseRequests.id(lease.get())) : OptionalLong.empty(),
                 ttl.map(LeaseRequests::ttl).orElse(Duration.ZERO),
-                patience);
+                waitTime);
     }
 
     /** @throws ProblemException 400 {@code invalid-key} */
@@ -70,8 +70,8 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
 
     private static void requireUnconditional(QueueKind kind, HttpServletRequest request) {
         if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
-            throw QueryParameters.invalid("If-Match and If-None-Match are not for taking the " + kind.noun() + ": 201 says that it"
-                    + " was taken, 200 that the same " + kind.claimant() + " has it still, by the same token.");
+            throw QueryParameters.invalid("If-Match and If-None-Match cannot be used to acquire the " + kind.noun()
+                    + ". Status 201 means acquired, and 200 means that the same " + kind.claimant() + " renewed it.");
         }
     }
 
@@ -80,11 +80,11 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
         try {
             bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(claimant)).remaining();
         } catch (CharacterCodingException e) {
-            throw QueryParameters.invalid("The body's member '" + kind.claimant() + "' holds half of a character.");
+            throw QueryParameters.invalid("The field '" + kind.claimant() + "' contains an unpaired Unicode surrogate.");
         }
         if (bytes < 1 || bytes > ApplyLimits.MAX_NAME_BYTES) {
-            throw QueryParameters.invalid("The body's member '" + kind.claimant() + "' has " + bytes + " bytes of UTF-8. It must"
-                    + " have 1 to " + ApplyLimits.MAX_NAME_BYTES + ".");
+            throw QueryParameters.invalid("The field '" + kind.claimant() + "' has " + bytes
+                    + " bytes of UTF-8. It must have 1 to " + ApplyLimits.MAX_NAME_BYTES + ".");
         }
     }
 
@@ -92,13 +92,17 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
         return new Change.Lock(kind.space(), name);
     }
 
-    /** @param longer so much longer than its TTL the lease is to run, if it is one of the claim's own */
-    Command acquire(Duration longer) {
+    /**
+     * @param longer added to the TTL of an anonymous lease
+     * @param claimId identifies the request in the log; 0 if it will never withdraw
+     */
+    Command acquire(Duration longer, long claimId) {
         LockAcquire.Builder acquire = LockAcquire.newBuilder()
                 .setSpace(kind.space())
                 .setName(ByteString.copyFrom(name.array()))
                 .setOwner(ByteString.copyFromUtf8(claimant))
-                .setWait(!patience.isZero());
+                .setClaim(claimId)
+                .setWait(!waitTime.isZero());
         lease.ifPresentOrElse(
                 acquire::setLease,
                 () -> acquire.setTtlMillis(Math.min(ttl.plus(longer).toMillis(), ApplyLimits.MAX_TTL_MILLIS)));

@@ -1,9 +1,9 @@
 package io.canvass.kv.lease;
 
+import java.security.SecureRandom;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Waits;
@@ -11,13 +11,12 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Durations;
-import io.canvass.kv.replica.LeaseDeadlines;
-import io.canvass.kv.replica.QueueWatch;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.Need;
 import io.canvass.kv.store.Right;
-import io.canvass.proto.kv.v1.LeaseInfo;
+import io.canvass.proto.kv.v1.LockRelease;
+import io.canvass.proto.kv.v1.LockReleased;
 import io.canvass.proto.kv.v1.LockTaken;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
@@ -26,55 +25,59 @@ import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * One claim of a lock or election, from its first place in the queue to its end. It is taken only when the log says so: a request
- * that waited claims it again and believes {@code LockTaken}, never what a queue looked like. For the request's own thread.
+ * Runs one request for a lock or election on the request's thread. The local queue may be stale, so a waiter acquires
+ * again when it reaches the front, and trusts only that result.
  *
- * <p>A place that has a lease of its own outlives its TTL by {@link #PLACE_TIME} at most, and is renewed while its request waits: the
- * places of a node that crashed are free soon.
+ * <p>A waiter's anonymous lease is extended by up to {@link #PLACE_TIME} and renewed during the wait. If this node
+ * crashes, its waiters therefore expire soon.
  */
 final class QueueWait {
-    /** So much longer than its TTL the lease of a place runs while it waits. */
+    /** Added to the TTL of a waiter's anonymous lease. */
     static final Duration PLACE_TIME = Duration.ofSeconds(30);
 
     private static final long RENEWAL_NANOS = PLACE_TIME.dividedBy(3).toNanos();
     private static final long RETRY_NANOS = Duration.ofSeconds(1).toNanos();
 
+    /** Seeded by the system, so that nodes that start together do not draw the same claim IDs. */
+    private static final SecureRandom RANDOM = new SecureRandom();
+
     private final QueueClaim claim;
     private final Parts parts;
     private final Waits.Wait rule;
     private final long deadlineNanos;
-    /** What the claimant has in the queue: from then on a failure is not a sure "nothing happened". */
+    /** The request's place in the queue. Once it is set, a failure has an unknown outcome. */
     private Optional<Place> place = Optional.empty();
 
+    /** Identifies this request in the log. 0 if it does not wait, or if some members do not support claims. */
+    private long claimId;
+
     private long askedNanos;
-    /** When the lease of the place is to be renewed. */
+    /** When to renew the lease next. */
     private long renewNanos;
 
-    /** What claims need. */
+    /** The dependencies shared by all requests. */
     record Parts(ClusterCalls cluster, KvQueries reader, QueueWatch watch, LeaseDeadlines deadlines, Waits waits) {}
 
     /**
-     * @param renewed whether the claimant had it before this request
-     * @param askedNanos when the last claim was sent: its lease runs at least from then
+     * @param renewed whether the owner held the lock before this request
+     * @param askedNanos when the last acquire was sent; the TTL starts no earlier
      */
     record Taken(Ticket ticket, boolean renewed, long revision, long askedNanos) {}
 
-    /**
-     * @param revision of the answer that gave it: what this node has applied before says nothing of it
-     * @param renewals of its lease when this node had applied that; empty before
-     */
-    private record Place(Ticket ticket, long revision, OptionalLong renewals) {}
+    /** @param revision the revision that this node must apply before it can see the place */
+    private record Place(Ticket ticket, long revision) {}
 
     QueueWait(HttpServletRequest request, QueueClaim claim, Parts parts) {
         this.claim = claim;
         this.parts = parts;
+        this.claimId = claim.waitTime().isZero() ? 0 : RANDOM.nextLong(1, Long.MAX_VALUE);
         this.rule = parts.waits().begin(request, Need.on(Right.LOCK, claim.name()));
-        this.deadlineNanos = System.nanoTime() + claim.patience().toNanos();
+        this.deadlineNanos = System.nanoTime() + claim.waitTime().toNanos();
     }
 
     /** @throws ProblemException if it was not taken: 404, 409, 503 or 504; 401 or 403 */
     Taken take() {
-        if (claim.patience().isZero()) {
+        if (claim.waitTime().isZero()) {
             Result result = acquire(Duration.ZERO);
             return taken(result, result.getLockTaken().getRenewed());
         }
@@ -84,12 +87,12 @@ final class QueueWait {
             return waited(waiting);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw QueueProblems.standingUnknown(claim.kind(), "This node stopped.").asException();
+            throw QueueProblems.outcomeUnknown(claim.kind(), "This node stopped.").asException();
         }
     }
 
     private Taken waited(QueueWatch.Waiting waiting) throws InterruptedException {
-        // Of a place that waits, the lease runs longer.
+        // A waiter needs a longer lease than a holder.
         Duration longer = looksFree() ? Duration.ZERO : placeTime();
         Result result = acquire(longer);
         boolean renewed = result.getLockTaken().getRenewed();
@@ -117,11 +120,11 @@ final class QueueWait {
 
     private ProblemException notTaken(Result result) {
         if (result.hasLockQueued()) {
-            // It was taken a moment ago, and the lease has ended since.
-            return QueueProblems.standingUnknown(claim.kind(), "It waits again.").asException();
+            // The lock was acquired, but its lease expired before the next command.
+            return QueueProblems.outcomeUnknown(claim.kind(), "Its lease expired, and it is waiting again.").asException();
         }
         if (!result.hasRefused()) {
-            throw new IllegalStateException("The store answered a claim with " + result.getOutcomeCase());
+            throw new IllegalStateException("Unexpected result of a lock command: " + result.getOutcomeCase());
         }
         Refused refused = result.getRefused();
         Optional<Ticket> holder = refused.hasHolder() ? Optional.of(refused.getHolder()) : Optional.empty();
@@ -136,27 +139,35 @@ final class QueueWait {
         askedNanos = System.nanoTime();
         Result result;
         try {
-            result = parts.cluster().write(claim.acquire(longer), Problem.Repeat.SAFE);
+            result = parts.cluster().write(claim.acquire(longer, claimId), Problem.Repeat.SAFE);
         } catch (ProblemException e) {
+            if (claimId != 0 && isUnsupported(e)) {
+                claimId = 0;
+                return acquire(longer);
+            }
             throw place.isEmpty() ? e : afterFailure(e);
         }
         if (result.hasLockQueued() || result.hasLockTaken()) {
             Ticket ticket = result.hasLockTaken()
                     ? result.getLockTaken().getTicket()
                     : result.getLockQueued().getTicket();
-            place = Optional.of(new Place(ticket, result.getRevision(), OptionalLong.empty()));
+            place = Optional.of(new Place(ticket, result.getRevision()));
             renewNanos = askedNanos + RENEWAL_NANOS;
         }
         return result;
     }
 
-    /** With a place in the queue, also a command that surely was not applied leaves the claim's outcome unknown. */
+    /** The request is already queued, so its outcome is unknown even if this command was not applied. */
     private ProblemException afterFailure(ProblemException failure) {
         if (isDenial(failure)) {
             giveUp();
             return failure;
         }
-        return QueueProblems.standingUnknown(claim.kind(), failure.problem().detail()).asException();
+        return QueueProblems.outcomeUnknown(claim.kind(), failure.problem().detail()).asException();
+    }
+
+    private static boolean isUnsupported(ProblemException failure) {
+        return failure.problem().status() == ProblemType.NOT_IMPLEMENTED.status();
     }
 
     private static boolean isDenial(ProblemException failure) {
@@ -164,7 +175,7 @@ final class QueueWait {
         return status == ProblemType.FORBIDDEN.status() || status == ProblemType.UNAUTHENTICATED.status();
     }
 
-    /** Without an answer the place stays as it is: while there is no leader, no lease ends. */
+    /** Keeps waiting if the renewal fails, because leases do not expire while there is no leader. */
     private Result renew(Duration longer, Result before) {
         try {
             return acquire(longer);
@@ -177,7 +188,7 @@ final class QueueWait {
         }
     }
 
-    /** By what this node has applied, which may be old: wrong is only slower. */
+    /** Reads local state, which may be stale. A wrong guess only costs an extra write. */
     private boolean looksFree() {
         return parts.reader().lock(claim.kind().space(), claim.name(), 1).holder()
                 .map(holder -> holder.getOwner().toStringUtf8().equals(claim.claimant()))
@@ -185,14 +196,14 @@ final class QueueWait {
     }
 
     /**
-     * Waits with a place in the queue.
+     * Waits in the queue.
      *
-     * @return whether it seems to be this place's turn; if not, its lease must be renewed
-     * @throws ProblemException when the waiting is over; the place is given up then
+     * @return true if this request appears to be first, or false if its lease needs renewing
+     * @throws ProblemException if the wait has ended; the request has then withdrawn
      */
     private boolean awaitTurn(QueueWatch.Waiting waiting) throws InterruptedException {
         while (true) {
-            // Before the queue is read, which asks for the right.
+            // Check first, because reading the queue throws if the caller has lost its right.
             Optional<Waits.End> end = rule.end();
             if (end.isPresent()) {
                 throw over(end.get());
@@ -207,7 +218,7 @@ final class QueueWait {
             }
             long left = deadlineNanos - System.nanoTime();
             if (left <= 0) {
-                throw timeIsOver(giveUp());
+                throw timedOut(giveUp());
             }
             if (claim.lease().isEmpty() && System.nanoTime() - renewNanos >= 0) {
                 return false;
@@ -216,7 +227,7 @@ final class QueueWait {
         }
     }
 
-    /** @throws ProblemException if the place is gone */
+    /** @throws ProblemException if the place was removed */
     private boolean isTurn() {
         Place own = place.orElseThrow();
         LockQueue queue = parts.reader().lock(claim.kind().space(), claim.name(), 1);
@@ -230,23 +241,16 @@ final class QueueWait {
                 .isEmpty()) {
             throw placeIsGone(queue.holder());
         }
-        if (own.renewals().isEmpty()) {
-            place = Optional.of(new Place(own.ticket(), own.revision(), renewals(own)));
-        }
         return queue.holder().filter(holder -> holder.getToken() == token).isPresent();
     }
 
-    private OptionalLong renewals(Place own) {
-        return parts.reader().lease(own.ticket().getLease()).stream().mapToLong(LeaseInfo::getRenewals).findFirst();
-    }
-
-    /** Its lease has ended, which a client that brought one is told, or it was released by its token. */
+    /** Reports 404 if the client's own lease has ended, and otherwise 409. */
     private ProblemException placeIsGone(Optional<Ticket> holder) {
         if (claim.lease().isPresent() && !isUsable(claim.lease().getAsLong())) {
             return LeaseProblems.notFound(claim.lease().getAsLong()).asException();
         }
         return QueueProblems.held(claim.kind(), holder, left(holder),
-                        "The place in the queue is gone: it was released by its token, or its lease was revoked.")
+                        "The place in the queue was removed: it was released by its token, or its lease was revoked.")
                 .asException();
     }
 
@@ -256,7 +260,7 @@ final class QueueWait {
 
     private ProblemException over(Waits.End end) {
         return switch (end) {
-            case CLIENT_LEFT -> timeIsOver(isContinued() ? Optional.empty() : giveUp());
+            case CLIENT_LEFT -> timedOut(giveUp());
             case NODE_STOPS -> {
                 giveUp();
                 yield QueueProblems.draining(claim.kind()).asException();
@@ -268,39 +272,43 @@ final class QueueWait {
         };
     }
 
-    /** Whether the same claimant has asked again since, as after a broken connection: then the place is that request's. */
-    private boolean isContinued() {
-        Place own = place.orElseThrow();
-        // A lease that the client brought is renewed by its keep-alives, too.
-        return claim.lease().isEmpty()
-                && own.renewals().isPresent()
-                && renewals(own).orElse(0) > own.renewals().getAsLong();
-    }
-
-    /** Who holds it now. No right is asked for: the place of a caller that has lost its rights is given up, too. */
-    private Optional<Ticket> giveUp() {
+    /**
+     * Withdraws this request's claim, even if the caller has lost its rights. The client may have retried at another
+     * node and hold the lock by now, so only the state machine can decide whether the place is removed. Without a claim
+     * ID it cannot decide, and the place stays.
+     */
+    private LockReleased giveUp() {
+        if (claimId == 0) {
+            return LockReleased.newBuilder().setKept(true).build();
+        }
+        LockRelease release = QueueClaim.release(claim.kind(), claim.name(), place.orElseThrow().ticket().getToken());
         Result result;
         try {
-            long token = place.orElseThrow().ticket().getToken();
-            result = parts.cluster().giveUp(QueueClaim.release(claim.kind(), claim.name(), token));
+            result = parts.cluster().giveUp(release.toBuilder().setClaim(claimId).build());
         } catch (ProblemException e) {
-            throw QueueProblems.standingUnknown(claim.kind(), e.problem().detail()).asException();
+            throw QueueProblems.outcomeUnknown(claim.kind(), e.problem().detail()).asException();
         }
-        if (result.hasLockReleased()) {
-            return result.getLockReleased().hasHolder()
-                    ? Optional.of(result.getLockReleased().getHolder())
-                    : Optional.empty();
-        }
-        return result.getRefused().hasHolder() ? Optional.of(result.getRefused().getHolder()) : Optional.empty();
+        return result.getRefused().hasHolder()
+                ? LockReleased.newBuilder().setHolder(result.getRefused().getHolder()).build()
+                : result.getLockReleased();
     }
 
-    private ProblemException timeIsOver(Optional<Ticket> holder) {
-        return QueueProblems.held(claim.kind(), holder, left(holder), "It did not come free within "
-                        + Durations.format(claim.patience()) + "; the place in the queue was given up.")
-                .asException();
+    private ProblemException timedOut(LockReleased withdrawal) {
+        String why = "The " + claim.kind().noun() + " did not become free within " + Durations.format(claim.waitTime()) + ". "
+                + (withdrawal.getKept()
+                        ? "Token " + place.orElseThrow().ticket().getToken() + " stays in the queue, because another request may be using it."
+                        : "The request has left the queue.");
+        if (withdrawal.getKept() && claim.lease().isPresent()) {
+            // The client keeps this lease alive, so it must not assume that the place will expire.
+            return QueueProblems.outcomeUnknown(claim.kind(), why).asException();
+        }
+        Optional<Ticket> holder = claimId == 0
+                ? parts.reader().lock(claim.kind().space(), claim.name(), 1).holder()
+                : Optional.of(withdrawal).filter(LockReleased::hasHolder).map(LockReleased::getHolder);
+        return QueueProblems.held(claim.kind(), holder, left(holder), why).asException();
     }
 
-    /** At most as long as the request may wait. */
+    /** The lease extension, limited to the remaining wait. */
     private Duration placeTime() {
         Duration left = Duration.ofNanos(Math.max(1_000_000, deadlineNanos - System.nanoTime()));
         return left.compareTo(PLACE_TIME) < 0 ? left : PLACE_TIME;

@@ -6,6 +6,7 @@ import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 import io.canvass.kv.config.InvalidSettingException;
+import io.canvass.kv.disk.DurableFile;
 import io.canvass.raft.runtime.RaftListener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,8 +39,8 @@ final class CopiedMarker implements RaftListener {
             throw new InvalidSettingException(
                     "kv.data-dir", dataDirectory.toString(),
                     "the members refused it, because another process ran as " + nodeId + " on a copy of it",
-                    "delete this directory. To keep it instead, stop the other process for good, run `kvctl alarms --disarm`, delete the"
-                            + " file " + file.getFileName() + " in this directory, and start this node");
+                    "delete this directory. To keep it instead, stop the other process permanently, run `kvctl alarms --disarm`,"
+                            + " delete the file " + file.getFileName() + " in this directory, and start this node");
         }
     }
 }

@@ -23,10 +23,10 @@ public final class MembersService extends MembersGrpc.MembersImplBase implements
 
     /** The implementation behind the service. Thread-safe and non-blocking. */
     interface Node {
-        NodeStanding standing();
+        NodeInfo info();
 
         /** Receives the description of a calling node. */
-        void heard(NodeStanding other);
+        void heard(NodeInfo other);
 
         /** @throws IllegalArgumentException if the request is malformed */
         JoinReply join(JoinRequest request);
@@ -42,12 +42,12 @@ public final class MembersService extends MembersGrpc.MembersImplBase implements
         answer(responses, () -> {
             Node answering = answering();
             if (request.hasFrom()) {
-                NodeStanding from = Standings.decode(request.getFrom());
+                NodeInfo from = NodeInfoCodec.decode(request.getFrom());
                 requireCaller(from.nodeId());
                 answering.heard(from);
             }
             return DiscoverReply.newBuilder()
-                    .setStanding(Standings.encode(answering.standing()))
+                    .setStanding(NodeInfoCodec.encode(answering.info()))
                     .build();
         });
     }
@@ -68,7 +68,7 @@ public final class MembersService extends MembersGrpc.MembersImplBase implements
 
     private Node answering() {
         return node.orElseThrow(
-                () -> Status.UNAVAILABLE.withDescription("this node starts; ask again").asRuntimeException());
+                () -> Status.UNAVAILABLE.withDescription("this node is starting; retry later").asRuntimeException());
     }
 
     private static <T> void answer(StreamObserver<T> responses, Supplier<T> answer) {
@@ -80,7 +80,7 @@ public final class MembersService extends MembersGrpc.MembersImplBase implements
             return;
         } catch (RuntimeException e) {
             if (Status.fromThrowable(e).getCode() == Status.Code.UNKNOWN) {
-                LOG.error("A question about members was not answered", e);
+                LOG.error("A membership request failed", e);
             }
             responses.onError(e);
             return;

@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 import io.canvass.kv.config.InvalidSettingException;
+import io.canvass.kv.disk.DurableFile;
 
 /** A marker file that records that this directory's replica was removed from its cluster. */
 final class RemovedMarker {
@@ -29,7 +30,7 @@ final class RemovedMarker {
             throw new InvalidSettingException(
                     "kv.data-dir", dataDirectory.toString(),
                     "it says that " + nodeId + " was removed from its cluster (" + content() + ")",
-                    "`kvctl member rejoin --wipe` empties it, so that this node can join anew; or give it another directory");
+                    "run `kvctl member rejoin --wipe` to empty it, so that this node can join again; or use another directory");
         }
     }
 

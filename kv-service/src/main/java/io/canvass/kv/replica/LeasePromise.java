@@ -1,17 +1,14 @@
 package io.canvass.kv.replica;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 
 import io.canvass.kv.config.InvalidSettingException;
+import io.canvass.kv.disk.DurableFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,7 +51,7 @@ final class LeasePromise {
             Duration last = read();
             // Otherwise no wait is needed, because the replica refuses votes for that long after it starts.
             if (last.compareTo(next) > 0) {
-                LOG.info("This node has promised its vote for {} under the settings that it had: it takes part after that", last);
+                LOG.info("Waiting {} for the leader lease granted under the previous settings to expire", last);
                 pause.of(last);
             }
             if (!last.equals(next)) {
@@ -64,11 +61,11 @@ final class LeasePromise {
             throw new InvalidSettingException(
                     "kv.data-dir",
                     String.valueOf(file.toAbsolutePath().getParent()),
-                    "the file " + file + ", by which lease reads are safe, cannot be read or written (" + e + ")",
+                    "the file " + file + ", which lease reads need, cannot be read or written (" + e + ")",
                     "correct that, and start the node again");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new IllegalStateException("Interrupted while the node started", e);
+            throw new IllegalStateException("Interrupted during startup", e);
         }
     }
 
@@ -85,9 +82,9 @@ final class LeasePromise {
                 return promised;
             }
         } catch (NumberFormatException e) {
-            LOG.debug("No number", e);
+            LOG.debug("The file does not contain a number", e);
         }
-        LOG.warn("The file {} says nothing that this node would have written; the longest promise is assumed", file);
+        LOG.warn("The file {} is invalid; assuming the longest possible leader lease", file);
         return LONGEST;
     }
 
@@ -97,18 +94,6 @@ final class LeasePromise {
             Files.deleteIfExists(file);
             return;
         }
-        Path unfinished = file.resolveSibling(file.getFileName() + ".writing");
-        try (FileChannel out = FileChannel.open(
-                unfinished, StandardOpenOption.CREATE, StandardOpenOption.TRUNCATE_EXISTING, StandardOpenOption.WRITE)) {
-            ByteBuffer bytes = ByteBuffer.wrap((promised.toNanos() + "\n").getBytes(StandardCharsets.US_ASCII));
-            while (bytes.hasRemaining()) {
-                out.write(bytes);
-            }
-            out.force(true);
-        }
-        Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        DurableFile.write(file, promised.toNanos() + "\n");
     }
 }

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 import io.canvass.kv.disk.FreeSpace;
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
 
@@ -28,14 +29,14 @@ public final class SpaceGuard {
      * @param why a phrase for the error message
      * @param ofVoters true if too few voters have space, or false if this node's own disk is low
      */
-    record Shortage(String why, boolean ofVoters) {
+    public record Shortage(String why, boolean ofVoters) {
         ReplicationException.Reason reason() {
             return ofVoters ? ReplicationException.Reason.READ_ONLY : ReplicationException.Reason.QUOTA_EXCEEDED;
         }
     }
 
     /** Why this node, as leader, would reject the write; empty if it would not. */
-    Optional<Shortage> refusalOf(Command command) {
+    public Optional<Shortage> refusalOf(Command command) {
         return grows(command) ? shortage() : Optional.empty();
     }
 
@@ -60,20 +61,20 @@ public final class SpaceGuard {
     }
 
     /** Describes a shortage on this node's own disk, if there is one. */
-    Optional<String> ownShortage() {
+    public Optional<String> ownShortage() {
         return own.shortage();
     }
 
     /**
      * @param shortage the leader's view of the voters' disks; empty if they have space or this node is not the leader
      */
-    void votersShort(Optional<String> shortage) {
+    public void votersShort(Optional<String> shortage) {
         voters = shortage;
     }
 
-    List<String> alarms() {
-        List<String> alarms = new ArrayList<>(own.alarms());
-        voters.ifPresent(why -> alarms.add("DISK_LOW: " + why + "; writes that grow are refused"));
+    List<Alarm> alarms() {
+        List<Alarm> alarms = new ArrayList<>(own.alarms());
+        voters.ifPresent(why -> alarms.add(Alarms.of("DISK_LOW", why + "; writes that need space are rejected")));
         return alarms;
     }
 }

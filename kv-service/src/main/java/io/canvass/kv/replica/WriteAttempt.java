@@ -14,10 +14,12 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.WriteResponse;
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Leadership;
 import io.canvass.raft.runtime.RaftException;
+import io.grpc.Status;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -87,7 +89,7 @@ final class WriteAttempt {
         }
 
         String said(String waited) {
-            return reason == Reason.NO_QUORUM ? "No leader took the write " + waited + ": " + lastRefusal : lastRefusal;
+            return reason == Reason.NO_QUORUM ? "No leader accepted the write " + waited + ": " + lastRefusal : lastRefusal;
         }
     }
 
@@ -134,7 +136,7 @@ final class WriteAttempt {
             return;
         }
         if (context.gate().state() == NodeGate.State.DRAINING) {
-            fail(waiting, Reason.DRAINING, "This node stops; the write was not begun");
+            fail(waiting, Reason.DRAINING, "This node is stopping; the write was not started");
             return;
         }
         if (context.gate().isRemoved()) {
@@ -143,7 +145,8 @@ final class WriteAttempt {
         }
         Leadership leadership = context.raft().leadership();
         Optional<VersionGate.Refusal> tooNew = VersionGate.refusal(requiredVersion, context.raft().configuration());
-        if (tooNew.isPresent() && leadership.here()) {
+        // A leader of release 0.1 proposes fields that it does not know and then halts on them, so never send it any.
+        if (tooNew.isPresent() && (leadership.here() || requiredVersion > RaftConfig.SECURITY_VERSION)) {
             tooNew(waiting, tooNew.get());
             return;
         }
@@ -158,7 +161,7 @@ final class WriteAttempt {
         }
         if (tooNew.isPresent() || full.isPresent()) {
             // Skip the local replica: it could become the leader now and append a write that it must refuse.
-            goToLeader(handedOver, leadership.leader(), "this node does not lead");
+            goToLeader(handedOver, leadership.leader(), "this node is not the leader");
             return;
         }
         CompletableFuture<Applied<Result>> proposal = keepAlive
@@ -201,12 +204,8 @@ final class WriteAttempt {
     private void refused(HandedOver handedOver, Throwable failure) {
         switch (Failures.causeOf(failure)) {
             case RaftException.NotLeader notLeader -> goToLeader(handedOver, notLeader.leader(), Failures.messageOf(notLeader));
-            case RaftException.Superseded superseded -> tryAgain(handedOver, Failures.messageOf(superseded));
-            case RaftException.Overloaded overloaded -> fail(handedOver, Reason.OVERLOADED, Failures.messageOf(overloaded));
             case RaftException.Stopped stopped -> fail(handedOver, Failures.ofStopped(context.raft()), Failures.messageOf(stopped));
-            case RaftException.OutcomeUnknown unknown -> fail(handedOver, Reason.OUTCOME_UNKNOWN, Failures.messageOf(unknown));
-            case Throwable other ->
-                fail(handedOver, Reason.OUTCOME_UNKNOWN, "The write ended in an error that says nothing of its outcome: " + other);
+            case Throwable other -> answered(handedOver, Failures.responseTo(other));
         }
     }
 
@@ -214,7 +213,7 @@ final class WriteAttempt {
         if (leader.isNone() || leader.nodeId().equals(context.nodeId())) {
             tryAgain(handedOver, why);
         } else if (stage.get() == handedOver) {
-            LOG.debug("The write goes to {}, which leads", leader.nodeId());
+            LOG.debug("Forwarding the write to the leader {}", leader.nodeId());
             Spans.Work forward = context.spans().ask("forward", span).tag("kv.leader", leader.nodeId());
             ForwardCall call = context.forwards().send(leader.nodeId(), command, deadlineNanos, forward.told());
             handedOver.call = Optional.of(call);
@@ -227,31 +226,25 @@ final class WriteAttempt {
         }
     }
 
-    private void forwarded(HandedOver handedOver, Forwarded end) {
+    private void forwarded(HandedOver handedOver, PeerReply<WriteResponse> end) {
         switch (end) {
-            case Forwarded.Answered answered -> answered(handedOver, answered.response());
-            case Forwarded.NotSent notSent -> tryAgain(handedOver, notSent.why());
-            case Forwarded.Overloaded overloaded -> fail(handedOver, Reason.OVERLOADED, overloaded.bound());
-            case Forwarded.Lost lost ->
+            case PeerReply.Answered<WriteResponse> answered -> answered(handedOver, answered.response());
+            case PeerReply.NotSent<WriteResponse> full when full.status().getCode() == Status.Code.RESOURCE_EXHAUSTED ->
+                fail(handedOver, Reason.OVERLOADED, full.why());
+            case PeerReply.NotSent<WriteResponse> notSent -> tryAgain(handedOver, notSent.why());
+            case PeerReply.Lost<WriteResponse> lost ->
                 fail(handedOver, Reason.OUTCOME_UNKNOWN, lost.why() + "; the write may or may not be applied");
         }
     }
 
     private void answered(HandedOver handedOver, WriteResponse response) {
-        String detail = response.getDetail();
-        switch (response.getRefusal()) {
-            case NONE -> parsed(handedOver, response);
-            case NOT_LEADER, SUPERSEDED, STOPPING -> tryAgain(handedOver, detail);
-            case OVERLOADED -> fail(handedOver, Reason.OVERLOADED, detail);
-            case QUOTA_EXCEEDED ->
-                fail(handedOver, response.getReadOnly() ? Reason.READ_ONLY : Reason.QUOTA_EXCEEDED, detail);
-            // Nothing was written, and a retry would be refused too.
-            case INVALID -> fail(handedOver, Reason.NO_QUORUM, detail);
-            case TOO_NEW -> fail(handedOver, Reason.UNSUPPORTED, detail);
-            case VERSIONS_UNKNOWN -> again(handedOver, Reason.UNSUPPORTED, detail);
-            case OUTCOME_UNKNOWN -> fail(handedOver, Reason.OUTCOME_UNKNOWN, detail);
-            case UNRECOGNIZED ->
-                fail(handedOver, Reason.OUTCOME_UNKNOWN, "The leader answered in a way that this version does not know");
+        if (response.getRefusal() == WriteResponse.Refusal.NONE) {
+            parsed(handedOver, response);
+            return;
+        }
+        switch (Failures.actionFor(response)) {
+            case Failures.Retry(Reason reason) -> again(handedOver, reason, response.getDetail());
+            case Failures.Fail(Reason reason) -> fail(handedOver, reason, response.getDetail());
         }
     }
 
@@ -270,7 +263,7 @@ final class WriteAttempt {
 
     private void again(Stage expected, Reason reason, String why) {
         if (stage.compareAndSet(expected, new Waiting(reason, why))) {
-            LOG.debug("The write is tried again: {}", why);
+            LOG.debug("Retrying the write: {}", why);
             context.delays().after(backoff.nextNanos(), this::propose);
         }
     }

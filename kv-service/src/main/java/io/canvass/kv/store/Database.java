@@ -82,7 +82,7 @@ final class Database implements AutoCloseable {
 
     private void initialize() {
         try (WriteBatch batch = new WriteBatch()) {
-            // Draft upgrades the format when a command first needs it.
+            // ApplyBatch upgrades the format when a command first needs it.
             batch.put(meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(KeyLayout.OLDEST_FORMAT));
             batch.put(meta(), KeyLayout.STATE_KEY, StoreState.EMPTY.encode());
             write(batch);
@@ -237,7 +237,7 @@ final class Database implements AutoCloseable {
     StoreState state(ReadOptions options) {
         return get(meta(), options, KeyLayout.STATE_KEY)
                 .map(StoreState::decode)
-                .orElseThrow(() -> StoreException.damaged("it does not say how far it is"));
+                .orElseThrow(() -> StoreException.damaged("its applied index is missing"));
     }
 
     /** Empty in a store of format 1. */

@@ -10,8 +10,8 @@ import java.util.function.BiFunction;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import java.util.function.Supplier;
 
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Ticket;
@@ -41,7 +41,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private final StoreLimits limits;
     private final InstallTrace trace;
     private final StateSamples samples = new StateSamples();
-    private final Soundness soundness;
+    private final StoreStatus soundness;
     private final ActiveDatabase active;
 
     private final AtomicReference<StoreState> state;
@@ -61,7 +61,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         this.tuning = tuning;
         this.limits = limits;
         this.trace = trace;
-        this.soundness = new Soundness(directories.root());
+        this.soundness = new StoreStatus(directories.root());
         Path directory = directories.active().orElse(directories.first());
         Database database = openDatabase(directories, directory, tuning);
         try {
@@ -240,12 +240,12 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             flushAll(database);
             return results;
         } catch (EntryFaultException e) {
-            throw new IllegalStateException("Nothing of a refused entry is applied", e);
+            throw new IllegalStateException("Skipping an entry failed unexpectedly", e);
         }
     }
 
     /** Alarms about entries that were skipped because of a bug. May be called from any thread. */
-    public List<String> alarms() {
+    public List<Alarm> alarms() {
         return refusedEntries.alarms();
     }
 
@@ -421,7 +421,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      *
      * @param why a sentence for the operator
      */
-    public void condemn(String why) {
+    public void markDamaged(String why) {
         soundness.found(why);
     }
 
@@ -476,7 +476,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             raiseDurableIndex(index);
             return index;
         } catch (RocksDBException e) {
-            throw soundness.failed("What was applied could not be made durable", e);
+            throw soundness.failed("The applied entries could not be flushed to disk", e);
         }
     }
 
@@ -524,7 +524,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             directories.activate(staged);
         } catch (RuntimeException e) {
             incoming.close();
-            throw soundness.failed("A copy could not be made the state", e);
+            throw soundness.failed("A copy of the state could not be installed", e);
         }
         switchTo(staged, incoming);
         trace.reached(InstallTrace.Step.SWITCHED);
@@ -546,8 +546,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             opened = Optional.of(incoming);
             long index = incoming.state(incoming.latest()).appliedIndex();
             if (index < state.get().appliedIndex()) {
-                throw new StoreException("The copy has applied the log up to index " + index + ", this state store"
-                        + " up to " + state.get().appliedIndex() + ": it would go back. The state is as it was.");
+                throw new StoreException("The copy has applied the log up to index " + index
+                        + ", but this state store is already at " + state.get().appliedIndex() + ". The state is unchanged.");
             }
             return incoming;
         } catch (RuntimeException e) {

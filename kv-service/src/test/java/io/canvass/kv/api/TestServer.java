@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.backup.Backups;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.replica.QueueWatch;
+import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.replica.ResultMemory;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;

@@ -8,6 +8,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 
+import io.canvass.kv.replica.AlarmTexts;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +26,7 @@ class FreeSpaceTest {
     private final AtomicReference<String> failure = new AtomicReference<>("");
 
     @Test
-    void aDiskIsLowBelowItsReserveAndUntilThereIsAQuarterMore() {
+    void aLowDiskRecoversAQuarterAboveItsReserve() {
         FreeSpace space = space(RESERVE);
         assertThat(shortAt(space, RESERVE)).isFalse();
         assertThat(shortAt(space, RESERVE - 1)).isTrue();
@@ -35,7 +36,7 @@ class FreeSpaceTest {
     }
 
     @Test
-    void aSmallDiskKeepsATenthFreeAndNotMore() {
+    void theReserveIsAtMostATenthOfTheDisk() {
         FreeSpace space = space(TOTAL * 5);
         assertThat(shortAt(space, TOTAL / 10)).isFalse();
         assertThat(shortAt(space, TOTAL / 10 - 1)).isTrue();
@@ -45,7 +46,7 @@ class FreeSpaceTest {
     void anAlarmNamesTheDirectoryAndTheNumbers() {
         FreeSpace space = space(RESERVE);
         assertThat(shortAt(space, 12)).isTrue();
-        assertThat(space.alarms())
+        assertThat(AlarmTexts.of(space.alarms()))
                 .singleElement()
                 .asString()
                 .startsWith("DISK_LOW: ")
@@ -53,12 +54,12 @@ class FreeSpaceTest {
     }
 
     @Test
-    void aDiskThatCannotBeMeasuredStaysWhatItWasAndIsAnAlarm() {
+    void aFailedMeasurementKeepsTheLastStateAndRaisesAnAlarm() {
         FreeSpace space = space(RESERVE);
         assertThat(shortAt(space, 1)).isTrue();
         failure.set("Input/output error");
         assertThat(shortAt(space, TOTAL)).as("still low").isTrue();
-        assertThat(space.alarms()).anyMatch(alarm -> alarm.startsWith("DISK_UNKNOWN") && alarm.contains("Input/output"));
+        assertThat(AlarmTexts.of(space.alarms())).anyMatch(alarm -> alarm.startsWith("DISK_UNKNOWN") && alarm.contains("Input/output"));
         failure.set("");
         assertThat(shortAt(space, TOTAL)).isFalse();
         assertThat(space.alarms()).isEmpty();
@@ -66,7 +67,7 @@ class FreeSpaceTest {
 
     @Test
     @Timeout(30)
-    void aMeasurementThatHangsIsAnAlarmAndHoldsNobodyUp(@TempDir Path folder) {
+    void aHungMeasurementRaisesAnAlarmWithoutBlocking(@TempDir Path folder) {
         CountDownLatch never = new CountDownLatch(1);
         FreeSpace space = new FreeSpace(
                 List.of(folder),
@@ -78,19 +79,19 @@ class FreeSpaceTest {
                     } catch (InterruptedException e) {
                         throw new IOException(e);
                     }
-                    return new FreeSpace.Room(TOTAL, TOTAL);
+                    return new FreeSpace.Capacity(TOTAL, TOTAL);
                 },
                 now::get);
         Thread measuring = Thread.ofPlatform().daemon(true).start(space::measure);
         await().until(() -> measuring.getState() == Thread.State.WAITING);
         now.set(Duration.ofSeconds(3).toNanos());
-        assertThat(space.alarms()).singleElement().asString().contains("has not said for 3 s");
+        assertThat(AlarmTexts.of(space.alarms())).singleElement().asString().contains("has not been measured for 3 s");
         space.close();
         never.countDown();
     }
 
     @Test
-    void aDirectoryThatIsNotThereYetIsMeasuredWhereItWillBe(@TempDir Path folder) {
+    void aMissingDirectoryIsMeasuredAtItsParent(@TempDir Path folder) {
         try (FreeSpace space = FreeSpace.watch(List.of(folder.resolve("a/b")), 0, INTERVAL)) {
             assertThat(space.disks()).singleElement().satisfies(disk -> {
                 assertThat(disk.totalBytes()).isPositive();
@@ -108,7 +109,7 @@ class FreeSpaceTest {
                     if (!failure.get().isEmpty()) {
                         throw new IOException(failure.get());
                     }
-                    return new FreeSpace.Room(usable.get(), TOTAL);
+                    return new FreeSpace.Capacity(usable.get(), TOTAL);
                 },
                 now::get);
     }

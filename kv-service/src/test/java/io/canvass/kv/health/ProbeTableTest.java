@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Removal;
+import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Gates;
 import io.canvass.kv.replica.NodeGate;
@@ -175,7 +176,7 @@ class ProbeTableTest {
         String why = "Another process runs on a copy of this node's data directory";
         RaftStatus halted = Statuses.follower().damaged(why).get();
         NodeStatus nodeStatus = new NodeStatus(halted, Gates.open().state(), new MemberState.Member(), DEFAULTS);
-        assertThat(AlarmList.of(nodeStatus, 0, List.of("DUPLICATE_NODE: " + why)))
+        assertThat(AlarmList.of(nodeStatus, 0, List.of(Alarms.of("DUPLICATE_NODE", why))))
                 .map(Alarm::getCode)
                 .containsExactly("DUPLICATE_NODE");
     }

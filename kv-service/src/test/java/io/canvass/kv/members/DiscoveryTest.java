@@ -16,6 +16,7 @@ import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.Statuses;
+import io.canvass.kv.replica.Uuids;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.raft.bootstrap.BootstrapDecision;
@@ -30,6 +31,7 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.transport.GrpcTransport;
 import io.canvass.raft.transport.PeerSecurity;
 import io.canvass.raft.transport.Ports;
+import io.canvass.raft.transport.ServicePort;
 import io.canvass.raft.transport.Transport;
 import io.canvass.raft.transport.TransportConfig;
 import org.junit.jupiter.api.AfterEach;
@@ -41,7 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Nodes that find each other through real sockets of this machine. */
+/** Nodes discover each other over loopback sockets. */
 @Timeout(60)
 class DiscoveryTest {
     private static final Duration LIMIT = Duration.ofSeconds(20);
@@ -63,7 +65,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void threeFormWhenTheThirdComesAndNotBefore() throws Exception {
+    void aClusterOfThreeFormsOnlyWhenAllHaveStarted() throws Exception {
         Discovery one = begin("kv-1", "kv-1", "kv-2", "kv-3");
         Discovery two = begin("kv-2", "kv-1", "kv-2", "kv-3");
         await().atMost(LIMIT).until(() -> one.waitsFor().keySet().equals(Set.of("kv-3"))
@@ -77,7 +79,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void twoWithDifferentListsBothLearnOfItThoughOneEndsAtOnce() throws Exception {
+    void bothNodesDetectDifferentListsEvenIfOneExitsFirst() throws Exception {
         Discovery one = begin("kv-1", "kv-1", "kv-2", "kv-3");
         Discovery two = begin("kv-2", "kv-1", "kv-2", "kv-4");
         for (Discovery node : List.of(one, two)) {
@@ -87,7 +89,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void aListThatNamesThisNodeWithoutBeingOnItsOwnIsRefusedToo() throws Exception {
+    void aConflictingListFromAnUnlistedNodeIsRefused() throws Exception {
         Discovery one = begin("kv-1", "kv-1", "kv-2");
         Discovery four = begin("kv-4", "kv-1", "kv-4");
         assertThat(decision(four)).isInstanceOf(BootstrapDecision.Refuse.class);
@@ -95,7 +97,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void whoAsksANodeThatRunsJoinsItsClusterWhateverTheOthersDo() throws Exception {
+    void oneRunningMemberIsEnoughToJoinItsCluster() throws Exception {
         serve("kv-1", running(5));
         Discovery two = begin("kv-2", "kv-1", "kv-2", "kv-3");
         assertThat(decision(two)).isInstanceOfSatisfying(BootstrapDecision.Join.class, join -> {
@@ -105,18 +107,18 @@ class DiscoveryTest {
     }
 
     @Test
-    void aNodeAloneThatAMemberOfItsOldClusterGreetsFormsNone() throws Exception {
+    void aSingleNodeContactedByItsOldClusterFormsNoNewOne() throws Exception {
         Discovery one = new Discovery(
                 new BootstrapSettings(
                         "kv-1", plan("kv-1", "kv-1").bootstrap(), Optional.empty(), BootstrapSettings.Reach.THIS_MACHINE, true,
                         LIMIT.toNanos()),
-                new NodeStanding(
+                new NodeInfo(
                         ReplicaKey.ofNode("kv-1"), Optional.of(CLUSTER), false,
-                        new NodeStanding.Unformed(plan("kv-1", "kv-1").bootstrap(), new UUID(4, 4)), Told.about("kv-1")),
+                        new NodeInfo.Unformed(plan("kv-1", "kv-1").bootstrap(), new UUID(4, 4)), FakeMembers.metadata("kv-1")),
                 calls);
         open.add(one);
-        open.add(new DiscoveryServer(
-                "127.0.0.1", port("kv-1"), PeerSecurity.plain(), List.of(new StrangerGreetings(one::greeted))));
+        open.add(new ServicePort(
+                "127.0.0.1", port("kv-1"), PeerSecurity.plain(), List.of(new EarlyHandshakes(one::greeted))));
         one.start();
         ReplicaKey old = new ReplicaKey("kv-1", new UUID(5, 5));
         ReplicaKey member = new ReplicaKey("kv-2", new UUID(6, 6));
@@ -131,7 +133,7 @@ class DiscoveryTest {
 
             @Override
             public void peerLost(ReplicaKey peer, Lane lane) {
-                // It is dialled again.
+                // The next attempt reconnects.
             }
         });
         transport.connect(Configuration.ofVoters(List.of(new Member(old, address("kv-1")), new Member(member, address("kv-2")))));
@@ -140,24 +142,24 @@ class DiscoveryTest {
     }
 
     @Test
-    void anotherNodeAtThatAddressIsNotTheOneThatIsWaitedFor() throws Exception {
+    void aDifferentNodeAtAVotersAddressDoesNotCount() throws Exception {
         serve("kv-2", running(5));
         Discovery three = begin("kv-3", "kv-2", "kv-3");
         await().atMost(LIMIT)
-                .until(() -> three.waitsFor().getOrDefault("kv-2", "").equals("there is kv-1 at " + address("kv-2")));
+                .until(() -> three.waitsFor().getOrDefault("kv-2", "").equals("a different node, kv-1, answers at " + address("kv-2")));
         assertThat(three.decision()).isNotDone();
     }
 
     @Test
-    void aNodeThatRunsAnswersWhatItKnowsAndTakesRequestsToJoin() throws Exception {
+    void aRunningNodeDescribesItselfAndAcceptsJoinRequests() throws Exception {
         serve("kv-2", running(5));
-        NodeStanding standing = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
-        assertThat(standing.replica()).isEqualTo(Statuses.replica(1));
-        assertThat(standing.state()).isEqualTo(new NodeStanding.Formed(Statuses.CONFIGURATION, 1, true, false, true));
+        NodeInfo info = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
+        assertThat(info.replica()).isEqualTo(Statuses.replica(1));
+        assertThat(info.state()).isEqualTo(new NodeInfo.Formed(Statuses.CONFIGURATION, 1, true, false, true));
         JoinReply reply = calls.join(address("kv-2"), JoinRequest.newBuilder()
-                        .setClusterId(Standings.encode(Statuses.CLUSTER))
+                        .setClusterId(Uuids.bytes(Statuses.CLUSTER))
                         .setNodeId("kv-3")
-                        .setDirectoryId(Standings.encode(new UUID(3, 3)))
+                        .setDirectoryId(Uuids.bytes(new UUID(3, 3)))
                         .setAddress("127.0.0.1:1")
                         .build())
                 .get(20, TimeUnit.SECONDS);
@@ -168,19 +170,19 @@ class DiscoveryTest {
     }
 
     @Test
-    void aFounderWhoseLogHoldsNoMoreThanTheListHasNotFormed() throws Exception {
+    void anInitialVoterWithOnlyTheBootstrapEntryIsUnformed() throws Exception {
         serve("kv-2", running(1));
-        NodeStanding standing = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
-        assertThat(standing.state()).isEqualTo(new NodeStanding.Unformed(Statuses.CONFIGURATION, ReplicaKey.UNASSIGNED));
+        NodeInfo info = calls.discover(address("kv-2")).get(20, TimeUnit.SECONDS);
+        assertThat(info.state()).isEqualTo(new NodeInfo.Unformed(Statuses.CONFIGURATION, ReplicaKey.UNASSIGNED));
     }
 
-    /** kv-1 of kv-0, kv-1 and kv-2, which follows kv-0. */
+    /** kv-1 follows kv-0, in a cluster of three. */
     private MembersService running(long lastIndex) {
         FakeRaft raft = new FakeRaft(Statuses.follower()
                 .log(new RaftStatus.Log(1, lastIndex, lastIndex, lastIndex, lastIndex, 0))
                 .get());
-        MembersNode node = Told.node(
-                raft, plan("kv-1", "kv-0", "kv-1", "kv-2"), new NodeGate(), new MembershipBoard(), folder.resolve("REMOVED"));
+        MembersNode node = FakeMembers.node(
+                raft, plan("kv-1", "kv-0", "kv-1", "kv-2"), new NodeGate(), new MembershipStatus(), folder.resolve("REMOVED"));
         open.add(node);
         MembersService service = new MembersService();
         service.attach(node);
@@ -188,7 +190,7 @@ class DiscoveryTest {
     }
 
     private void serve(String nodeId, MembersService service) {
-        open.add(new DiscoveryServer("127.0.0.1", port(nodeId), PeerSecurity.plain(), List.of(service)));
+        open.add(new ServicePort("127.0.0.1", port(nodeId), PeerSecurity.plain(), List.of(service)));
     }
 
     private Discovery begin(String nodeId, String... voters) {
@@ -197,9 +199,9 @@ class DiscoveryTest {
         Discovery discovery = new Discovery(
                 new BootstrapSettings(
                         nodeId, plan.bootstrap(), Optional.empty(), BootstrapSettings.Reach.THIS_MACHINE, false, 0),
-                new NodeStanding(
+                new NodeInfo(
                         ReplicaKey.ofNode(nodeId), Optional.of(CLUSTER), false,
-                        new NodeStanding.Unformed(plan.bootstrap(), new UUID(7, port(nodeId))), Told.about(nodeId)),
+                        new NodeInfo.Unformed(plan.bootstrap(), new UUID(7, port(nodeId))), FakeMembers.metadata(nodeId)),
                 own);
         MembersService service = new MembersService();
         service.attach(discovery);

@@ -34,15 +34,15 @@ class DuplicateAlarmsTest {
     };
 
     @Test
-    void anotherNodesCopyIsRememberedUntilSeenAndThisNodesOwnLastsUntilItStops() {
+    void aPeersDuplicateAlarmCanBeClearedButThisNodesCannot() {
         DuplicateAlarms alarms = new DuplicateAlarms(peers, new FakeRaft(Statuses.follower().get()));
         assertThat(alarms.current()).isEmpty();
         assertThat(alarms.remembered()).isEmpty();
 
         found.put(Statuses.follower().get().self().toString(), "This node was refused");
         found.put(Statuses.replica(3).toString(), "Two processes run as kv-3");
-        assertThat(alarms.current()).containsExactly("DUPLICATE_NODE: This node was refused");
-        assertThat(alarms.remembered()).containsExactly("DUPLICATE_NODE: Two processes run as kv-3");
+        assertThat(AlarmTexts.of(alarms.current())).containsExactly("DUPLICATE_NODE: This node was refused");
+        assertThat(AlarmTexts.of(alarms.remembered())).containsExactly("DUPLICATE_NODE: Two processes run as kv-3");
 
         alarms.forget();
         assertThat(alarms.current()).hasSize(1);

@@ -20,16 +20,17 @@ class UnfinishedRestoreTest {
     Path dataDir;
 
     @Test
-    void noNodeStartsWhereARestoreWasInterruptedAndNothingIsMadeThere() throws Exception {
+    void anInterruptedRestorePreventsStartupWithoutChangingTheDirectory() throws Exception {
         Files.createDirectory(DataPaths.restoring(dataDir));
         new ApplicationContextRunner()
                 .withUserConfiguration(
                         ConfigConfiguration.class, ReplicaConfiguration.class, ClusterConfiguration.class)
                 .withBean(PeerSecurity.class, PeerSecurity::plain)
+                .withBean(KeepAlives.class, () -> KeepAlives.NONE)
                 .withBean(ResultMemory.class, ResultMemory::new)
                 .withBean(SslBundles.class, DefaultSslBundleRegistry::new)
-                .withBean(Begin.class, () -> () -> {
-                    throw new AssertionError("It is refused before it is found out how to begin");
+                .withBean(Bootstrapper.class, () -> () -> {
+                    throw new AssertionError("Startup must fail before bootstrap");
                 })
                 .withPropertyValues("kv.data-dir=" + dataDir, "server.address=127.0.0.1")
                 .run(context -> assertThat(context)

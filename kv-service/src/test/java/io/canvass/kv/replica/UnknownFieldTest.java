@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a follower of a newer release sends to a leader of this one. Apply refuses it on each replica, and the replica stops. */
+/** A newer follower sends fields that the leader does not know. In the log, they would halt every replica. */
 class UnknownFieldTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
@@ -42,7 +42,7 @@ class UnknownFieldTest {
             peers, Statuses.CLUSTER, new ForwardClient.Bounds(8, 1 << 20), new ManualDelays());
 
     UnknownFieldTest() {
-        ForwardService service = new ForwardService(8, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.UNHEARD);
+        ForwardService service = new ForwardService(8, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE);
         service.attach(leader);
         peers.serve("kv-0", service);
     }
@@ -70,7 +70,7 @@ class UnknownFieldTest {
 
     @ParameterizedTest
     @MethodSource("commandsWithAnUnknownPart")
-    void aForwardedWriteWithAPartThatTheLeaderDoesNotKnowIsRefused(Command command) throws Exception {
+    void aForwardedWriteWithAnUnknownFieldIsRefused(Command command) throws Exception {
         follower.fails(new RaftException.NotLeader(Statuses.replica(0), 7));
         ReplicationException refused = failureOf(write(follower, command));
         assertThat(refused.reason()).isEqualTo(Reason.UNSUPPORTED);
@@ -78,9 +78,9 @@ class UnknownFieldTest {
         assertThat(leader.proposed()).isEmpty();
     }
 
-    /** It may be elected between the check and the proposal. */
+    /** The follower could be elected between the check and the proposal. */
     @Test
-    void aNodeThatDoesNotLeadProposesNothingThatAMemberCannotApply() throws Exception {
+    void aFollowerNeverProposesAnUnsupportedCommand() throws Exception {
         follower.status(Statuses.follower().configuration(Statuses.speaking(9, 9, 1), 5, true));
         leader.status(Statuses.leader().configuration(Statuses.speaking(9, 9, 1), 5, true));
         Command command = Command.newBuilder().setTxn(Txn.getDefaultInstance()).build();
@@ -90,7 +90,7 @@ class UnknownFieldTest {
 
     private CompletableFuture<Result> write(FakeRaft raft, Command command) {
         WriteAttempt.Context context = new WriteAttempt.Context(
-                "kv-1", raft, forwards, Gates.open(), new ManualDelays(), VersionGate.ofThisRelease(), KeepAlives.UNHEARD);
+                "kv-1", raft, forwards, Gates.open(), new ManualDelays(), VersionGate.ofThisRelease(), KeepAlives.NONE);
         return new WriteAttempt(context, command, TIMEOUT.toNanos()).start();
     }
 

@@ -117,6 +117,10 @@ final class LiveCommands {
     }
 
     private Command lock() {
+        return TestLog.claimed(unclaimedLock(), random.nextInt(3));
+    }
+
+    private Command unclaimedLock() {
         ByteString name = ByteString.copyFromUtf8(pick(RandomCommands.LOCKS));
         List<Ticket> queue = model.leases().queue(name);
         if (!queue.isEmpty() && random.nextInt(3) == 0) {

@@ -1,0 +1,130 @@
+package io.canvass.kv.admin;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import io.canvass.raft.core.Configuration;
+import io.canvass.raft.runtime.RaftStatus;
+
+/**
+ * Assesses the voters' health from the leader's status. A voter is current if it is connected, was heard from within an
+ * election timeout and is not far behind.
+ *
+ * @param electionTimeout the replica's election timeout
+ * @param maxLag the maximum lag of a current member, in entries
+ */
+record VoterHealth(Duration electionTimeout, long maxLag) {
+    /** Whether the cluster would stay available, and why. */
+    record Judgement(boolean safe, String reason) {}
+
+    /**
+     * Whether a majority of the voters would be current without this member.
+     *
+     * @param faults the problems that members report themselves, by node ID (see {@link VoterFaults})
+     */
+    Judgement ifStopped(RaftStatus status, String stopping, Map<String, String> faults) {
+        Configuration configuration = status.configuration();
+        List<String> current = new ArrayList<>();
+        List<String> against = new ArrayList<>();
+        boolean votes = false;
+        for (Configuration.Member voter : configuration.voters()) {
+            String id = voter.key().nodeId();
+            votes |= id.equals(stopping);
+            if (!id.equals(stopping)) {
+                Optional<String> fault = faultOf(status, id).or(() -> Optional.ofNullable(faults.get(id)));
+                fault.ifPresentOrElse(against::add, () -> current.add(id));
+            }
+        }
+        int needed = configuration.majority();
+        String left = (votes ? "stopping " + stopping + " leaves " : "without " + stopping + ", which does not vote, there are ")
+                + current.size() + " of " + configuration.voters().size() + " voters current"
+                + (current.isEmpty() ? "" : " (" + String.join(", ", current) + ")") + ", and " + needed
+                + (needed == 1 ? " is" : " are") + " needed";
+        if (current.size() >= needed) {
+            return new Judgement(true, capitalised(left));
+        }
+        return new Judgement(false, capitalised(against.isEmpty() ? left : String.join("; ", against) + "; " + left));
+    }
+
+    /** Why a member is not current; empty if it is. */
+    Optional<String> faultOf(RaftStatus status, String id) {
+        if (id.equals(status.self().nodeId())) {
+            return Optional.empty();
+        }
+        Optional<RaftStatus.Peer> found =
+                status.peers().stream().filter(peer -> peer.key().nodeId().equals(id)).findFirst();
+        if (found.isEmpty()) {
+            return Optional.of(id + " was not heard from yet");
+        }
+        RaftStatus.Peer peer = found.get();
+        return silence(peer).or(() -> {
+            if (peer.matchIndex() < 0) {
+                return Optional.of("the leader does not know yet how far " + id + " is behind");
+            }
+            long lag = ClusterDescriptions.lag(status, peer);
+            return lag > maxLag
+                    ? Optional.of(id + " is " + lag + " entries behind, and the limit is " + maxLag)
+                    : Optional.empty();
+        });
+    }
+
+    /** Why a member is unreachable; empty if it is reachable. */
+    Optional<String> silence(RaftStatus.Peer peer) {
+        String id = peer.key().nodeId();
+        if (!peer.connected()) {
+            return Optional.of(
+                    id + " is not connected" + (peer.detail().isEmpty() ? "" : " (" + peer.detail() + ")"));
+        }
+        if (peer.contactAgeMillis() < 0) {
+            return Optional.of(id + " was not heard from yet");
+        }
+        return peer.contactAgeMillis() >= electionTimeout.toMillis()
+                ? Optional.of(id + " was last heard " + peer.contactAgeMillis() + " ms ago")
+                : Optional.empty();
+    }
+
+    /**
+     * Whether a majority of these voters is reachable. Unlike the core's check, this also excludes disconnected voters,
+     * so that one that has just died is not counted.
+     */
+    boolean isMajorityReachable(RaftStatus status, List<String> voters) {
+        return voters.size() - silent(status, voters).size() >= voters.size() / 2 + 1;
+    }
+
+    /** Explains which of these voters are unreachable, for refusing a change that would lose the quorum. */
+    String missing(RaftStatus status, List<String> voters) {
+        if (voters.isEmpty()) {
+            return "It is the last voter, and a cluster needs at least one";
+        }
+        List<String> silent = silent(status, voters);
+        int needed = voters.size() / 2 + 1;
+        String who = voters.size() == 1 ? "the voter would be " : "the voters would be ";
+        return "After the change " + who + String.join(", ", voters) + ", of which " + needed + " must answer"
+                + (silent.isEmpty() ? "" : "; but " + String.join("; ", silent));
+    }
+
+    private List<String> silent(RaftStatus status, List<String> voters) {
+        List<String> silent = new ArrayList<>();
+        for (String id : voters) {
+            if (!id.equals(status.self().nodeId())) {
+                status.peers().stream()
+                        .filter(peer -> peer.key().nodeId().equals(id))
+                        .findFirst()
+                        .map(this::silence)
+                        .orElse(Optional.of(id + " was not heard from yet"))
+                        .ifPresent(silent::add);
+            }
+        }
+        return silent;
+    }
+
+    private static String capitalised(String sentence) {
+        // Never change the case of a node ID at the start of the sentence.
+        return sentence.startsWith("stopping ") || sentence.startsWith("without ")
+                ? Character.toUpperCase(sentence.charAt(0)) + sentence.substring(1)
+                : sentence;
+    }
+}

@@ -1,0 +1,52 @@
+package io.canvass.kv.lease;
+
+import java.util.OptionalLong;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+
+import io.canvass.kv.replica.ServiceGate;
+import io.canvass.proto.kv.v1.LeaseRemaining;
+import io.canvass.proto.kv.v1.LeasesGrpc;
+import io.canvass.proto.kv.v1.RemainingRequest;
+import io.canvass.proto.kv.v1.RemainingResponse;
+import io.grpc.Status;
+import io.grpc.stub.StreamObserver;
+
+/** Reports the remaining time of leases to other nodes while this node is the leader. */
+public final class LeaseService extends LeasesGrpc.LeasesImplBase {
+    private final LeaseTimes times;
+    private final ServiceGate<LeaseTimes> gate = new ServiceGate<>();
+
+    LeaseService(LeaseTimes times) {
+        this.times = times;
+    }
+
+    /** Called once, when the replica is open. Requests that arrive earlier are refused. */
+    void attach(UUID cluster) {
+        gate.open(cluster, times);
+    }
+
+    @Override
+    public void remaining(RemainingRequest request, StreamObserver<RemainingResponse> responses) {
+        if (gate.admit(request.getClusterId(), responses).isEmpty()) {
+            return;
+        }
+        if (request.getLeaseCount() > LeaseDeadlines.MAX_LEASES) {
+            responses.onError(Status.INVALID_ARGUMENT
+                    .withDescription("A request can name at most " + LeaseDeadlines.MAX_LEASES + " leases")
+                    .asRuntimeException());
+            return;
+        }
+        RemainingResponse.Builder response = RemainingResponse.newBuilder();
+        for (long lease : request.getLeaseList()) {
+            OptionalLong nanos = times.remainingNanos(lease);
+            if (nanos.isPresent()) {
+                response.addLeases(LeaseRemaining.newBuilder()
+                        .setLease(lease)
+                        .setMillis(TimeUnit.NANOSECONDS.toMillis(nanos.getAsLong())));
+            }
+        }
+        responses.onNext(response.build());
+        responses.onCompleted();
+    }
+}

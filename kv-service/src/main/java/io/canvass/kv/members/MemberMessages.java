@@ -1,0 +1,48 @@
+package io.canvass.kv.members;
+
+import io.canvass.raft.core.MemberChange;
+import io.canvass.raft.core.MemberChange.Refusal;
+
+/** Describes membership changes for log messages. */
+final class MemberMessages {
+    private MemberMessages() {}
+
+    static String wanted(MemberChange change) {
+        return switch (change) {
+            case MemberChange.Add add -> "Adding " + add.member().key() + " as an observer";
+            case MemberChange.Promote promote -> "Promoting " + promote.member() + " to voter";
+            case MemberChange.Demote demote -> "Demoting " + demote.member() + " to observer";
+            case MemberChange.Remove remove -> "Removing " + remove.member();
+            case MemberChange.Replace replace ->
+                "Adding " + replace.by().key() + " as an observer to replace " + replace.lost();
+            case MemberChange.Update update -> "Updating member " + update.member().key();
+        };
+    }
+
+    static String done(MemberChange change) {
+        return switch (change) {
+            case MemberChange.Add add -> "Added " + add.member().key() + " as an observer";
+            case MemberChange.Promote promote -> promote.member() + " is a voter now";
+            case MemberChange.Demote demote -> demote.member() + " is an observer now";
+            case MemberChange.Remove remove -> "Removed " + remove.member();
+            case MemberChange.Replace replace ->
+                replace.by().key() + " has replaced " + replace.lost() + ", as an observer";
+            case MemberChange.Update update -> "Updated member " + update.member().key();
+        };
+    }
+
+    static String why(Refusal refusal) {
+        return switch (refusal) {
+            case CHANGE_PENDING -> "another membership change is not committed yet";
+            case NO_COMMIT_IN_EPOCH -> "the leader has committed nothing yet";
+            case WOULD_LOSE_QUORUM -> "no majority of the resulting voters is responding";
+            case ALREADY_A_MEMBER -> "a node of this name is a member already";
+            case NOT_A_MEMBER -> "it is not a member";
+            case NOTHING_TO_DO -> "nothing would change";
+            case TOO_FAR_BEHIND -> "it is too far behind";
+            case TOO_MANY_MEMBERS -> "the cluster has the maximum number of members";
+            case OLD_VERSION -> "some members run an older version that may not support it";
+            case TRANSFERRING -> "leadership is being handed over";
+        };
+    }
+}

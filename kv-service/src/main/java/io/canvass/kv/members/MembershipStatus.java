@@ -1,0 +1,39 @@
+package io.canvass.kv.members;
+
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** Holds this node's membership status, which discovery and then the running node supply. Thread-safe. */
+final class MembershipStatus implements Members {
+    private volatile Supplier<MemberState> state = () -> new MemberState.Forming(Map.of());
+    private volatile Optional<Removal> removal = Optional.empty();
+    private volatile Optional<String> outside = Optional.empty();
+
+    @Override
+    public MemberState state() {
+        return removal.<MemberState>map(MemberState.Removed::new)
+                .or(() -> outside.map(MemberState.Outside::new))
+                .orElseGet(state);
+    }
+
+    /** @param waitsFor supplies the current reason for waiting for each node */
+    void forming(Supplier<Map<String, String>> waitsFor) {
+        state = () -> new MemberState.Forming(waitsFor.get());
+    }
+
+    /** @param now supplies the current status */
+    void begun(Supplier<MemberState> now) {
+        state = now;
+    }
+
+    /** Permanently overrides any other status. */
+    void removed(Removal why) {
+        removal = Optional.of(why);
+    }
+
+    /** @param why a sentence without a full stop */
+    void outside(String why) {
+        outside = Optional.of(why);
+    }
+}

@@ -1,0 +1,301 @@
+package io.canvass.kv.store;
+
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.NavigableMap;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+import com.google.protobuf.ByteString;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
+import org.rocksdb.WriteBatch;
+
+/**
+ * The pending writes of a batch of entries, layered over the database so that reads see them. The database is unchanged
+ * until {@link #commit}. Not thread-safe.
+ *
+ * <p>Its maps are sorted, so that every replica iterates in the same order.
+ */
+final class ApplyBatch implements AutoCloseable {
+    /** Minimum interval between samples that map log time to a revision. */
+    static final long SAMPLE_MILLIS = 10_000;
+
+    /** A key's pending state and value. The value is empty for a deleted key. */
+    record Standing(KeyState state, ByteString value) {
+        static final Standing GONE = new Standing(KeyState.ABSENT, ByteString.EMPTY);
+    }
+
+    private final Database database;
+    private final WriteBatch writes = new WriteBatch();
+    private final NavigableMap<byte[], Standing> keys = new TreeMap<>(Arrays::compareUnsigned);
+    private final NavigableMap<byte[], Optional<byte[]>> rows = new TreeMap<>(Arrays::compareUnsigned);
+    /** The changes of the revision being built. */
+    private final List<byte[]> changes = new ArrayList<>();
+
+    private final List<LeaseChange> leaseChanges = new ArrayList<>();
+    private final List<LockName> changedLocks = new ArrayList<>();
+    private final Optional<byte[]> systemBefore;
+    private final SystemState system;
+    /** Whether the store, including this draft, is at format 2 or later. */
+    private boolean hasSystemRows;
+    /** The format, including this draft; 0 until it is read or raised. */
+    private long knownFormat;
+    private long revision;
+    private long compactRevision;
+    private long keyCount;
+    private long stateHash;
+
+    ApplyBatch(Database database, StoreState before) {
+        this.database = database;
+        Optional<SystemState> stored = database.newestSystemState();
+        systemBefore = stored.map(SystemState::encode);
+        system = stored.orElseGet(SystemState::new);
+        hasSystemRows = stored.isPresent();
+        revision = before.revision();
+        compactRevision = before.compactRevision();
+        keyCount = before.keyCount();
+        stateHash = before.stateHash();
+    }
+
+    Database database() {
+        return database;
+    }
+
+    SystemState system() {
+        return system;
+    }
+
+    /**
+     * Upgrades the store's format, which happens at the same entry on every replica. Until then, an older release can
+     * open the store. The leader accepts a command that needs a new format only when all members support it.
+     */
+    void raiseFormat(long format) throws RocksDBException {
+        boolean withAuth = format >= KeyLayout.SECURITY_FORMAT;
+        // The system row shows formats 2 and 3, which saves most commands a read.
+        if (!hasSystemRows || (withAuth && !system.withAuth) || (format > KeyLayout.SECURITY_FORMAT && format > format())) {
+            knownFormat = format;
+            hasSystemRows = true;
+            system.withAuth |= withAuth;
+            writes.put(database.meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(format));
+        }
+    }
+
+    private long format() {
+        if (knownFormat == 0) {
+            knownFormat = database.get(database.meta(), database.latest(), KeyLayout.FORMAT_KEY)
+                    .map(KeyLayout::number)
+                    .orElse(KeyLayout.OLDEST_FORMAT);
+        }
+        return knownFormat;
+    }
+
+    long stateHash() {
+        return stateHash;
+    }
+
+    /** The current revision, including any unsealed changes. */
+    long revision() {
+        return revision;
+    }
+
+    /** The revision for the next change. All changes share it until {@link #seal}. */
+    long revisionOfChange() {
+        return changes.isEmpty() ? revision + 1 : revision;
+    }
+
+    long compactRevision() {
+        return compactRevision;
+    }
+
+    void compact(long to) {
+        compactRevision = to;
+        fold(HashChain.Event.COMPACTED, new byte[0], to, 0);
+    }
+
+    /** Advances log time. It never goes back, even if a leader's clock does. */
+    void reach(long timeMillis) {
+        if (hasSystemRows) {
+            system.timeMillis = Math.max(system.timeMillis, timeMillis);
+        }
+    }
+
+    /** Marks earlier history as compacted, because lost writes may have used the skipped revisions. */
+    void raiseRevision(long by) {
+        revision = Math.addExact(revision, by);
+        compactRevision = revision;
+        stateHash = HashChain.raise(stateHash, revision);
+    }
+
+    KeyState key(byte[] key) {
+        Standing standing = keys.get(key);
+        KeyState known = standing != null ? standing.state() : database.recent().state(key);
+        return known != null ? known : database.keyState(database.latest(), key);
+    }
+
+    /** The value of a key that this draft has written. */
+    Optional<ByteString> draftedValue(byte[] key) {
+        return Optional.ofNullable(keys.get(key)).map(Standing::value);
+    }
+
+    void put(byte[] key, KeyState before, KeyState after, ByteString value) throws RocksDBException {
+        change(KeyLayout.PUT, key);
+        byte[] record = KeyLayout.putRecord(after, value);
+        writes.put(database.index(), key, after.encode());
+        writes.put(database.versions(), KeyLayout.versionKey(key, revision), record);
+        keyCount += before.exists() ? 0 : 1;
+        stateHash = HashChain.put(stateHash, key, after, record, KeyLayout.VALUE_OFFSET);
+        keys.put(key, new Standing(after, value));
+    }
+
+    /** @param key must exist */
+    void delete(byte[] key) throws RocksDBException {
+        change(KeyLayout.DELETE, key);
+        writes.delete(database.index(), key);
+        writes.put(database.versions(), KeyLayout.versionKey(key, revision), KeyLayout.deleteRecord());
+        keyCount--;
+        stateHash = HashChain.delete(stateHash, key, revision);
+        keys.put(key, Standing.GONE);
+    }
+
+    void lockChanged(LockName lock) {
+        changedLocks.add(lock);
+        change(KeyLayout.LOCK, ByteBuffer.allocate(1 + lock.name().length)
+                .put(lock.space())
+                .put(lock.name())
+                .array());
+    }
+
+    private void change(byte kind, byte[] key) {
+        revision = revisionOfChange();
+        changes.add(KeyLayout.change(kind, key));
+    }
+
+    void fold(HashChain.Event event, byte[] name, long one, long other) {
+        stateHash = HashChain.event(stateHash, event, name, one, other);
+    }
+
+    /** Finishes the current revision, if it has any changes. */
+    void seal() throws RocksDBException {
+        if (changes.isEmpty()) {
+            return;
+        }
+        writes.put(database.changes(), KeyLayout.number(revision), changes.size() == 1 ? changes.getFirst() : joined());
+        changes.clear();
+        if (hasSystemRows && system.timeMillis >= system.sampledMillis + SAMPLE_MILLIS) {
+            system.sampledMillis = system.timeMillis;
+            writes.put(
+                    database.system(), SystemLayout.sample(system.timeMillis), KeyLayout.number(revision));
+        }
+    }
+
+    private byte[] joined() {
+        ByteBuffer row = ByteBuffer.allocate(changes.stream().mapToInt(change -> change.length).sum());
+        changes.forEach(row::put);
+        return row.array();
+    }
+
+    Optional<byte[]> row(byte[] row) {
+        Optional<byte[]> drafted = rows.get(row);
+        return drafted != null ? drafted : database.get(database.system(), database.latest(), row);
+    }
+
+    void putRow(byte[] row, byte[] value) throws RocksDBException {
+        writes.put(database.system(), row, value);
+        rows.put(row, Optional.of(value));
+    }
+
+    void deleteRow(byte[] row) throws RocksDBException {
+        writes.delete(database.system(), row);
+        rows.put(row, Optional.empty());
+    }
+
+    void leaseChanged(LeaseChange change) {
+        leaseChanges.add(change);
+    }
+
+    List<LeaseChange> leaseChanges() {
+        return leaseChanges;
+    }
+
+    List<LockName> changedLocks() {
+        return changedLocks;
+    }
+
+    /** The first {@code limit} existing keys in the span, in ascending order, including pending changes. */
+    List<byte[]> keysIn(KeySpan span, int limit) {
+        return span.isEmpty()
+                ? List.of()
+                : merged(database.index(), keys, standing -> standing.state().exists(), span, limit);
+    }
+
+    /** Like {@link #keysIn}, for system rows. */
+    List<byte[]> rowsIn(KeySpan span, int limit) {
+        return span.isEmpty() ? List.of() : merged(database.system(), rows, Optional::isPresent, span, limit);
+    }
+
+    private <T> List<byte[]> merged(
+            ColumnFamilyHandle family,
+            NavigableMap<byte[], T> drafted,
+            Predicate<T> present,
+            KeySpan span,
+            int limit) {
+        byte[] start = span.start().array();
+        NavigableSet<byte[]> found = new TreeSet<>(Arrays::compareUnsigned);
+        NavigableMap<byte[], T> inSpan = span.end().isPresent()
+                ? drafted.subMap(start, true, span.end().get().array(), false)
+                : drafted.tailMap(start, true);
+        inSpan.forEach((key, state) -> {
+            if (present.test(state)) {
+                found.add(key);
+            }
+        });
+        try (RocksIterator stored = database.iterator(family, database.latest())) {
+            int taken = 0;
+            for (stored.seek(start); stored.isValid() && taken < limit; stored.next()) {
+                byte[] key = stored.key();
+                if (!span.endsAfter(key)) {
+                    break;
+                }
+                if (!inSpan.containsKey(key)) {
+                    found.add(key);
+                    taken++;
+                }
+            }
+            Database.requireSound(stored);
+        }
+        return found.stream().limit(limit).toList();
+    }
+
+    long writtenBytes() {
+        return writes.getDataSize();
+    }
+
+    /** Atomically writes the batch together with the new applied index. */
+    StoreState commit(long appliedIndex, long appliedEpoch) throws RocksDBException {
+        StoreState after =
+                new StoreState(appliedIndex, appliedEpoch, revision, compactRevision, keyCount, stateHash);
+        writes.put(database.meta(), KeyLayout.STATE_KEY, after.encode());
+        byte[] systemAfter = system.encode();
+        if (hasSystemRows && !systemBefore.filter(before -> Arrays.equals(before, systemAfter)).isPresent()) {
+            writes.put(database.meta(), KeyLayout.SYSTEM_KEY, systemAfter);
+        }
+        database.write(writes);
+        database.recent().applied(keys, revision);
+        if (broughtUp) {
+            database.systemStateWritten(systemAfter);
+        }
+        return after;
+    }
+
+    @Override
+    public void close() {
+        writes.close();
+    }
+}

@@ -1,0 +1,153 @@
+package io.canvass.kv.store;
+
+import java.nio.ByteBuffer;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.InvalidProtocolBufferException;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Idempotency;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
+import org.rocksdb.RocksDBException;
+
+/**
+ * Stores command results by idempotency key. The oldest are evicted when they exceed the age, count or size in
+ * {@link ApplyLimits}. An expired result is ignored even while its row exists, so behaviour does not depend on when it
+ * is evicted.
+ */
+final class StoredResults {
+    private static final int FIXED_BYTES = 2 * Long.BYTES + 1;
+
+    private final ApplyBatch draft;
+
+    private record Receipt(long sequence, long timeMillis, ByteString digest, ByteString result, int rowBytes) {}
+
+    StoredResults(ApplyBatch draft) {
+        this.draft = draft;
+    }
+
+    /** Returns the stored result, or a refusal if the key was used for another request. Empty if the key is new. */
+    Optional<Result> first(Command command) {
+        Idempotency idempotency = command.getIdempotency();
+        Optional<Receipt> receipt = young(rowKey(command));
+        if (receipt.isEmpty() && idempotency.getOfPrincipal()) {
+            // Look for a result from before keys were scoped. A different digest may be another principal's.
+            receipt = young(idempotency.getKey().toByteArray())
+                    .filter(found -> found.digest().equals(idempotency.getDigest()));
+        }
+        return receipt.map(found -> found.digest().equals(idempotency.getDigest())
+                ? parsed(found.result()).toBuilder().setReplayed(true).build()
+                : Result.newBuilder()
+                        .setRevision(draft.revision())
+                        .setRefused(Refusals.of(
+                                Refused.Reason.IDEMPOTENCY_KEY_REUSED,
+                                "The idempotency key was already used for a different request."))
+                        .build());
+    }
+
+    /**
+     * The key under which a command's result is stored. Scoped keys start with a zero byte, which clients cannot send.
+     * The scope is the principal's name, so changing its roles does not hide its results.
+     */
+    private static byte[] rowKey(Command command) {
+        byte[] key = command.getIdempotency().getKey().toByteArray();
+        if (!command.getIdempotency().getOfPrincipal()) {
+            return key;
+        }
+        byte[] name = command.getAuthority().getPrincipalBytes().toByteArray();
+        return ByteBuffer.allocate(2 + name.length + key.length)
+                .put((byte) 0)
+                .put(name)
+                .put((byte) 0)
+                .put(key)
+                .array();
+    }
+
+    private Optional<Receipt> young(byte[] key) {
+        return find(key)
+                .filter(found -> found.timeMillis() + ApplyLimits.RECEIPT_MILLIS >= draft.system().timeMillis);
+    }
+
+    private static Result parsed(ByteString result) {
+        try {
+            return Result.parseFrom(result);
+        } catch (InvalidProtocolBufferException e) {
+            throw StoreException.damaged("the result of an idempotency key cannot be read (" + e.getMessage() + ")");
+        }
+    }
+
+    void keep(Command command, Result result) throws RocksDBException {
+        SystemState system = draft.system();
+        byte[] key = rowKey(command);
+        Optional<Receipt> tooOld = find(key);
+        if (tooOld.isPresent()) {
+            drop(key, tooOld.get());
+        }
+        long sequence = system.nextReceipt++;
+        byte[] row = encode(sequence, system.timeMillis, command.getIdempotency().getDigest(), result.toByteString());
+        draft.putRow(SystemLayout.receipt(key), row);
+        draft.putRow(SystemLayout.receiptTurn(sequence), key);
+        system.receipts++;
+        system.receiptBytes += (long) key.length + row.length;
+        draft.fold(HashChain.Event.RECEIPT_KEPT, key, sequence, result.getRevision());
+        dropOld();
+    }
+
+    /** Never evicts the newest result. */
+    private void dropOld() throws RocksDBException {
+        SystemState system = draft.system();
+        for (int i = 0; i < ApplyLimits.MAX_DROPPED_RECEIPTS && system.firstReceipt < system.nextReceipt - 1; i++) {
+            Optional<byte[]> key = draft.row(SystemLayout.receiptTurn(system.firstReceipt));
+            if (key.isPresent()) {
+                Receipt oldest = find(key.get())
+                        .orElseThrow(() -> StoreException.damaged("an idempotency key is listed for eviction but has no result"));
+                if (!isOneTooMany(oldest)) {
+                    return;
+                }
+                drop(key.get(), oldest);
+            }
+            system.firstReceipt++;
+        }
+    }
+
+    private boolean isOneTooMany(Receipt oldest) {
+        SystemState system = draft.system();
+        return system.receipts > ApplyLimits.MAX_RECEIPTS
+                || system.receiptBytes > ApplyLimits.MAX_RECEIPT_BYTES
+                || oldest.timeMillis() + ApplyLimits.RECEIPT_MILLIS < system.timeMillis;
+    }
+
+    private void drop(byte[] key, Receipt receipt) throws RocksDBException {
+        draft.deleteRow(SystemLayout.receipt(key));
+        draft.deleteRow(SystemLayout.receiptTurn(receipt.sequence()));
+        draft.system().receipts--;
+        draft.system().receiptBytes -= (long) key.length + receipt.rowBytes();
+        draft.fold(HashChain.Event.RECEIPT_DROPPED, key, receipt.sequence(), 0);
+    }
+
+    private Optional<Receipt> find(byte[] key) {
+        return draft.row(SystemLayout.receipt(key)).map(StoredResults::decode);
+    }
+
+    private static byte[] encode(long sequence, long timeMillis, ByteString digest, ByteString result) {
+        ByteBuffer row = ByteBuffer.allocate(FIXED_BYTES + digest.size() + result.size());
+        row.putLong(sequence).putLong(timeMillis).put((byte) digest.size());
+        digest.copyTo(row);
+        result.copyTo(row);
+        return row.array();
+    }
+
+    private static Receipt decode(byte[] row) {
+        ByteBuffer in = ByteBuffer.wrap(row);
+        if (row.length < FIXED_BYTES || row.length < FIXED_BYTES + row[FIXED_BYTES - 1]) {
+            throw StoreException.damaged("the stored result of an idempotency key has " + row.length + " bytes");
+        }
+        long sequence = in.getLong();
+        long timeMillis = in.getLong();
+        int digestBytes = in.get();
+        ByteString digest = ByteString.copyFrom(row, FIXED_BYTES, digestBytes);
+        int at = FIXED_BYTES + digestBytes;
+        return new Receipt(sequence, timeMillis, digest, ByteString.copyFrom(row, at, row.length - at), row.length);
+    }
+}
