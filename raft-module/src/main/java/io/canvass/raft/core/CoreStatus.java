@@ -44,10 +44,10 @@ public record CoreStatus(
         long caughtUpAt = commitAtFirstContact;
         List<Peer> peers = List.of();
         if (state.role() instanceof Role.Leader leader) {
-            Replication replication = leader.replication();
-            contact = replication.quorumContactNanos();
-            caughtUpAt = caughtUpAt < 0 ? replication.ownEpochStart() : caughtUpAt;
-            peers = replication.peers().stream()
+            LeaderState leading = leader.replication().leaderState();
+            contact = leading.quorumContactNanos();
+            caughtUpAt = caughtUpAt < 0 ? leading.ownEpochStart() : caughtUpAt;
+            peers = leading.peers().stream()
                     .map(peer -> new Peer(peer.key(), peer.isLocated() ? peer.match() : -1, peer.lastHeardNanos()))
                     .toList();
         }

@@ -1,6 +1,5 @@
 package io.canvass.raft.core;
 
-import java.util.Collection;
 import java.util.Optional;
 
 import org.jspecify.annotations.Nullable;
@@ -14,12 +13,14 @@ final class Handover {
     private record UnderWay(long requestId, String target, long deadlineNanos, boolean ordered) {}
 
     private final ReplicaState state;
+    private final LeaderState leader;
     private @Nullable UnderWay now;
     /** Never reset, because a delayed or duplicated transfer request can still take effect. */
     private boolean everOrdered;
 
-    Handover(ReplicaState state) {
+    Handover(ReplicaState state, LeaderState leader) {
         this.state = state;
+        this.leader = leader;
     }
 
     boolean isUnderWay() {
@@ -38,13 +39,13 @@ final class Handover {
         return now == null ? Outcome.NEVER : now.deadlineNanos();
     }
 
-    void ask(Input.TransferTo asked, Collection<Progress> peers, Successors successors) {
+    void ask(Input.TransferTo asked) {
         boolean unnamed = asked.target().isNone();
-        Optional<Progress> named = peers.stream()
+        Optional<Progress> named = leader.peers().stream()
                 .filter(peer -> peer.isVoter() && (unnamed || peer.key().matches(asked.target())))
                 .findFirst();
         // Wait for an explicit target even if it seems down. The caller may know that it is coming back.
-        Optional<Progress> target = unnamed ? successors.best() : named;
+        Optional<Progress> target = unnamed ? bestSuccessor() : named;
         if (named.isEmpty()) {
             refuse(asked, Effect.Result.TransferFailed.Why.NO_SUCH_VOTER);
         } else if (isUnderWay() || state.log.configurationIndex() > state.log.commitIndex()) {
@@ -54,6 +55,12 @@ final class Handover {
         } else {
             begin(asked.requestId(), target.get(), asked.timeoutNanos());
         }
+    }
+
+    /** The best voter that has responded recently. */
+    private Optional<Progress> bestSuccessor() {
+        long timeoutAgo = state.now() - state.config.electionTimeoutNanos();
+        return leader.successors().stream().filter(peer -> peer.hasAnsweredSince(timeoutAgo)).findFirst();
     }
 
     private void refuse(Input.TransferTo asked, Effect.Result.TransferFailed.Why why) {

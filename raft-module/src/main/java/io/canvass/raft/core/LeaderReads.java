@@ -20,26 +20,24 @@ final class LeaderReads {
     private record Pending(Asker asker, long sequence, long readIndex) {}
 
     private final ReplicaState state;
-    private final Replication replication;
+    private final LeaderState leader;
+    private final LogSender sender;
+    private final Handover handover;
     private final Deque<Pending> pending = new ArrayDeque<>();
     private final Deque<Asker> beforeFirstCommit = new ArrayDeque<>();
     private int waiting;
-    private long sequenceSent;
     private long sequenceConfirmed;
 
-    LeaderReads(ReplicaState state, Replication replication) {
+    LeaderReads(ReplicaState state, LeaderState leader, LogSender sender, Handover handover) {
         this.state = state;
-        this.replication = replication;
-    }
-
-    /** The read sequence number to put in outgoing requests. */
-    long sequenceSent() {
-        return sequenceSent;
+        this.leader = leader;
+        this.sender = sender;
+        this.handover = handover;
     }
 
     /** @param byLease whether to complete the reads immediately if the leader holds a lease */
     void read(List<Long> requestIds, boolean byLease) {
-        if (byLease && replication.holdsLease()) {
+        if (byLease && holdsLease()) {
             Effect.Result now = new Effect.Result.ReadAt(state.log.commitIndex(), true);
             requestIds.forEach(id -> state.emit(new Effect.Complete(id, now)));
             return;
@@ -49,6 +47,19 @@ final class LeaderReads {
             return;
         }
         register(new Asker.Local(requestIds));
+    }
+
+    /**
+     * Whether the leader may serve reads without confirmation. A majority must have recently promised not to vote for
+     * another replica, no transfer request may have been sent, and the commit index must be current. This is safe only
+     * within the clock drift limit.
+     */
+    private boolean holdsLease() {
+        if (state.config.leaseNanos() == 0 || !leader.hasCommittedInOwnEpoch() || handover.hasOrdered()) {
+            return false;
+        }
+        long since = leader.reachedByMajority(Progress::leaseNanos, state.now());
+        return since >= 0 && state.now() - since < state.config.leaseNanos();
     }
 
     void readFor(ReplicaKey from, Lane lane, long correlation, Message.ReadIndexRequest request) {
@@ -62,7 +73,7 @@ final class LeaderReads {
 
     private void register(Asker asker) {
         waiting += weight(asker);
-        if (replication.hasCommittedInOwnEpoch()) {
+        if (leader.hasCommittedInOwnEpoch()) {
             enqueue(asker);
         } else {
             beforeFirstCommit.addLast(asker);
@@ -84,33 +95,33 @@ final class LeaderReads {
     }
 
     private void enqueue(Asker asker) {
-        pending.addLast(new Pending(asker, sequenceSent + 1, state.log.commitIndex()));
+        pending.addLast(new Pending(asker, leader.readSequence() + 1, state.log.commitIndex()));
         confirmOrAsk();
     }
 
     private void confirmOrAsk() {
         // Only one round is in flight at a time. Reads that arrive meanwhile share the next one.
-        if (sequenceConfirmed == sequenceSent && hasUnannounced()) {
+        if (sequenceConfirmed == leader.readSequence() && hasUnannounced()) {
             announce();
-            replication.appends().heartbeatAll();
+            sender.heartbeatAll();
             confirm();
         }
     }
 
     private boolean hasUnannounced() {
-        return !pending.isEmpty() && pending.getLast().sequence() > sequenceSent;
+        return !pending.isEmpty() && pending.getLast().sequence() > leader.readSequence();
     }
 
     /** Advances the sequence number, so that the next requests cover the waiting reads. */
     void announce() {
         if (hasUnannounced()) {
-            sequenceSent++;
+            leader.advanceReadSequence();
         }
     }
 
     /** Completes the reads that a majority has confirmed, and starts a round for any newer ones. */
     void confirm() {
-        long confirmed = replication.reachedByMajority(Progress::readAcknowledged, sequenceSent);
+        long confirmed = leader.reachedByMajority(Progress::readAcknowledged, leader.readSequence());
         if (confirmed <= sequenceConfirmed) {
             return;
         }

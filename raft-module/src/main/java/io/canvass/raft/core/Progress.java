@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 
 /**
- * The leader's view of one peer's log. Invariant: {@code match < next}. Owned by {@link Replication}.
+ * The leader's view of one peer's log. Invariant: {@code match < next}. Owned by {@link LeaderState}.
  *
  * <p>Retransmission is bounded. Only the first probe of a session carries entries, at most {@code max-append-bytes}. If
  * it is unanswered at the next heartbeat, it is repeated without them.

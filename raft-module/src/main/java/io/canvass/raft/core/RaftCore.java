@@ -98,12 +98,12 @@ public final class RaftCore {
             case Input.Persisted persisted -> onPersisted(persisted.token());
             case Input.LogRead read -> {
                 if (state.role() instanceof Role.Leader leader) {
-                    leader.replication().appends().onLogRead(read);
+                    leader.replication().sender().onLogRead(read);
                 }
             }
             case Input.LogReadFailed failed -> {
                 if (state.role() instanceof Role.Leader leader
-                        && leader.replication().appends().awaits(failed)) {
+                        && leader.replication().sender().awaits(failed)) {
                     onStorageFailed(failed.reason());
                 }
             }
@@ -192,7 +192,7 @@ public final class RaftCore {
             }
             case SNAPSHOT -> {
                 if (state.role() instanceof Role.Leader leader) {
-                    leader.replication().snapshots().onLost(lost.peer());
+                    leader.replication().sender().onSnapshotLost(lost.peer());
                 }
             }
         }
@@ -200,7 +200,8 @@ public final class RaftCore {
 
     /** Keeps the entries that a peer needs after its snapshot, unless the retention limit forces them out. */
     private void onCompact(Input.Compact compact) {
-        boolean wanted = state.role() instanceof Role.Leader leader && leader.replication().snapshots().isWanted(compact.upTo());
+        boolean wanted = state.role() instanceof Role.Leader leader
+                && leader.replication().sender().isNeededAfterSnapshot(compact.upTo());
         state.log.compact(wanted ? compact.must() : compact.upTo());
     }
 
@@ -307,7 +308,7 @@ public final class RaftCore {
             }
             case Message.SnapshotResponse snapshot -> {
                 if (state.role() instanceof Role.Leader leader) {
-                    leader.replication().snapshots().onResponse(from, snapshot);
+                    leader.replication().sender().onSnapshotResponse(from, snapshot);
                 }
             }
             case Message.ResigningResponse resigning -> resignation.onResponse(from, resigning);
@@ -377,7 +378,7 @@ public final class RaftCore {
 
     /** Removed members that the leader still has to notify. Empty on other replicas. */
     public List<Configuration.Member> leaving() {
-        return state.role() instanceof Role.Leader leader ? leader.replication().leaving() : List.of();
+        return state.role() instanceof Role.Leader leader ? leader.replication().leaderState().leaving() : List.of();
     }
 
     /** Whether a committed configuration has removed this replica. */

@@ -1,31 +1,31 @@
 package io.canvass.raft.core;
 
-import java.util.ArrayList;
-import java.util.Collection;
-import java.util.Collections;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.function.ToLongFunction;
-
-import org.jspecify.annotations.Nullable;
 
 /**
- * The leader's state and logic: replication, commitment, Check Quorum and read confirmation. A new instance is created
- * for each election won.
+ * The leader: replication, commitment, Check Quorum and read confirmation. A new instance is created for each election
+ * won.
+ *
+ * <p>This class appends and commits entries and handles the peers' responses. It owns the parts below. Each part uses
+ * only parts listed after it, and none calls back into this class.
+ *
+ * <ol>
+ *   <li>{@code LeaderReads} confirms reads.
+ *   <li>{@code MemberChangeJudge} decides whether a membership change is safe.
+ *   <li>{@code Handover} passes leadership to another voter.
+ *   <li>{@code LogSender} sends entries, heartbeats and snapshots.
+ *   <li>{@code LeaderState} tracks the peers and computes what a majority has reached.
+ * </ol>
  */
 public final class Replication {
     private final ReplicaState state;
     private final ReplicaLog log;
     private final RaftConfig config;
-    private final Map<String, Progress> peers = new LinkedHashMap<>();
-    private final LeaderReads reads;
-    private final Successors successors;
+    private final LeaderState leader;
+    private final LogSender sender;
     private final Handover handover;
-    private final MemberChanges members;
-    private final AppendSending appends;
-    private final SnapshotSending snapshots;
-    private long ownEpochStart;
+    private final MemberChangeJudge changeJudge;
+    private final LeaderReads reads;
     private long nextHeartbeatNanos;
     private long uncommittedBytes;
 
@@ -33,31 +33,19 @@ public final class Replication {
         this.state = state;
         this.log = state.log;
         this.config = state.config;
-        this.reads = new LeaderReads(state, this);
-        this.successors = new Successors(state, this);
-        this.handover = new Handover(state);
-        this.members = new MemberChanges(state, this);
-        this.appends = new AppendSending(state, this);
-        this.snapshots = new SnapshotSending(state, this);
+        this.leader = new LeaderState(state);
+        this.sender = new LogSender(state, leader);
+        this.handover = new Handover(state, leader);
+        this.changeJudge = new MemberChangeJudge(state, leader, handover);
+        this.reads = new LeaderReads(state, leader, sender, handover);
     }
 
     /** Appends and sends the first entry of the epoch. Entries of earlier epochs cannot be committed without it. */
     void begin() {
-        Configuration configuration = state.configuration();
-        for (Configuration.Member member : configuration.members()) {
-            if (!member.key().matches(state.self())) {
-                peers.put(member.key().nodeId(), progressOf(member, configuration));
-            }
-        }
-        ownEpochStart = log.lastIndex() + 1;
+        leader.begin();
         appendOwn(EntryKind.LEADER_CHANGE, 0, Bytes.ofUtf8(state.self().nodeId()));
         nextHeartbeatNanos = state.now() + config.heartbeatNanos();
-        appends.pumpAll();
-    }
-
-    private Progress progressOf(Configuration.Member member, Configuration configuration) {
-        boolean voter = configuration.isVoter(member.key());
-        return new Progress(member, voter, log.lastIndex() + 1, state.nextSession(), state.now());
+        sender.pumpAll();
     }
 
     /** Fails pending reads when leadership ends. Proposals stay in the log and are resolved when it is applied. */
@@ -66,25 +54,16 @@ public final class Replication {
         handover.end();
     }
 
-    Collection<Progress> peers() {
-        return Collections.unmodifiableCollection(peers.values());
+    LeaderState leaderState() {
+        return leader;
+    }
+
+    LogSender sender() {
+        return sender;
     }
 
     LeaderReads reads() {
         return reads;
-    }
-
-    /**
-     * Whether an entry of this epoch is committed. Until then, the commit index may be lower than the previous
-     * leader's.
-     */
-    boolean hasCommittedInOwnEpoch() {
-        return log.commitIndex() >= ownEpochStart;
-    }
-
-    /** The first index of this epoch. Once it is applied, everything committed in earlier epochs is applied too. */
-    long ownEpochStart() {
-        return ownEpochStart;
     }
 
     // ---- proposals
@@ -104,72 +83,33 @@ public final class Replication {
             long index = appendOwn(EntryKind.COMMAND, propose.timestampMillis(), proposal.command());
             state.emit(new Effect.Complete(proposal.requestId(), new Effect.Result.Appended(index, state.epoch())));
         }
-        appends.pumpAll();
+        sender.pumpAll();
     }
 
     // ---- members
 
     void change(Input.ChangeMembers asked) {
-        members.change(asked);
-    }
-
-    /** Appends a configuration, updates the peers to match it, and returns its index. */
-    long configure(Configuration next) {
+        Membership.Changed changed = Membership.change(state.configuration(), asked.change());
+        MemberChange.Refusal refusal = changeJudge.refusalOf(asked, changed);
+        if (refusal != null) {
+            state.emit(new Effect.Complete(asked.requestId(), new Effect.Result.ChangeRefused(refusal)));
+            return;
+        }
+        if (asked.dryRun()) {
+            state.emit(new Effect.Complete(asked.requestId(), new Effect.Result.ChangeAllowed()));
+            return;
+        }
+        Configuration next = changed.configuration().orElseThrow();
         long index = appendOwn(EntryKind.CONFIGURATION, 0, next.encode());
-        for (Configuration.Member member : next.members()) {
-            Progress known = peers.get(member.key().nodeId());
-            if (member.key().matches(state.self())) {
-                continue;
-            }
-            if (known != null && known.key().matches(member.key())) {
-                known.is(member, next.isVoter(member.key()), state.now());
-            } else {
-                peers.put(member.key().nodeId(), progressOf(member, next));
-            }
+        List<Progress> removed = leader.configure(next, index);
+        if (removed.stream().anyMatch(handover::isTo)) {
+            handover.cancel();
         }
-        for (Progress peer : peers.values()) {
-            if (next.members().stream().noneMatch(member -> member.key().matches(peer.key()))) {
-                peer.removedBy(index);
-                if (handover.isTo(peer)) {
-                    handover.cancel();
-                }
-            }
-        }
-        return index;
-    }
-
-    /** Rechecks pending commits and reads after a membership change, because the majority may now be smaller. */
-    void configured() {
+        state.emit(new Effect.Complete(asked.requestId(), new Effect.Result.Appended(index, state.epoch())));
+        // The majority may now be smaller, so pending commits and reads may already have one.
         advanceCommit();
         reads.confirm();
-        appends.pumpAll();
-    }
-
-    List<Configuration.Member> leaving() {
-        List<Configuration.Member> leaving = List.of();
-        for (Progress peer : peers.values()) {
-            if (peer.isRemoved()) {
-                leaving = leaving.isEmpty() ? new ArrayList<>() : leaving;
-                leaving.add(peer.member());
-            }
-        }
-        return leaving;
-    }
-
-    AppendSending appends() {
-        return appends;
-    }
-
-    SnapshotSending snapshots() {
-        return snapshots;
-    }
-
-    @Nullable Progress peer(ReplicaKey key) {
-        return peers.get(key.nodeId());
-    }
-
-    boolean isHandingOver() {
-        return handover.isUnderWay();
+        sender.pumpAll();
     }
 
     /** A leader that is no longer a voter keeps leading until that change is committed. */
@@ -180,7 +120,7 @@ public final class Replication {
     // ---- leadership transfer
 
     void transfer(Input.TransferTo asked) {
-        handover.ask(asked, peers.values(), successors);
+        handover.ask(asked);
     }
 
     void onTransferResponse(ReplicaKey from, Message.TransferResponse response) {
@@ -200,33 +140,32 @@ public final class Replication {
      * Handles a broken stream. Appends on the data lane may be lost, so the peer is probed again by the next heartbeat.
      */
     void onPeerLost(ReplicaKey lost, Lane lane) {
-        Progress peer = peers.get(lost.nodeId());
+        Progress peer = leader.peer(lost);
         if (peer == null) {
             return;
         }
         peer.connectionLost(state.now());
         if (lane == Lane.DATA && peer.mode() != Progress.Mode.SNAPSHOT) {
-            appends.askAgain(peer);
+            sender.askAgain(peer);
         }
     }
 
     void onTime() {
         handover.onTime();
-        appends.noticeCommits();
+        sender.noticeCommits();
         if (state.now() < nextHeartbeatNanos) {
             return;
         }
         nextHeartbeatNanos = state.now() + config.heartbeatNanos();
-        peers.values()
-                .removeIf(peer -> peer.isDone(log.commitIndex(), state.now() - config.electionTimeoutNanos()));
+        leader.dropFinishedPeers();
         reads.announce();
-        peers.values().forEach(appends::beat);
+        leader.peers().forEach(sender::beat);
     }
 
     // ---- responses
 
     void onAppendResponse(ReplicaKey from, Message.AppendResponse response) {
-        Progress peer = peers.get(from.nodeId());
+        Progress peer = leader.peer(from);
         if (peer == null || response.epoch() != state.epoch()) {
             return;
         }
@@ -261,7 +200,7 @@ public final class Replication {
 
     private void acknowledge(Progress peer, Message.AppendResponse response) {
         long sentAt = Math.min(response.sentAtNanos(), state.now());
-        peer.answered(sentAt, Math.min(response.readSequence(), reads.sequenceSent()));
+        peer.answered(sentAt, Math.min(response.readSequence(), leader.readSequence()));
         peer.promised(sentAt, response.promiseNanos(), config.electionTimeoutNanos());
         reads.confirm();
     }
@@ -280,7 +219,7 @@ public final class Replication {
         if (handover.isTo(peer)) {
             handover.review(peer);
         }
-        appends.pump(peer);
+        sender.pump(peer);
     }
 
     private void onMismatched(Progress peer, Message.AppendResponse response, LogPosition hint) {
@@ -297,7 +236,7 @@ public final class Replication {
         long agree = log.lastPossibleAgreement(hint).index();
         long next = Math.max(1, Math.min(agree + 1, peer.next() - 1));
         peer.probe(next, state.nextSession());
-        appends.pump(peer);
+        sender.pump(peer);
     }
 
     /** The peer's disk lost entries, or another process is responding with a copy of its data directory. */
@@ -305,7 +244,7 @@ public final class Replication {
         state.refuse(peer.key(), "acknowledged the log up to entry " + peer.match() + " and now has it up to "
                 + hint.index() + " at most: its disk lost entries, or two processes use copies of one data directory");
         peer.forget(log.lastPossibleAgreement(hint).index() + 1, state.nextSession());
-        appends.pump(peer);
+        sender.pump(peer);
     }
 
     /**
@@ -313,73 +252,35 @@ public final class Replication {
      * entry on a majority can still be overwritten (Raft dissertation, section 3.6.2).
      */
     void advanceCommit() {
-        long reached = reachedByMajority(Progress::match, log.durableIndex());
+        long reached = leader.reachedByMajority(Progress::match, log.durableIndex());
         if (reached <= log.commitIndex() || log.position(reached).epoch() != state.epoch()) {
             return;
         }
         long before = log.commitIndex();
-        boolean firstOfEpoch = !hasCommittedInOwnEpoch();
+        boolean firstOfEpoch = !leader.hasCommittedInOwnEpoch();
         log.commitUpTo(reached);
-        for (long index = Math.max(before + 1, ownEpochStart); index <= reached; index++) {
+        for (long index = Math.max(before + 1, leader.ownEpochStart()); index <= reached; index++) {
             uncommittedBytes -= log.inMemoryEntry(index).sizeBytes();
         }
         if (firstOfEpoch) {
             reads.onFirstCommit();
         }
-        appends.pumpAll();
+        sender.pumpAll();
     }
 
     // ---- quorum
 
-    /** The largest value that a majority of voters has reached. A leader that is not a voter does not count itself. */
-    long reachedByMajority(ToLongFunction<Progress> value, long own) {
-        List<Configuration.Member> voters = state.configuration().voters();
-        long[] values = new long[voters.size()];
-        for (int i = 0; i < values.length; i++) {
-            ReplicaKey voter = voters.get(i).key();
-            if (voter.matches(state.self())) {
-                values[i] = own;
-            } else {
-                Progress peer = peers.get(voter.nodeId());
-                values[i] = peer == null ? 0 : value.applyAsLong(peer);
-            }
-        }
-        return Quorum.reachedByMajority(values);
-    }
-
-    /** The send time of the newest request that a majority has answered. */
-    long quorumContactNanos() {
-        return reachedByMajority(Progress::contactNanos, state.now());
-    }
-
     boolean hasLostQuorum() {
-        return state.now() - quorumContactNanos() >= config.electionTimeoutNanos();
-    }
-
-    /**
-     * Whether the leader may serve reads without confirmation. A majority must have recently promised not to vote for
-     * another replica, no transfer request may have been sent, and the commit index must be current. This is safe only
-     * within the clock drift limit.
-     */
-    boolean holdsLease() {
-        if (config.leaseNanos() == 0 || !hasCommittedInOwnEpoch() || handover.hasOrdered()) {
-            return false;
-        }
-        long since = reachedByMajority(Progress::leaseNanos, state.now());
-        return since >= 0 && state.now() - since < config.leaseNanos();
+        return state.now() - leader.quorumContactNanos() >= config.electionTimeoutNanos();
     }
 
     long nextDeadlineNanos() {
-        if (peers.isEmpty()) {
+        if (leader.peers().isEmpty()) {
             return Outcome.NEVER;
         }
         boolean canBeLost = !state.isSoleVoter();
-        long quorumDeadline = canBeLost ? quorumContactNanos() + config.electionTimeoutNanos() : Outcome.NEVER;
-        long own = Math.min(nextHeartbeatNanos, Math.min(appends.commitNoticeNanos(), handover.deadlineNanos()));
+        long quorumDeadline = canBeLost ? leader.quorumContactNanos() + config.electionTimeoutNanos() : Outcome.NEVER;
+        long own = Math.min(nextHeartbeatNanos, Math.min(sender.commitNoticeNanos(), handover.deadlineNanos()));
         return Math.min(own, quorumDeadline);
-    }
-
-    Successors successors() {
-        return successors;
     }
 }

@@ -18,7 +18,7 @@ final class Resignation {
     /** After this, the replica sends nothing that would reset a follower's election timer. */
     void resign(Replication replication, ResignReason why) {
         reason = why;
-        List<ReplicaKey> successors = replication.successors().inOrder();
+        List<ReplicaKey> successors = replication.leaderState().successors().stream().map(Progress::key).toList();
         Set<String> voters = new HashSet<>();
         for (ReplicaKey successor : successors) {
             voters.add(successor.nodeId());

@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.ServerStreamTracer;
 
 /**

@@ -189,11 +189,11 @@ class CheckQuorumTest {
 
         replication.onAppendResponse(N2, follows(1, 400, 2));
 
-        assertThat(replication.quorumContactNanos()).isEqualTo(10);
-        assertThat(replication.reachedByMajority(Progress::match, 99)).isZero();
+        assertThat(replication.leaderState().quorumContactNanos()).isEqualTo(10);
+        assertThat(replication.leaderState().reachedByMajority(Progress::match, 99)).isZero();
         replication.onAppendResponse(N3, follows(2, 300, 2));
-        assertThat(replication.quorumContactNanos()).isEqualTo(300);
-        assertThat(replication.reachedByMajority(Progress::match, 0)).isEqualTo(2);
+        assertThat(replication.leaderState().quorumContactNanos()).isEqualTo(300);
+        assertThat(replication.leaderState().reachedByMajority(Progress::match, 0)).isEqualTo(2);
     }
 
     private static List<Effect> resignation() {

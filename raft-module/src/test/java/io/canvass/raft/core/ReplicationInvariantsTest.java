@@ -35,7 +35,7 @@ class ReplicationInvariantsTest {
                 return;
             }
             note(effects, replica.end().index());
-            for (Progress peer : leader.replication().peers()) {
+            for (Progress peer : leader.replication().leaderState().peers()) {
                 assertThat(peer.match()).isLessThan(peer.next());
                 assertThat(peer.next()).isLessThanOrEqualTo(replica.end().index() + 1);
             }

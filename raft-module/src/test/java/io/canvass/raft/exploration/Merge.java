@@ -76,9 +76,9 @@ enum Merge {
         table.put("Following.commitAtFirstContact", FORGOTTEN);
         table.put("ForwardedReads.lastReadId", COUNTER);
         table.put("Replication.config", SHARE);
-        table.put("AppendSending.config", SHARE);
+        table.put("LogSender.config", SHARE);
         table.put("Replication.nextHeartbeatNanos", DUE);
-        table.put("AppendSending.commitNoticeNanos", FAR);
+        table.put("LogSender.commitNoticeNanos", FAR);
         table.put("Progress.session", SESSION);
         table.put("Progress.matchedNanos", PAST);
         table.put("Progress.contactNanos", PAST);

@@ -70,7 +70,7 @@ record Naming(
     private static Map<String, Long> sessionsOf(Replica replica) {
         Map<String, Long> sessions = new HashMap<>();
         if (replica.role() instanceof Role.Leader leader) {
-            Map<?, ?> peers = (Map<?, ?>) Shape.read(leader.replication(), "peers");
+            Map<?, ?> peers = (Map<?, ?>) Shape.read(Shape.read(leader.replication(), "leader"), "peers");
             peers.forEach((node, progress) -> sessions.put((String) node, (Long) Shape.read(progress, "session")));
         }
         return sessions;

@@ -1,6 +1,5 @@
 package io.canvass.raft.simulation;
 
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

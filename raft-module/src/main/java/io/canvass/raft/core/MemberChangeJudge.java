@@ -2,40 +2,27 @@ package io.canvass.raft.core;
 
 import org.jspecify.annotations.Nullable;
 
-/** Validates and starts membership changes on the leader. Changes run one at a time and must keep a quorum. */
-final class MemberChanges {
+/** Decides whether the leader may change the members. Changes run one at a time and must keep a quorum. */
+final class MemberChangeJudge {
     private final ReplicaState state;
-    private final Replication replication;
+    private final LeaderState leader;
+    private final Handover handover;
 
-    MemberChanges(ReplicaState state, Replication replication) {
+    MemberChangeJudge(ReplicaState state, LeaderState leader, Handover handover) {
         this.state = state;
-        this.replication = replication;
+        this.leader = leader;
+        this.handover = handover;
     }
 
-    void change(Input.ChangeMembers asked) {
-        Membership.Changed changed = Membership.change(state.configuration(), asked.change());
-        MemberChange.Refusal refusal = refusalOf(asked, changed);
-        if (refusal != null) {
-            state.emit(new Effect.Complete(asked.requestId(), new Effect.Result.ChangeRefused(refusal)));
-            return;
-        }
-        if (asked.dryRun()) {
-            state.emit(new Effect.Complete(asked.requestId(), new Effect.Result.ChangeAllowed()));
-            return;
-        }
-        long index = replication.configure(changed.configuration().orElseThrow());
-        state.emit(new Effect.Complete(asked.requestId(), new Effect.Result.Appended(index, state.epoch())));
-        replication.configured();
-    }
-
-    private MemberChange.@Nullable Refusal refusalOf(Input.ChangeMembers asked, Membership.Changed changed) {
-        if (!replication.hasCommittedInOwnEpoch()) {
+    /** Returns null if the change is allowed. */
+    MemberChange.@Nullable Refusal refusalOf(Input.ChangeMembers asked, Membership.Changed changed) {
+        if (!leader.hasCommittedInOwnEpoch()) {
             return MemberChange.Refusal.NO_COMMIT_IN_EPOCH;
         }
         if (state.log.configurationIndex() > state.log.commitIndex()) {
             return MemberChange.Refusal.CHANGE_PENDING;
         }
-        if (replication.isHandingOver()) {
+        if (handover.isUnderWay()) {
             return MemberChange.Refusal.TRANSFERRING;
         }
         if (changed.configuration().isEmpty()) {
@@ -56,7 +43,7 @@ final class MemberChanges {
      * In a short log, even an unreachable peer has little lag. So the peer must also have the current configuration.
      */
     private long lagOf(MemberChange.Promote promote, boolean force) {
-        Progress peer = replication.peer(promote.member());
+        Progress peer = leader.peer(promote.member());
         if (peer == null || (!force && peer.match() < state.log.configurationIndex())) {
             return Long.MAX_VALUE;
         }
@@ -73,7 +60,7 @@ final class MemberChanges {
     }
 
     private boolean answers(Configuration.Member voter) {
-        Progress peer = replication.peer(voter.key());
+        Progress peer = leader.peer(voter.key());
         return peer != null
                 && peer.key().matches(voter.key())
                 && peer.lastHeardNanos() != ReplicaState.EpochMemory.NEVER

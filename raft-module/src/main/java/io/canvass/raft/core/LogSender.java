@@ -2,20 +2,20 @@ package io.canvass.raft.core;
 
 import java.util.List;
 
-/** Decides what the leader sends to each peer and when: probes, appends, heartbeats and commit notices. */
-final class AppendSending {
+/** Decides what the leader sends to each peer and when: probes, appends, heartbeats, commit notices and snapshots. */
+final class LogSender {
     private final ReplicaState state;
     private final ReplicaLog log;
     private final RaftConfig config;
-    private final Replication replication;
+    private final LeaderState leader;
     /** When to send the commit index to peers that have not received it in another message. */
     private long commitNoticeNanos = Outcome.NEVER;
 
-    AppendSending(ReplicaState state, Replication replication) {
+    LogSender(ReplicaState state, LeaderState leader) {
         this.state = state;
         this.log = state.log;
         this.config = state.config;
-        this.replication = replication;
+        this.leader = leader;
     }
 
     long commitNoticeNanos() {
@@ -23,7 +23,7 @@ final class AppendSending {
     }
 
     void pumpAll() {
-        replication.peers().forEach(this::pump);
+        leader.peers().forEach(this::pump);
     }
 
     /** Sends the peer as much as its mode and the in-flight limits allow. */
@@ -32,7 +32,7 @@ final class AppendSending {
             return;
         }
         if (peer.next() <= log.base().index()) {
-            replication.snapshots().send(peer);
+            sendSnapshot(peer);
             return;
         }
         if (peer.mode() == Progress.Mode.PROBE) {
@@ -115,13 +115,13 @@ final class AppendSending {
                         before,
                         entries,
                         commit,
-                        replication.reads().sequenceSent(),
+                        leader.readSequence(),
                         state.now(),
                         log.commitIndex()));
     }
 
     void onLogRead(Input.LogRead read) {
-        Progress peer = replication.peer(read.peer());
+        Progress peer = leader.peer(read.peer());
         if (peer == null || peer.session() != read.session() || !peer.isReadingLog()) {
             return;
         }
@@ -139,7 +139,7 @@ final class AppendSending {
 
     /** Whether the leader is still waiting for the read that failed. */
     boolean awaits(Input.LogReadFailed read) {
-        Progress peer = replication.peer(read.peer());
+        Progress peer = leader.peer(read.peer());
         return peer != null && peer.session() == read.session() && peer.isReadingLog();
     }
 
@@ -147,7 +147,7 @@ final class AppendSending {
     void noticeCommits() {
         if (state.now() >= commitNoticeNanos) {
             commitNoticeNanos = Outcome.NEVER;
-            replication.peers().stream().filter(this::lacksCommit).forEach(this::heartbeat);
+            leader.peers().stream().filter(this::lacksCommit).forEach(this::heartbeat);
         }
     }
 
@@ -186,6 +186,54 @@ final class AppendSending {
 
     /** Sends a heartbeat to every peer. The responses confirm the reads announced so far. */
     void heartbeatAll() {
-        replication.peers().forEach(this::heartbeat);
+        leader.peers().forEach(this::heartbeat);
+    }
+
+    // ---- snapshots, for peers that need entries that the leader has compacted
+
+    /** Starts a snapshot transfer. After a failed transfer, this does nothing until the next heartbeat. */
+    private void sendSnapshot(Progress peer) {
+        if (!peer.probeOutstanding()) {
+            peer.snapshot(state.nextSession(), log.base().index());
+            state.emit(new Effect.SendSnapshot(peer.key(), state.epoch(), peer.session()));
+        }
+    }
+
+    /** Handles a broken stream or a busy receiver. The peer is probed again at the next heartbeat. */
+    void onSnapshotLost(ReplicaKey lost) {
+        Progress peer = leader.peer(lost);
+        if (peer != null && peer.mode() == Progress.Mode.SNAPSHOT) {
+            askAgain(peer);
+            peer.probeLater();
+        }
+    }
+
+    void onSnapshotResponse(ReplicaKey from, Message.SnapshotResponse response) {
+        Progress peer = leader.peer(from);
+        if (peer == null || response.epoch() != state.epoch() || !peer.isAnsweredBy(from)) {
+            return;
+        }
+        peer.heard(state.now());
+        if (response.result() == Message.SnapshotResult.REFUSED) {
+            state.refuse(from, "refuses the leader of its own epoch");
+            return;
+        }
+        peer.answered(Math.min(response.sentAtNanos(), state.now()), 0);
+        if (response.result() == Message.SnapshotResult.BUSY && response.session() == peer.session()) {
+            onSnapshotLost(from);
+            return;
+        }
+        boolean done = response.result() == Message.SnapshotResult.INSTALLED;
+        if (done && peer.mode() == Progress.Mode.SNAPSHOT && response.session() == peer.session()) {
+            // Probe as usual: the snapshot is installed, but the peer's new log base may not be durable yet.
+            peer.snapshotInstalled(log.lastIndex(), state.nextSession());
+            pump(peer);
+        }
+    }
+
+    /** Whether compacting up to this index would delete entries that a peer needs after its snapshot. */
+    boolean isNeededAfterSnapshot(long upTo) {
+        long then = state.now() - config.electionTimeoutNanos();
+        return leader.peers().stream().anyMatch(peer -> peer.needsAfterSnapshot(upTo, then));
     }
 }
