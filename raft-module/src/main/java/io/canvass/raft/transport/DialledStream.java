@@ -142,7 +142,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
             return;
         }
         try {
-            switch (MessageCodec.decode(frame)) {
+            switch (MessageDecoder.decode(frame)) {
                 case Message.Response response -> takeResponse(frame, response, open);
                 case Message.Request request ->
                     refuse(RefusalReason.WRONG_DIRECTION, "A request on a stream that was dialled here: " + frame.getBodyCase());
@@ -172,7 +172,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     @Override
     public void send(long number, Message message) {
-        trySend(MessageCodec.encode(number, message)).ifPresent(reason -> {
+        trySend(MessageEncoder.encode(number, message)).ifPresent(reason -> {
             context.drops().count(reason);
             var _ = context.table().responseArrived(this, number);
         });

@@ -274,4 +274,39 @@ public final class GrpcTransport implements Transport {
         parts.resolver().close();
         parts.eventLoops().close(timeoutNanos);
     }
+
+    /** Stops forwarding events to a listener once the transport is closing. */
+    private static final class GatedListener implements Transport.Listener {
+        private final Transport.Listener listener;
+        private volatile boolean open = true;
+
+        GatedListener(Transport.Listener listener) {
+            this.listener = listener;
+        }
+
+        void shut() {
+            open = false;
+        }
+
+        @Override
+        public void received(Transport.Inbound inbound) {
+            if (open) {
+                listener.received(inbound);
+            }
+        }
+
+        @Override
+        public void withdrawn(String why) {
+            if (open) {
+                listener.withdrawn(why);
+            }
+        }
+
+        @Override
+        public void peerLost(ReplicaKey peer, Lane lane) {
+            if (open) {
+                listener.peerLost(peer, lane);
+            }
+        }
+    }
 }

@@ -104,7 +104,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
             return;
         }
         try {
-            switch (MessageCodec.decode(frame)) {
+            switch (MessageDecoder.decode(frame)) {
                 case Message.Request request -> {
                     if (open.carries(request)) {
                         streams.table()
@@ -131,7 +131,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
 
     @Override
     public void send(long number, Message message) {
-        if (!trySend(MessageCodec.encode(number, message))) {
+        if (!trySend(MessageEncoder.encode(number, message))) {
             streams.drops().count(DropReason.QUEUE_FULL);
         }
     }

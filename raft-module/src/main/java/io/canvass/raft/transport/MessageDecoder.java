@@ -35,7 +35,8 @@ final class MessageDecoder {
 
     private MessageDecoder() {}
 
-    static Message message(Frame frame) throws MalformedFrameException {
+    static Message decode(Frame frame) throws MalformedFrameException {
+        natural(frame.getCorrelation(), "correlation");
         return switch (frame.getBodyCase()) {
             case VOTE_REQUEST -> voteRequest(frame.getVoteRequest());
             case VOTE_RESPONSE -> voteResponse(frame.getVoteResponse());

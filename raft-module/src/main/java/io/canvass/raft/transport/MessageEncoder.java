@@ -19,11 +19,16 @@ import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.Message.AppendResult;
 
-/** Encodes core messages as frames, without copying entry or snapshot data. */
+/**
+ * Encodes core messages as the frames of {@code raft/v1/peer.proto}. Entry and snapshot data is shared, so an entry
+ * sent to several peers is copied only into the socket buffers.
+ */
 final class MessageEncoder {
     private MessageEncoder() {}
 
-    static void put(Frame.Builder frame, Message message) {
+    /** @throws IllegalArgumentException if the entries' indexes are not consecutive */
+    static Frame encode(long correlation, Message message) {
+        Frame.Builder frame = Frame.newBuilder().setCorrelation(correlation);
         switch (message) {
             case Message.VoteRequest m -> frame.setVoteRequest(voteRequest(m));
             case Message.VoteResponse m -> frame.setVoteResponse(voteResponse(m));
@@ -56,6 +61,7 @@ final class MessageEncoder {
                     .setConfirmed(m.confirmed())
                     .setReadIndex(m.readIndex()));
         }
+        return frame.build();
     }
 
     private static VoteRequest.Builder voteRequest(Message.VoteRequest m) {

@@ -163,7 +163,7 @@ class DialledStreamTest {
 
     @Test
     void anAnswerThatIsNoneToAGreetingIsRefused() {
-        assertAckInvalid(new FakePeer("n2", ack -> MessageCodec.encode(0, ANSWER)));
+        assertAckInvalid(new FakePeer("n2", ack -> MessageEncoder.encode(0, ANSWER)));
     }
 
     private void assertAckInvalid(FakePeer spoilt) {

@@ -131,7 +131,7 @@ final class FakePeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
 
         /** @param number any number, whether a request bore it or not */
         synchronized void respond(long number, Message message) {
-            out.onNext(MessageCodec.encode(number, message));
+            out.onNext(MessageEncoder.encode(number, message));
         }
 
         /** @param request its place among the requests of this stream, from 0 */

@@ -213,7 +213,7 @@ class GrpcTransportLifeTest {
                     response.onCompleted();
                 }))
                 .build();
-        Frame frame = MessageCodec.encode(3, Messages.voteRequest(TestNode.key("n2")));
+        Frame frame = MessageEncoder.encode(3, Messages.voteRequest(TestNode.key("n2")));
         try (TestNode one = TestNode.start("n1")) {
             TestNode two = TestNode.start("n2", List.of(service));
             int port = two.port();

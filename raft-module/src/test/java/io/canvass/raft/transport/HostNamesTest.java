@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Names that networks have and that are no host names of DNS, such as those of containers with an underscore. */
 class HostNamesTest {
-    private static final Frame FRAME = MessageCodec.encode(3, Messages.voteRequest(TestNode.key("n2")));
+    private static final Frame FRAME = MessageEncoder.encode(3, Messages.voteRequest(TestNode.key("n2")));
     private static final CallOptions PATIENT = CallOptions.DEFAULT.withWaitForReady();
     private static final MethodDescriptor<Frame, Frame> ECHO = FrameMarshaller.EXCHANGE.toBuilder()
             .setFullMethodName("test.Echo/Echo")

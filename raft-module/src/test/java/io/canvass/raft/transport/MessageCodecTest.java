@@ -39,8 +39,8 @@ class MessageCodecTest {
     @Property(tries = 2000)
     void everyMessageComesBackAsItWas(@ForAll("messages") Message message, @ForAll("naturals") long correlation)
             throws MalformedFrameException, InvalidProtocolBufferException {
-        Frame frame = Frame.parseFrom(MessageCodec.encode(correlation, message).toByteArray());
-        assertThat(MessageCodec.decode(frame)).isEqualTo(message);
+        Frame frame = Frame.parseFrom(MessageEncoder.encode(correlation, message).toByteArray());
+        assertThat(MessageDecoder.decode(frame)).isEqualTo(message);
         assertThat(frame.getCorrelation()).isEqualTo(correlation);
     }
 
@@ -58,7 +58,7 @@ class MessageCodecTest {
     @Property(tries = 2000)
     void aMessageWithOneByteChangedIsAMessageOrAMalformedFrame(
             @ForAll("messages") Message message, @ForAll int position, @ForAll byte value) {
-        byte[] bytes = MessageCodec.encode(1, message).toByteArray();
+        byte[] bytes = MessageEncoder.encode(1, message).toByteArray();
         bytes[Math.floorMod(position, bytes.length)] = value;
         try {
             decodesOrIsMalformed(Frame.parseFrom(bytes));
@@ -69,7 +69,7 @@ class MessageCodecTest {
 
     private static void decodesOrIsMalformed(Frame frame) {
         try {
-            assertThat(MessageCodec.decode(frame)).isNotNull();
+            assertThat(MessageDecoder.decode(frame)).isNotNull();
         } catch (MalformedFrameException e) {
             assertThat(e).message().isNotBlank();
         }
@@ -79,8 +79,8 @@ class MessageCodecTest {
     void theBytesOfAnEntryAreSharedByEveryFrameThatCarriesIt() {
         byte[] data = {1, 2, 3};
         Message append = Messages.append(TO, List.of(new Entry(42, 7, EntryKind.COMMAND, 0, Bytes.wrap(data))));
-        ByteString first = dataOf(MessageCodec.encode(1, append));
-        ByteString second = dataOf(MessageCodec.encode(2, append));
+        ByteString first = dataOf(MessageEncoder.encode(1, append));
+        ByteString second = dataOf(MessageEncoder.encode(2, append));
         data[0] = 9;
         assertThat(first.byteAt(0)).isEqualTo((byte) 9);
         assertThat(second.byteAt(0)).isEqualTo((byte) 9);
@@ -89,7 +89,7 @@ class MessageCodecTest {
     @Test
     void theBytesOfASnapshotAreNotCopiedEither() {
         Message.SnapshotRequest part = Messages.snapshot(TO, 3);
-        Frame frame = MessageCodec.encode(1, part);
+        Frame frame = MessageEncoder.encode(1, part);
         part.data().array()[0] = 9;
         assertThat(frame.getSnapshotRequest().getData().byteAt(0)).isEqualTo((byte) 9);
     }
@@ -112,7 +112,7 @@ class MessageCodecTest {
     void entriesThatDoNotFollowOneAnotherAreNeverEncoded() {
         Entry gap = new Entry(43, 7, EntryKind.COMMAND, 0, Bytes.EMPTY);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> MessageCodec.encode(1, Messages.append(TO, List.of(gap))))
+                .isThrownBy(() -> MessageEncoder.encode(1, Messages.append(TO, List.of(gap))))
                 .withMessageContaining("42");
     }
 
@@ -167,30 +167,30 @@ class MessageCodecTest {
     @Test
     void anAnswerToASnapshotThatThisVersionDoesNotKnowIsMalformed() {
         Message response = Messages.snapshotResponse(Message.SnapshotResult.BUSY);
-        Frame.Builder frame = MessageCodec.encode(1, response).toBuilder();
+        Frame.Builder frame = MessageEncoder.encode(1, response).toBuilder();
         frame.getSnapshotResponseBuilder().setResultValue(9);
-        assertThatThrownBy(() -> MessageCodec.decode(frame.build()))
+        assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("result of a snapshot");
         frame.getSnapshotResponseBuilder().setResult(SnapshotResponse.Result.TAKEN).setReceived(-1);
-        assertThatThrownBy(() -> MessageCodec.decode(frame.build()))
+        assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("received");
     }
 
     private static void assertMalformedSnapshot(
             Consumer<io.canvass.proto.raft.v1.LogBase.Builder> spoil, String why) {
-        Frame.Builder frame = MessageCodec.encode(1, Messages.snapshot(TO, 1)).toBuilder();
+        Frame.Builder frame = MessageEncoder.encode(1, Messages.snapshot(TO, 1)).toBuilder();
         spoil.accept(frame.getSnapshotRequestBuilder().getBaseBuilder());
-        assertThatThrownBy(() -> MessageCodec.decode(frame.build()))
+        assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining(why);
     }
 
     private static void assertMalformed(Consumer<Frame.Builder> spoil, String why) {
-        Frame.Builder frame = MessageCodec.encode(1, Messages.append(TO, 1)).toBuilder();
+        Frame.Builder frame = MessageEncoder.encode(1, Messages.append(TO, 1)).toBuilder();
         spoil.accept(frame);
-        assertThatThrownBy(() -> MessageCodec.decode(frame.build()))
+        assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining(why);
     }

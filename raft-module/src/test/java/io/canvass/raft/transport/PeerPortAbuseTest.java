@@ -174,7 +174,7 @@ class PeerPortAbuseTest {
     @Test
     void anOversizedMessageIsRefusedAndCounted() {
         try (RawPeer peer = RawPeer.greeted(node, "n3", Lane.DATA)) {
-            peer.send(MessageCodec.encode(1, Messages.append(node.key, TransportConfig.MIN_MESSAGE_BYTES)));
+            peer.send(MessageEncoder.encode(1, Messages.append(node.key, TransportConfig.MIN_MESSAGE_BYTES)));
             assertThat(peer.end().getCode()).isNotEqualTo(Status.Code.OK);
             await().until(() -> node.refusals(RefusalReason.OVERSIZED_MESSAGE) == 1);
             assertThat(node.received).isEmpty();
@@ -184,7 +184,7 @@ class PeerPortAbuseTest {
     @Test
     void aPartOfASnapshotBeyondTheLargestMessageIsRefusedAndCounted() {
         try (RawPeer peer = RawPeer.greeted(node, "n3", Lane.SNAPSHOT)) {
-            peer.send(MessageCodec.encode(1, Messages.snapshot(node.key, TransportConfig.MIN_MESSAGE_BYTES)));
+            peer.send(MessageEncoder.encode(1, Messages.snapshot(node.key, TransportConfig.MIN_MESSAGE_BYTES)));
             assertThat(peer.end().getCode()).isNotEqualTo(Status.Code.OK);
             await().until(() -> node.refusals(RefusalReason.OVERSIZED_MESSAGE) == 1);
             assertThat(node.received).isEmpty();

@@ -118,7 +118,7 @@ class PeerPortRefusalsTest {
 
     @Test
     void aStreamThatDoesNotBeginWithAGreetingIsRefused() {
-        try (RawPeer peer = RawPeer.dial(node).send(MessageCodec.encode(1, Messages.heartbeat(node.key)))) {
+        try (RawPeer peer = RawPeer.dial(node).send(MessageEncoder.encode(1, Messages.heartbeat(node.key)))) {
             assertThat(peer.end().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
             assertThat(node.refusals(RefusalReason.HELLO_MISSING)).isEqualTo(1);
             assertThat(node.received).isEmpty();
@@ -141,7 +141,7 @@ class PeerPortRefusalsTest {
 
     @Test
     void aResponseOnAStreamThatThePeerDialledIsRefused() {
-        Frame response = MessageCodec.encode(1, Messages.voteResponse(ReplicaKey.NONE));
+        Frame response = MessageEncoder.encode(1, Messages.voteResponse(ReplicaKey.NONE));
         assertGreetedThenRefused(response, RefusalReason.WRONG_DIRECTION, "response");
     }
 
@@ -153,7 +153,7 @@ class PeerPortRefusalsTest {
 
     @Test
     void anEntryOfAnUnknownKindIsRefused() {
-        Frame sound = MessageCodec.encode(1, Messages.append(node.key, 1));
+        Frame sound = MessageEncoder.encode(1, Messages.append(node.key, 1));
         Frame.Builder spoilt = sound.toBuilder();
         spoilt.getAppendRequestBuilder().setEntries(0, Entry.newBuilder().setEpoch(1).setKindValue(77));
         assertGreetedThenRefused(spoilt.build(), RefusalReason.MALFORMED_FRAME, "Unknown kind of entry");
@@ -161,7 +161,7 @@ class PeerPortRefusalsTest {
 
     @Test
     void aSnapshotWithABaseThatIsNoneIsRefused() {
-        Frame.Builder spoilt = MessageCodec.encode(1, Messages.snapshot(node.key, 1)).toBuilder();
+        Frame.Builder spoilt = MessageEncoder.encode(1, Messages.snapshot(node.key, 1)).toBuilder();
         spoilt.getSnapshotRequestBuilder().getBaseBuilder().setConfiguration(ByteString.copyFromUtf8("nobody"));
         assertGreetedThenRefused(
                 Lane.SNAPSHOT, spoilt.build(), RefusalReason.MALFORMED_FRAME, "The base of a snapshot is none");
@@ -169,19 +169,19 @@ class PeerPortRefusalsTest {
 
     @Test
     void aSnapshotOnAnyOtherLaneIsRefused() {
-        Frame snapshot = MessageCodec.encode(1, Messages.snapshot(node.key, 1));
+        Frame snapshot = MessageEncoder.encode(1, Messages.snapshot(node.key, 1));
         assertGreetedThenRefused(Lane.DATA, snapshot, RefusalReason.WRONG_LANE, "carries no SNAPSHOT_REQUEST");
     }
 
     @Test
     void anythingElseOnTheLaneOfSnapshotsIsRefused() {
-        Frame append = MessageCodec.encode(1, Messages.append(node.key, 1));
+        Frame append = MessageEncoder.encode(1, Messages.append(node.key, 1));
         assertGreetedThenRefused(Lane.SNAPSHOT, append, RefusalReason.WRONG_LANE, "carries no APPEND_REQUEST");
     }
 
     @Test
     void aResponseOnAStreamOfSnapshotsThatThePeerDialledIsRefused() {
-        Frame response = MessageCodec.encode(
+        Frame response = MessageEncoder.encode(
                 1, Messages.snapshotResponse(io.canvass.raft.core.Message.SnapshotResult.INSTALLED));
         assertGreetedThenRefused(Lane.SNAPSHOT, response, RefusalReason.WRONG_DIRECTION, "response");
     }
@@ -207,7 +207,7 @@ class PeerPortRefusalsTest {
                 RawPeer otherLane = RawPeer.greeted(node, "n3", Lane.CONTROL);
                 RawPeer newer = RawPeer.greeted(node, "n3", Lane.DATA)) {
             assertThat(older.end().getCode()).isEqualTo(Status.Code.ABORTED);
-            newer.send(MessageCodec.encode(4, Messages.heartbeat(node.key)));
+            newer.send(MessageEncoder.encode(4, Messages.heartbeat(node.key)));
             await().until(() -> node.received.size() == 1);
             node.transport.send(
                     TestNode.key("n3"),

@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Additional services of members whose names are looked up slowly, or lead elsewhere after a while. */
 class SlowNameServerTest {
-    private static final Frame FRAME = MessageCodec.encode(3, Messages.voteRequest(TestNode.key("n2")));
+    private static final Frame FRAME = MessageEncoder.encode(3, Messages.voteRequest(TestNode.key("n2")));
     private static final CallOptions PATIENT = CallOptions.DEFAULT.withWaitForReady();
     private static final MethodDescriptor<Frame, Frame> ECHO = FrameMarshaller.EXCHANGE.toBuilder()
             .setFullMethodName("test.Echo/Echo")
