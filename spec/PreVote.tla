@@ -426,7 +426,7 @@ PromisesAreKept ==
         /\ node'[s].epoch >= node[s].epoch
         /\ node'[s].epoch = node[s].epoch /\ node[s].vote # None => node'[s].vote = node[s].vote]_vars
 
-(* Edges.java. A restart is not an edge, but where a life begins. *)
+(* RoleTransitions.java. A restart is not an edge, but where a life begins. *)
 Edge(n, to) ==
     LET raised == to.epoch > n.epoch IN
     CASE to.role = "Unattached" -> raised \/ n.role \in {"Unattached", "Prospective"}

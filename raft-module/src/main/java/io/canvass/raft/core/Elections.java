@@ -30,7 +30,7 @@ final class Elections {
             return;
         }
         if (state.config.capped()) {
-            campaign(Edges.Promotion.CAPPED, RoundSummary.Ending.TIMED_OUT);
+            campaign(RoleTransitions.Promotion.CAPPED, RoundSummary.Ending.TIMED_OUT);
             return;
         }
         ReplicaKey hint =
@@ -89,11 +89,11 @@ final class Elections {
     }
 
     /** Raises the epoch and requests votes. This can disrupt other replicas, so the cause is checked first. */
-    void campaign(Edges.Promotion cause, RoundSummary.Ending endingOfRoundBefore) {
-        Edges.require(cause, state.role().name(), state.config.capped(), state.isSoleVoter());
+    void campaign(RoleTransitions.Promotion cause, RoundSummary.Ending endingOfRoundBefore) {
+        RoleTransitions.require(cause, state.role().name(), state.config.capped(), state.isSoleVoter());
         Round round = beginRound(RoundSummary.Phase.VOTE, state.epoch() + 1);
         state.raiseEpoch(round, endingOfRoundBefore);
-        request(round, cause == Edges.Promotion.TRANSFER);
+        request(round, cause == RoleTransitions.Promotion.TRANSFER);
     }
 
     /** Starts the election timer once the vote is durable. Only then does a candidate count its own vote. */
@@ -211,7 +211,7 @@ final class Elections {
             return;
         }
         if (mayPromote(round)) {
-            campaign(Edges.Promotion.OLD_PEER, RoundSummary.Ending.UNSUPPORTED_VERSION);
+            campaign(RoleTransitions.Promotion.OLD_PEER, RoundSummary.Ending.UNSUPPORTED_VERSION);
         } else {
             close(round, RoundSummary.Ending.GUARD_REFUSED);
         }
@@ -261,7 +261,7 @@ final class Elections {
                 lead();
             }
         } else if (mayPromote(round)) {
-            campaign(Edges.Promotion.ROUND_WON, RoundSummary.Ending.WON);
+            campaign(RoleTransitions.Promotion.ROUND_WON, RoundSummary.Ending.WON);
         } else {
             close(round, RoundSummary.Ending.GUARD_REFUSED);
         }

@@ -22,13 +22,13 @@ final class LeaderReads {
     private final ReplicaState state;
     private final LeaderState leader;
     private final LogSender sender;
-    private final Handover handover;
+    private final LeadershipTransfer handover;
     private final Deque<Pending> pending = new ArrayDeque<>();
     private final Deque<Asker> beforeFirstCommit = new ArrayDeque<>();
     private int waiting;
     private long sequenceConfirmed;
 
-    LeaderReads(ReplicaState state, LeaderState leader, LogSender sender, Handover handover) {
+    LeaderReads(ReplicaState state, LeaderState leader, LogSender sender, LeadershipTransfer handover) {
         this.state = state;
         this.leader = leader;
         this.sender = sender;

@@ -6,16 +6,16 @@ import org.jspecify.annotations.Nullable;
 final class MemberChangeJudge {
     private final ReplicaState state;
     private final LeaderState leader;
-    private final Handover handover;
+    private final LeadershipTransfer handover;
 
-    MemberChangeJudge(ReplicaState state, LeaderState leader, Handover handover) {
+    MemberChangeJudge(ReplicaState state, LeaderState leader, LeadershipTransfer handover) {
         this.state = state;
         this.leader = leader;
         this.handover = handover;
     }
 
     /** Returns null if the change is allowed. */
-    MemberChange.@Nullable Refusal refusalOf(Input.ChangeMembers asked, Membership.Changed changed) {
+    MemberChange.@Nullable Refusal refusalOf(Input.ChangeMembers asked, MembershipRules.Changed changed) {
         if (!leader.hasCommittedInOwnEpoch()) {
             return MemberChange.Refusal.NO_COMMIT_IN_EPOCH;
         }

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 public final class RaftCore {
     private final ReplicaState state;
     private final Elections elections;
-    private final Following following;
+    private final LeaderRequests following;
     private final ForwardedReads forwardedReads;
     private final Resignation resignation;
     private Effect.RoleChanged announced;
@@ -29,7 +29,7 @@ public final class RaftCore {
     public RaftCore(RaftConfig config, StoredState stored, RandomGenerator random, long nowNanos) {
         state = new ReplicaState(config, stored, random, nowNanos);
         elections = new Elections(state);
-        following = new Following(state, elections);
+        following = new LeaderRequests(state, elections);
         forwardedReads = new ForwardedReads(state);
         resignation = new Resignation(state);
         announced = new Effect.RoleChanged(RoleName.UNATTACHED, state.epoch(), ReplicaKey.NONE);
@@ -40,7 +40,7 @@ public final class RaftCore {
         state.begin(nowNanos);
         HardState stored = state.hardState();
         if (state.isSoleVoter()) {
-            elections.campaign(Edges.Promotion.SOLE_VOTER, RoundSummary.Ending.WON);
+            elections.campaign(RoleTransitions.Promotion.SOLE_VOTER, RoundSummary.Ending.WON);
         } else if (stored.leader().matches(state.self())) {
             state.startAsResigned();
         } else {

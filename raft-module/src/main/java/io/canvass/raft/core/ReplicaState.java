@@ -288,7 +288,7 @@ final class ReplicaState {
     }
 
     private void become(Role next, long epochBefore, RoundSummary.Ending endingOfRound) {
-        Edges.require(role.name(), epochBefore, next.name(), hardState.epoch());
+        RoleTransitions.require(role.name(), epochBefore, next.name(), hardState.epoch());
         Round round = roundOf(role);
         if (round != null && round.open()) {
             emit(new Effect.RoundEnded(round.summary(endingOfRound)));

@@ -12,7 +12,7 @@ import java.util.List;
  * <ol>
  *   <li>{@code LeaderReads} confirms reads.
  *   <li>{@code MemberChangeJudge} decides whether a membership change is safe.
- *   <li>{@code Handover} passes leadership to another voter.
+ *   <li>{@code LeadershipTransfer} passes leadership to another voter.
  *   <li>{@code LogSender} sends entries, heartbeats and snapshots.
  *   <li>{@code LeaderState} tracks the peers and computes what a majority has reached.
  * </ol>
@@ -23,7 +23,7 @@ public final class Replication {
     private final RaftConfig config;
     private final LeaderState leader;
     private final LogSender sender;
-    private final Handover handover;
+    private final LeadershipTransfer handover;
     private final MemberChangeJudge changeJudge;
     private final LeaderReads reads;
     private long nextHeartbeatNanos;
@@ -35,7 +35,7 @@ public final class Replication {
         this.config = state.config;
         this.leader = new LeaderState(state);
         this.sender = new LogSender(state, leader);
-        this.handover = new Handover(state, leader);
+        this.handover = new LeadershipTransfer(state, leader);
         this.changeJudge = new MemberChangeJudge(state, leader, handover);
         this.reads = new LeaderReads(state, leader, sender, handover);
     }
@@ -89,7 +89,7 @@ public final class Replication {
     // ---- members
 
     void change(Input.ChangeMembers asked) {
-        Membership.Changed changed = Membership.change(state.configuration(), asked.change());
+        MembershipRules.Changed changed = MembershipRules.change(state.configuration(), asked.change());
         MemberChange.Refusal refusal = changeJudge.refusalOf(asked, changed);
         if (refusal != null) {
             state.emit(new Effect.Complete(asked.requestId(), new Effect.Result.ChangeRefused(refusal)));

@@ -61,7 +61,7 @@ final class CoreLoop implements Runnable {
     private final ClientRequests clients;
     private final MemberRequests operators = new MemberRequests();
     private final Connections connections;
-    private final Membership membership;
+    private final RemovalNotifier membership;
     private final ElectionJournal journal;
     private final CommitTimes commits;
     private long nextDeadline;
@@ -101,7 +101,7 @@ final class CoreLoop implements Runnable {
         this.transport = transport;
         this.outbox = new Outbox(transport, snapshots);
         this.connections = connections;
-        this.membership = new Membership(applier, board, listener);
+        this.membership = new RemovalNotifier(applier, board, listener);
         this.journal = new ElectionJournal(
                 config.raft().self().nodeId(), core.status().hardState(), 0, listener);
         this.commits = new CommitTimes(listener);

@@ -45,11 +45,11 @@ final class DataDirectory implements AutoCloseable {
             create(absolute);
         }
         if (!Files.isDirectory(absolute)) {
-            throw Refusal.of(absolute, Files.exists(absolute) ? "a file" : "something that cannot be looked at",
+            throw DirectoryErrors.of(absolute, Files.exists(absolute) ? "a file" : "something that cannot be looked at",
                     "a directory", FREE_PATH);
         }
         if (!Files.isWritable(absolute)) {
-            throw Refusal.of(absolute, "a directory that this process may not write to", "a writable one",
+            throw DirectoryErrors.of(absolute, "a directory that this process may not write to", "a writable one",
                     "Give it to the user that runs this process (" + System.getProperty("user.name", "unknown")
                             + "), and check that the file system is not mounted read-only.");
         }
@@ -59,7 +59,7 @@ final class DataDirectory implements AutoCloseable {
     private static void create(Path absolute) {
         Path parent = absolute.getParent();
         if (parent == null || !Files.isDirectory(parent)) {
-            throw Refusal.of(absolute, "no such directory, and its parent " + parent + " is not a directory either",
+            throw DirectoryErrors.of(absolute, "no such directory, and its parent " + parent + " is not a directory either",
                     "a directory, or a parent to create it in",
                     "Create " + parent + ", or check that the volume is mounted and the path is spelled right.");
         }
@@ -67,7 +67,7 @@ final class DataDirectory implements AutoCloseable {
             Files.createDirectory(absolute);
             sync(parent);
         } catch (IOException e) {
-            throw Refusal.of(absolute, "no such directory, and it could not be created (" + e + ")",
+            throw DirectoryErrors.of(absolute, "no such directory, and it could not be created (" + e + ")",
                     "a directory, or a parent that this process may write to",
                     "Make " + parent + " writable for the user that runs this process ("
                             + System.getProperty("user.name", "unknown") + ").", e);
@@ -98,11 +98,11 @@ final class DataDirectory implements AutoCloseable {
                     .sorted()
                     .toList();
         } catch (IOException e) {
-            throw Refusal.of(path, "an error when listing it (" + e + ")", "a readable directory",
+            throw DirectoryErrors.of(path, "an error when listing it (" + e + ")", "a readable directory",
                     "Check permissions.", e);
         }
         if (!foreign.isEmpty()) {
-            throw Refusal.of(path, "files that Canvass has not written: " + someOf(foreign),
+            throw DirectoryErrors.of(path, "files that Canvass has not written: " + someOf(foreign),
                     "an empty directory or a Raft store", FREE_PATH + " Nothing here was changed.");
         }
         return false;
@@ -124,7 +124,7 @@ final class DataDirectory implements AutoCloseable {
             }
             return unfinished;
         } catch (IOException e) {
-            throw Refusal.of(path, "a half-formatted database that could not be deleted (" + e + ")",
+            throw DirectoryErrors.of(path, "a half-formatted database that could not be deleted (" + e + ")",
                     "an empty directory", "Delete " + unfinished + " by hand; it was never in use.", e);
         }
     }
@@ -135,7 +135,7 @@ final class DataDirectory implements AutoCloseable {
             Files.move(path.resolve(UNFINISHED), database(), StandardCopyOption.ATOMIC_MOVE);
             sync(path);
         } catch (IOException e) {
-            throw Refusal.of(path, "an error when renaming " + UNFINISHED + " (" + e + ")", "a formatted directory",
+            throw DirectoryErrors.of(path, "an error when renaming " + UNFINISHED + " (" + e + ")", "a formatted directory",
                     "Check the disk, then start this node again.", e);
         }
     }

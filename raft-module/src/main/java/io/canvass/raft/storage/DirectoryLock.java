@@ -35,11 +35,11 @@ final class DirectoryLock implements AutoCloseable {
         try {
             real = directory.toRealPath();
         } catch (IOException e) {
-            throw Refusal.of(directory, "an error (" + e + ")", "a readable directory",
+            throw DirectoryErrors.of(directory, "an error (" + e + ")", "a readable directory",
                     "Check the path and permissions.", e);
         }
         if (!HELD.add(real)) {
-            throw Refusal.of(directory, "it is open in this very process already", "one store per directory",
+            throw DirectoryErrors.of(directory, "it is open in this very process already", "one store per directory",
                     "Close the other store first, or give each node a directory of its own.");
         }
         try {
@@ -57,7 +57,7 @@ final class DirectoryLock implements AutoCloseable {
     private void lock(Path directory) {
         try {
             if (channel.tryLock() == null) {
-                throw Refusal.of(directory, "it is locked by another running process (" + content() + ")",
+                throw DirectoryErrors.of(directory, "it is locked by another running process (" + content() + ")",
                         "a directory that no other process uses",
                         "Stop that process, or give this node a directory of its own. Do not delete " + FILE
                                 + ": the lock ends with its process by itself.");
@@ -74,7 +74,7 @@ final class DirectoryLock implements AutoCloseable {
     }
 
     private static StorageException unlockable(Path directory, IOException e) {
-        return Refusal.of(directory, "an error when locking " + FILE + " (" + e + ")",
+        return DirectoryErrors.of(directory, "an error when locking " + FILE + " (" + e + ")",
                 "a local file system with locks, where this user may write",
                 "Check permissions, free space, and where this directory is mounted from.", e);
     }

@@ -98,7 +98,7 @@ final class LogDatabase implements AutoCloseable {
         try {
             return WriteAheadLog.check(path);
         } catch (IOException e) {
-            throw Refusal.of(path, "a write-ahead log that cannot be read or cut (" + e + ")", "a database that opens",
+            throw DirectoryErrors.of(path, "a write-ahead log that cannot be read or cut (" + e + ")", "a database that opens",
                     "Check the disk and the permissions of its files, then start this node again.", e);
         }
     }

@@ -43,7 +43,7 @@ final class LogReader {
             throw new DamagedLogException("The log in " + directory + " was not read from " + from + " to " + to
                     + ". Found: " + e.what() + ". " + e.whatToDo(), e);
         } catch (RocksDBException e) {
-            if (Refusal.codeOf(e) == Status.Code.Corruption) {
+            if (DirectoryErrors.codeOf(e) == Status.Code.Corruption) {
                 throw new DamagedLogException("The log in " + directory + " was not read from " + from + " to " + to
                         + ". Found: damage (" + e.getMessage() + "). " + UnreadableException.REPLACE, e);
             }

@@ -52,14 +52,14 @@ public final class OfflineRaftStore {
             LogDatabase database = resources.own(LogDatabase.open(directory.database()));
             StoredMeta meta = StoredMeta.read(database);
             LogScan log = LogScan.run(database, meta.logBegin());
-            Admission.requireConsistent(meta, log);
-            Admission.requireReadableConfigurations(log);
+            DirectoryCheck.requireConsistent(meta, log);
+            DirectoryCheck.requireReadableConfigurations(log);
             return new Contents(meta.identity(), meta.hardState(), meta.logBegin(), log.shape().end(),
                     latestConfiguration(meta, log));
         } catch (UnreadableException e) {
-            throw Refusal.unreadable(raftDirectory, e);
+            throw DirectoryErrors.unreadable(raftDirectory, e);
         } catch (RocksDBException e) {
-            throw Refusal.unopenable(raftDirectory, e);
+            throw DirectoryErrors.unopenable(raftDirectory, e);
         }
     }
 
@@ -75,7 +75,7 @@ public final class OfflineRaftStore {
     /** @throws StorageException if the directory is not formatted; nothing is created */
     private static DataDirectory claimFormatted(Path raftDirectory, OwnedResources resources) {
         if (!RocksRaftStore.isFormatted(raftDirectory)) {
-            throw Refusal.of(raftDirectory, "no Raft store", "that of a node that has run",
+            throw DirectoryErrors.of(raftDirectory, "no Raft store", "that of a node that has run",
                     "Name the data directory of the node, as kv.data-dir does.");
         }
         return resources.own(DataDirectory.claim(raftDirectory));
@@ -103,7 +103,7 @@ public final class OfflineRaftStore {
         try (OwnedResources resources = new OwnedResources()) {
             DataDirectory directory = resources.own(DataDirectory.claim(raftDirectory));
             if (directory.isFormatted()) {
-                throw Refusal.of(directory.path(), "a Raft store", "an empty directory",
+                throw DirectoryErrors.of(directory.path(), "a Raft store", "an empty directory",
                         "Restore into an empty directory. Nothing here was changed.");
             }
             Path unfinished = directory.newUnfinished();
@@ -117,7 +117,7 @@ public final class OfflineRaftStore {
             directory.publishUnfinished();
             return identity;
         } catch (RocksDBException e) {
-            throw Refusal.unopenable(raftDirectory, e);
+            throw DirectoryErrors.unopenable(raftDirectory, e);
         }
     }
 
@@ -184,7 +184,7 @@ public final class OfflineRaftStore {
         return contents.configuration().members().stream()
                 .filter(member -> member.key().matches(contents.identity().replica()))
                 .findFirst()
-                .orElseThrow(() -> Refusal.of(raftDirectory, "the log of node \""
+                .orElseThrow(() -> DirectoryErrors.of(raftDirectory, "the log of node \""
                                 + contents.identity().nodeId() + "\", which is no member by its own log (members: "
                                 + nodeIds(contents.configuration().members()) + ")",
                         "that of a member", "Recover from another surviving node, or restore a snapshot."));
@@ -215,9 +215,9 @@ public final class OfflineRaftStore {
                 database.write(batch);
             }
         } catch (UnreadableException e) {
-            throw Refusal.unreadable(raftDirectory, e);
+            throw DirectoryErrors.unreadable(raftDirectory, e);
         } catch (RocksDBException e) {
-            throw Refusal.unopenable(raftDirectory, e);
+            throw DirectoryErrors.unopenable(raftDirectory, e);
         }
     }
 }

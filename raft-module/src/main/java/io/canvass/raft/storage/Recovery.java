@@ -20,12 +20,12 @@ final class Recovery {
     private static final String OTHER_TIME = "One of the two directories was replaced or restored from another time.";
 
     private final Path directory;
-    private final LogWriter writer;
+    private final BatchWriter writer;
     private StoredState found;
     private @Nullable LogBase interrupted;
 
     /** @param interrupted the installation marker found when the store was opened, if any */
-    Recovery(Path directory, LogWriter writer, StoredState found, @Nullable LogBase interrupted) {
+    Recovery(Path directory, BatchWriter writer, StoredState found, @Nullable LogBase interrupted) {
         this.directory = directory;
         this.writer = writer;
         this.found = found;
@@ -89,13 +89,13 @@ final class Recovery {
         LogBase base = found.base();
         long dropped = base == null ? 0 : base.position().index();
         if (appliedIndex < dropped) {
-            throw Refusal.of(directory, "a log that begins after index " + dropped, "one that begins at index "
+            throw DirectoryErrors.of(directory, "a log that begins after index " + dropped, "one that begins at index "
                     + (appliedIndex + 1) + " or before, as this node's state machine holds the log up to index "
                     + appliedIndex + " only", "The state was lost, or is of another time, and the log no longer holds"
                     + " what it lacks. If the state's directory was moved, put it back. If not, " + remedy());
         }
         if (appliedIndex < 0 || appliedIndex > lastIndex) {
-            throw Refusal.of(directory, "a log that ends at index " + lastIndex,
+            throw DirectoryErrors.of(directory, "a log that ends at index " + lastIndex,
                     "one that holds index " + appliedIndex + ", up to which this node's state machine has applied it",
                     OTHER_TIME + " " + UnreadableException.REPLACE);
         }

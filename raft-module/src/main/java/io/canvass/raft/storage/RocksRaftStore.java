@@ -35,7 +35,7 @@ public final class RocksRaftStore implements RaftStore {
     private final OwnedResources resources;
     private final LogDatabase database;
     private final LogReader reader;
-    private final LogWriter writer;
+    private final BatchWriter writer;
     private final LogReclaimer reclaimer;
     private final Recovery recovery;
 
@@ -59,7 +59,7 @@ public final class RocksRaftStore implements RaftStore {
         LogShape shape = opened.log().shape();
         this.lastIndex = shape.lastIndex();
         this.reader = new LogReader(directory, database, shape.base().index());
-        this.writer = resources.own(new LogWriter(directory, database, shape, opened.meta()));
+        this.writer = resources.own(new BatchWriter(directory, database, shape, opened.meta()));
         this.reclaimer = resources.own(new LogReclaimer(directory, database));
         this.recovery = new Recovery(directory, writer, opened.found(), opened.meta().installing());
         // The previous process may have crashed before it reclaimed the space.
@@ -87,7 +87,7 @@ public final class RocksRaftStore implements RaftStore {
         try {
             DataDirectory directory = resources.own(DataDirectory.claim(raftDirectory));
             if (!directory.isFormatted()) {
-                Admission.requireFormation(directory.path(), formation);
+                DirectoryCheck.requireFormation(directory.path(), formation);
                 StoreFormatter.format(directory, formation);
                 LOG.info("Formatted {} for node {}", directory.path(), formation.nodeId());
             }
@@ -122,14 +122,14 @@ public final class RocksRaftStore implements RaftStore {
      */
     public static <T> T inspect(Path raftDirectory, Function<StoreInspection, T> use) {
         if (!Files.isDirectory(raftDirectory)) {
-            throw Refusal.of(raftDirectory, "no such directory", "the Raft store of a node",
+            throw DirectoryErrors.of(raftDirectory, "no such directory", "the Raft store of a node",
                     "Check the path of the data directory, and that its volume is mounted.");
         }
         RocksLibrary.load();
         try (OwnedResources resources = new OwnedResources()) {
             DataDirectory directory = resources.own(DataDirectory.claim(raftDirectory));
             if (!directory.isFormatted()) {
-                throw Refusal.of(directory.path(), "no database in it", "the Raft store of a node",
+                throw DirectoryErrors.of(directory.path(), "no database in it", "the Raft store of a node",
                         "Check the path of the data directory.");
             }
             return use.apply(inspect(directory, resources));
@@ -141,8 +141,8 @@ public final class RocksRaftStore implements RaftStore {
             LogDatabase database = resources.own(LogDatabase.open(directory.database()));
             StoredMeta meta = StoredMeta.read(database);
             LogScan log = LogScan.run(database, meta.logBegin());
-            Admission.requireConsistent(meta, log);
-            Admission.requireReadableConfigurations(log);
+            DirectoryCheck.requireConsistent(meta, log);
+            DirectoryCheck.requireReadableConfigurations(log);
             LogBase installing = meta.installing();
             return new StoreInspection(
                     meta.identity(),
@@ -152,9 +152,9 @@ public final class RocksRaftStore implements RaftStore {
                     installing == null ? null : installing.position(),
                     OfflineRaftStore.latestConfiguration(meta, log));
         } catch (UnreadableException e) {
-            throw Refusal.unreadable(directory.path(), e);
+            throw DirectoryErrors.unreadable(directory.path(), e);
         } catch (RocksDBException e) {
-            throw Refusal.unopenable(directory.path(), e);
+            throw DirectoryErrors.unopenable(directory.path(), e);
         }
     }
 
@@ -162,16 +162,16 @@ public final class RocksRaftStore implements RaftStore {
         try {
             LogDatabase database = resources.own(LogDatabase.open(directory.database()));
             StoredMeta meta = StoredMeta.read(database);
-            Admission.requireOwner(directory.path(), meta.identity(), formation);
+            DirectoryCheck.requireOwner(directory.path(), meta.identity(), formation);
             LogScan log = LogScan.run(database, meta.logBegin());
-            Admission.requireConsistent(meta, log);
-            Admission.requireReadableConfigurations(log);
+            DirectoryCheck.requireConsistent(meta, log);
+            DirectoryCheck.requireReadableConfigurations(log);
             countBoot(directory.path(), database, meta.boot() + 1);
             return new Opened(database, meta, log);
         } catch (UnreadableException e) {
-            throw Refusal.unreadable(directory.path(), e);
+            throw DirectoryErrors.unreadable(directory.path(), e);
         } catch (RocksDBException e) {
-            throw Refusal.unopenable(directory.path(), e);
+            throw DirectoryErrors.unopenable(directory.path(), e);
         }
     }
 

@@ -32,7 +32,7 @@ final class StoreFormatter {
             put(batch, database, formation);
             database.write(batch);
         } catch (RocksDBException e) {
-            throw Refusal.of(directory.path(), "an error when formatting it (" + e.getMessage() + ")",
+            throw DirectoryErrors.of(directory.path(), "an error when formatting it (" + e.getMessage() + ")",
                     "a disk that can be written to", "Check free space and permissions, then start this node again:"
                             + " it formats the directory anew.", e);
         }

@@ -3,7 +3,7 @@
  * protocol logic. Every write is synced.
  *
  * <p>Start at {@link io.canvass.raft.storage.RocksRaftStore}. Only {@code LogDatabase} opens the database, and only
- * {@code LogWriter} writes to it while a replica runs. {@code LogReclaimer} frees disk space without changing the
+ * {@code BatchWriter} writes to it while a replica runs. {@code LogReclaimer} frees disk space without changing the
  * contents. See {@code docs/design/storage.md}.
  */
 @NullMarked

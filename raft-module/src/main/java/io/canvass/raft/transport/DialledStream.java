@@ -7,7 +7,7 @@ import io.canvass.proto.raft.v1.Frame;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
-import io.canvass.raft.transport.Greeter.AckVerdict;
+import io.canvass.raft.transport.Handshake.AckVerdict;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
@@ -73,7 +73,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     void start() {
         call.start(this, new Metadata());
         synchronized (sending) {
-            call.sendMessage(context.greeter().hello(to, lane, session));
+            call.sendMessage(context.handshake().hello(to, lane, session));
         }
         call.request(1);
     }
@@ -92,7 +92,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     }
 
     private void acknowledge(Frame frame) {
-        switch (context.greeter().judge(frame, to, session)) {
+        switch (context.handshake().judge(frame, to, session)) {
             case AckVerdict.Accepted(Transport.Seen seen, Incarnation incarnation) -> open(seen, incarnation);
             case AckVerdict.Disputed(long rival) -> {
                 context.table().disputed(rival);

@@ -46,7 +46,7 @@ public final class GrpcTransport implements Transport {
     private final AtomicReference<Set<String>> members = new AtomicReference<>(Set.of());
     private final Refusals refusals = new Refusals();
     private final Counters<DropReason> drops = new Counters<>(DropReason.class);
-    private final Duplicates duplicates = new Duplicates();
+    private final DuplicateReplicas duplicates = new DuplicateReplicas();
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -133,14 +133,14 @@ public final class GrpcTransport implements Transport {
         AsyncResolver resolver = new AsyncResolver(hostResolver, name + "-dns");
         StreamTable<PeerStream> table = new StreamTable<>(
                 config.clusterId(), config.self(), incarnation, config.protocolVersion(), random);
-        Greeter greeter = new Greeter(config, table);
+        Handshake handshake = new Handshake(config, table);
         InboundTls tls = new InboundTls(security, refusals, config.connectTimeout().toNanos());
         InboundStreams inbound = new InboundStreams(
-                table, greeter, listener, tls, refusals, drops, duplicates, loop, config.connectTimeout().toNanos());
+                table, handshake, listener, tls, refusals, drops, duplicates, loop, config.connectTimeout().toNanos());
         PeerContext context = new PeerContext(
                 config,
                 table,
-                greeter,
+                handshake,
                 listener,
                 refusals,
                 drops,

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.raft.core.Message;
-import io.canvass.raft.transport.Greeter.HelloVerdict;
+import io.canvass.raft.transport.Handshake.HelloVerdict;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -53,7 +53,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     }
 
     private void greet(Frame frame) {
-        switch (streams.greeter().judge(frame)) {
+        switch (streams.handshake().judge(frame)) {
             case HelloVerdict.Accepted(Greeting accepted, long session) -> greet(accepted, session);
             case HelloVerdict.Refused(RefusalReason reason, String why) ->
                 refuseGreeting(reason, why, Math.max(0, frame.getHello().getSession()), 0);
@@ -73,7 +73,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
                 greeting.set(accepted);
                 deliveries = new Deliveries(
                         streams.listener(), accepted.from(), accepted.lane(), () -> call.request(1));
-                trySend(streams.greeter().ack(session));
+                trySend(streams.handshake().ack(session));
                 replaced.ifPresent(PeerStream::replaced);
                 call.request(1);
             }
@@ -85,7 +85,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     }
 
     private void refuseGreeting(RefusalReason reason, String why, long session, long rival) {
-        trySend(streams.greeter().ack(session, reason.onTheWire(), rival));
+        trySend(streams.handshake().ack(session, reason.onTheWire(), rival));
         refuse(reason, why);
     }
 

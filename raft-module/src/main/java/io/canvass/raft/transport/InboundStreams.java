@@ -16,12 +16,12 @@ final class InboundStreams {
     static final int MAX_STREAMS = 256;
 
     private final StreamTable<PeerStream> table;
-    private final Greeter greeter;
+    private final Handshake handshake;
     private final Transport.Listener listener;
     private final InboundTls tls;
     private final Refusals refusals;
     private final Counters<DropReason> drops;
-    private final Duplicates duplicates;
+    private final DuplicateReplicas duplicates;
     private final DialLoop loop;
     private final long greetingNanos;
     private final AtomicInteger open = new AtomicInteger();
@@ -29,16 +29,16 @@ final class InboundStreams {
     /** @param greetingNanos the handshake timeout */
     InboundStreams(
             StreamTable<PeerStream> table,
-            Greeter greeter,
+            Handshake handshake,
             Transport.Listener listener,
             InboundTls tls,
             Refusals refusals,
             Counters<DropReason> drops,
-            Duplicates duplicates,
+            DuplicateReplicas duplicates,
             DialLoop loop,
             long greetingNanos) {
         this.table = table;
-        this.greeter = greeter;
+        this.handshake = handshake;
         this.listener = listener;
         this.tls = tls;
         this.refusals = refusals;
@@ -79,8 +79,8 @@ final class InboundStreams {
         return table;
     }
 
-    Greeter greeter() {
-        return greeter;
+    Handshake handshake() {
+        return handshake;
     }
 
     Transport.Listener listener() {
@@ -95,7 +95,7 @@ final class InboundStreams {
         return refusals;
     }
 
-    Duplicates duplicates() {
+    DuplicateReplicas duplicates() {
         return duplicates;
     }
 

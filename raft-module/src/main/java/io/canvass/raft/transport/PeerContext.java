@@ -11,11 +11,11 @@ import java.util.concurrent.atomic.AtomicLong;
 record PeerContext(
         TransportConfig config,
         StreamTable<PeerStream> table,
-        Greeter greeter,
+        Handshake handshake,
         Transport.Listener listener,
         Refusals refusals,
         Counters<DropReason> drops,
-        Duplicates duplicates,
+        DuplicateReplicas duplicates,
         DialLoop loop,
         AsyncResolver resolver,
         PeerChannels channels,

@@ -35,7 +35,7 @@ final class PeerServer {
 
     private static final int RESET_WINDOW_SECONDS = 10;
 
-    private final Listening config;
+    private final ServerSettings config;
     private final Server server;
 
     /**
@@ -43,7 +43,7 @@ final class PeerServer {
      * @param services the services, with their interceptors already applied
      */
     PeerServer(
-            Listening config, EventLoops loops, Refusals refusals, InboundTls tls, List<ServerServiceDefinition> services) {
+            ServerSettings config, EventLoops loops, Refusals refusals, InboundTls tls, List<ServerServiceDefinition> services) {
         this.config = config;
         InetSocketAddress address = new InetSocketAddress(config.host(), config.port());
         CallWatch calls = new CallWatch(refusals);

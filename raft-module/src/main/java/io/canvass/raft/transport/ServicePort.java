@@ -46,7 +46,7 @@ public final class ServicePort implements AutoCloseable {
             Optional<Supplier<Set<String>>> members) {
         Refusals refusals = new Refusals();
         Duration timeout = TransportConfig.DEFAULT_CONNECT_TIMEOUT;
-        Listening listening = new Listening(
+        ServerSettings listening = new ServerSettings(
                 host,
                 port,
                 MAX_MESSAGE_BYTES,

@@ -26,7 +26,7 @@ import io.canvass.raft.core.ReplicaKey;
  *       process do not match.
  *   <li>The loss of an outgoing stream is reported to the core once, after the stream's last message.
  *   <li>If two processes claim to be one replica, the connected one is kept and the other is refused. See
- *       {@link Holders}.
+ *       {@link IdentityOwners}.
  * </ul>
  *
  * <p><b>Handshake.</b> Each end of a connection has its own table and its own stream object.
@@ -71,7 +71,7 @@ public final class StreamTable<S> {
     private final RandomGenerator random;
     private final IdentityHashMap<S, Line<S>> lines = new IdentityHashMap<>();
     private final Map<Place, Line<S>> inUse = new HashMap<>();
-    private final Holders holders = new Holders();
+    private final IdentityOwners holders = new IdentityOwners();
     private long rival;
     private boolean stopped;
 

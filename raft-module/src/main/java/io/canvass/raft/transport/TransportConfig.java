@@ -86,8 +86,8 @@ public record TransportConfig(
                 RaftConfig.NEWEST_VERSION);
     }
 
-    Listening listening() {
-        return new Listening(
+    ServerSettings listening() {
+        return new ServerSettings(
                 bindHost, bindPort, maxMessageBytes, connectTimeout, keepAliveInterval, keepAliveTimeout);
     }
 

@@ -38,7 +38,7 @@ class EachLockAloneTest {
     private record Change(String file, String old, String replacement) {}
 
     private static final Change CONTACT_ENDS_NO_ROUND = new Change(
-            "Following",
+            "LeaderRequests",
             "        state.become(\n                new Role.Follower(from, true",
             "        if (ReplicaState.roundOf(state.role()) != null) {\n            return;\n        }\n"
                     + "        state.become(\n                new Role.Follower(from, true");

@@ -52,11 +52,11 @@ class EdgesTest {
 
     private static void assertEdge(RoleName from, long fromEpoch, RoleName to, long toEpoch, boolean allowed) {
         if (allowed) {
-            assertThatCode(() -> Edges.require(from, fromEpoch, to, toEpoch)).doesNotThrowAnyException();
+            assertThatCode(() -> RoleTransitions.require(from, fromEpoch, to, toEpoch)).doesNotThrowAnyException();
         } else {
             assertThatIllegalStateException()
                     .as("%s at %s to %s at %s", from, fromEpoch, to, toEpoch)
-                    .isThrownBy(() -> Edges.require(from, fromEpoch, to, toEpoch));
+                    .isThrownBy(() -> RoleTransitions.require(from, fromEpoch, to, toEpoch));
         }
     }
 
@@ -66,26 +66,26 @@ class EdgesTest {
             for (boolean capped : List.of(true, false)) {
                 for (boolean sole : List.of(true, false)) {
                     assertPromotion(
-                            Edges.Promotion.ROUND_WON, from, capped, sole, from == PROSPECTIVE && !capped);
+                            RoleTransitions.Promotion.ROUND_WON, from, capped, sole, from == PROSPECTIVE && !capped);
                     assertPromotion(
-                            Edges.Promotion.OLD_PEER, from, capped, sole, from == PROSPECTIVE && !capped);
+                            RoleTransitions.Promotion.OLD_PEER, from, capped, sole, from == PROSPECTIVE && !capped);
                     assertPromotion(
-                            Edges.Promotion.TRANSFER, from, capped, sole, from == PROSPECTIVE || from == FOLLOWER);
-                    assertPromotion(Edges.Promotion.SOLE_VOTER, from, capped, sole, from == UNATTACHED && sole);
-                    assertPromotion(Edges.Promotion.CAPPED, from, capped, sole, from != LEADER && capped);
+                            RoleTransitions.Promotion.TRANSFER, from, capped, sole, from == PROSPECTIVE || from == FOLLOWER);
+                    assertPromotion(RoleTransitions.Promotion.SOLE_VOTER, from, capped, sole, from == UNATTACHED && sole);
+                    assertPromotion(RoleTransitions.Promotion.CAPPED, from, capped, sole, from != LEADER && capped);
                 }
             }
         }
     }
 
     private static void assertPromotion(
-            Edges.Promotion cause, RoleName from, boolean capped, boolean sole, boolean allowed) {
+            RoleTransitions.Promotion cause, RoleName from, boolean capped, boolean sole, boolean allowed) {
         if (allowed) {
-            assertThatCode(() -> Edges.require(cause, from, capped, sole)).doesNotThrowAnyException();
+            assertThatCode(() -> RoleTransitions.require(cause, from, capped, sole)).doesNotThrowAnyException();
         } else {
             assertThatIllegalStateException()
                     .as("%s as %s, capped %s, sole %s", cause, from, capped, sole)
-                    .isThrownBy(() -> Edges.require(cause, from, capped, sole));
+                    .isThrownBy(() -> RoleTransitions.require(cause, from, capped, sole));
         }
     }
 

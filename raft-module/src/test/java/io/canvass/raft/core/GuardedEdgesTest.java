@@ -41,10 +41,10 @@ class GuardedEdgesTest {
     void nobodyBecomesCandidateWithoutACauseThatHolds() {
         Elections elections = new Elections(state);
         assertThatIllegalStateException()
-                .isThrownBy(() -> elections.campaign(Edges.Promotion.ROUND_WON, RoundSummary.Ending.WON))
+                .isThrownBy(() -> elections.campaign(RoleTransitions.Promotion.ROUND_WON, RoundSummary.Ending.WON))
                 .withMessage("A replica that is UNATTACHED may not become Candidate because of ROUND_WON");
         assertThatIllegalStateException()
-                .isThrownBy(() -> elections.campaign(Edges.Promotion.SOLE_VOTER, RoundSummary.Ending.WON));
+                .isThrownBy(() -> elections.campaign(RoleTransitions.Promotion.SOLE_VOTER, RoundSummary.Ending.WON));
         assertThat(state.hardState()).isEqualTo(hard(5, NONE, NONE));
     }
 

@@ -55,7 +55,7 @@ class MembershipChangeTest {
     @MethodSource("changes")
     void aChangeMakesOfAConfiguration(
             MemberChange change, List<Configuration.Member> voters, List<Configuration.Member> observers) {
-        assertThat(Membership.change(BEFORE, change)).isEqualTo(Membership.Changed.to(voters, observers));
+        assertThat(MembershipRules.change(BEFORE, change)).isEqualTo(MembershipRules.Changed.to(voters, observers));
     }
 
     static List<Arguments> refusals() {
@@ -87,7 +87,7 @@ class MembershipChangeTest {
     @ParameterizedTest
     @MethodSource("refusals")
     void aChangeThatMakesNoSenseIsRefused(MemberChange change, MemberChange.Refusal why) {
-        assertThat(Membership.change(BEFORE, change)).isEqualTo(Membership.Changed.refused(why));
+        assertThat(MembershipRules.change(BEFORE, change)).isEqualTo(MembershipRules.Changed.refused(why));
     }
 
     @Test
@@ -97,10 +97,10 @@ class MembershipChangeTest {
             observers.add(at(ReplicaKey.ofNode("m" + i), "m:" + i));
         }
         Configuration oneLeft = new Configuration(ALONE.voters(), observers);
-        Configuration full = Membership.change(oneLeft, new MemberChange.Add(member(N2))).configuration().orElseThrow();
+        Configuration full = MembershipRules.change(oneLeft, new MemberChange.Add(member(N2))).configuration().orElseThrow();
         assertThat(full.members()).hasSize(Configuration.MAX_MEMBERS);
-        assertThat(Membership.change(full, new MemberChange.Add(member(N3))))
-                .isEqualTo(Membership.Changed.refused(MemberChange.Refusal.TOO_MANY_MEMBERS));
+        assertThat(MembershipRules.change(full, new MemberChange.Add(member(N3))))
+                .isEqualTo(MembershipRules.Changed.refused(MemberChange.Refusal.TOO_MANY_MEMBERS));
     }
 
     static List<MemberChange> lastVoter() {
@@ -110,14 +110,14 @@ class MembershipChangeTest {
     @ParameterizedTest
     @MethodSource("lastVoter")
     void theLastVoterStaysOne(MemberChange change) {
-        assertThat(Membership.change(ALONE, change))
-                .isEqualTo(Membership.Changed.refused(MemberChange.Refusal.WOULD_LOSE_QUORUM));
+        assertThat(MembershipRules.change(ALONE, change))
+                .isEqualTo(MembershipRules.Changed.refused(MemberChange.Refusal.WOULD_LOSE_QUORUM));
     }
 
     @Test
     void aDirectoryIsNamedWhereOnlyTheNodeWas() {
         Configuration unnamed = Configuration.ofVoters(List.of(member(N1), at(N2_ANY, "n2:7000")));
-        assertThat(Membership.change(unnamed, new MemberChange.Update(member(N2))).configuration())
+        assertThat(MembershipRules.change(unnamed, new MemberChange.Update(member(N2))).configuration())
                 .isEqualTo(Optional.of(Configuration.ofVoters(List.of(member(N1), member(N2)))));
     }
 

@@ -73,7 +73,7 @@ enum Merge {
         table.put("Round.requests", CORRELATIONS);
         table.put("Round.contacts", CONTACTS);
         table.put("Elections.preVoteRounds", ZERO);
-        table.put("Following.commitAtFirstContact", FORGOTTEN);
+        table.put("LeaderRequests.commitAtFirstContact", FORGOTTEN);
         table.put("ForwardedReads.lastReadId", COUNTER);
         table.put("Replication.config", SHARE);
         table.put("LogSender.config", SHARE);

@@ -110,7 +110,7 @@ class ReclaimedSpaceTest {
         Stores.open(directory()).close();
         Path database = directory().resolve(DataDirectory.DATABASE);
         try (LogDatabase open = LogDatabase.open(database);
-                LogWriter writer = new LogWriter(
+                BatchWriter writer = new BatchWriter(
                         directory(), open, LogScan.run(open, LogPosition.ZERO).shape(), StoredMeta.read(open))) {
             for (long index = 2; index <= LAST; index++) {
                 writer.write(List.of(large(index)));

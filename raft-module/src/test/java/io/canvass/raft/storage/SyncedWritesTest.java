@@ -59,7 +59,7 @@ class SyncedWritesTest {
                 null,
                 null);
         try (LogDatabase database = LogDatabase.create(directory);
-                LogWriter writer = new LogWriter(directory, database, new LogShape(LogPosition.ZERO), meta)) {
+                BatchWriter writer = new BatchWriter(directory, database, new LogShape(LogPosition.ZERO), meta)) {
             database.db().dropColumnFamily(database.log());
             assertThatThrownBy(() -> writer.write(List.of(Stores.append(Stores.epoch(0), Stores.bootstrapEntry()))))
                     .isInstanceOf(StorageException.class)

@@ -37,7 +37,7 @@ class TornBaseTest {
             try (LogDatabase open = LogDatabase.open(database)) {
                 StoredMeta meta = StoredMeta.read(open);
                 LogScan log = LogScan.run(open, meta.logBegin());
-                Admission.requireConsistent(meta, log);
+                DirectoryCheck.requireConsistent(meta, log);
                 return new Stored(meta.format(), meta.hardState(), meta.base(), meta.installing(),
                         log.shape().epochs(), log.shape().lastIndex());
             }

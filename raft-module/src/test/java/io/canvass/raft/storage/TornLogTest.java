@@ -141,7 +141,7 @@ class TornLogTest {
     private long crashWhileAFlushIsUnderWay(Path image) throws Exception {
         Path database = directory().resolve(DataDirectory.DATABASE);
         try (LogDatabase open = LogDatabase.open(database);
-                LogWriter writer = new LogWriter(
+                BatchWriter writer = new BatchWriter(
                         directory(), open, LogScan.run(open, LogPosition.ZERO).shape(), StoredMeta.read(open))) {
             open.db().pauseBackgroundWork();
             int logsBefore = logs(directory()).size();

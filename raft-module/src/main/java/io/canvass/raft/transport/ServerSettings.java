@@ -7,7 +7,7 @@ import java.time.Duration;
  *
  * @param port 0 for an ephemeral port
  */
-record Listening(
+record ServerSettings(
         String host,
         int port,
         int maxMessageBytes,

@@ -10,20 +10,20 @@ import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.LogPosition;
 
 /** Read-only checks that a directory matches the node's settings and is internally consistent. */
-final class Admission {
-    private Admission() {}
+final class DirectoryCheck {
+    private DirectoryCheck() {}
 
     /** @throws StorageException if the directory belongs to another node or cluster */
     static void requireOwner(Path directory, StorageIdentity found, Formation formation) {
         if (!found.nodeId().equals(formation.nodeId())) {
-            throw Refusal.of(directory, "the data of node \"" + found.nodeId() + "\"",
+            throw DirectoryErrors.of(directory, "the data of node \"" + found.nodeId() + "\"",
                     "that of node \"" + formation.nodeId() + "\"",
                     "Give each node its own directory, or start this node as \"" + found.nodeId()
                             + "\". Never copy a directory to make a second node of it.");
         }
         UUID required = formation.requiredCluster().orElse(found.clusterId());
         if (!found.clusterId().equals(required)) {
-            throw Refusal.of(directory, "the data of cluster " + found.clusterId(), "that of cluster " + required,
+            throw DirectoryErrors.of(directory, "the data of cluster " + found.clusterId(), "that of cluster " + required,
                     "Correct the configured cluster id, or give this node the directory of that cluster or an empty"
                             + " one.");
         }
@@ -32,7 +32,7 @@ final class Admission {
     /** @throws StorageException if the caller expected a formatted directory instead of this empty one */
     static void requireFormation(Path directory, Formation formation) {
         if (formation instanceof Formation.Existing) {
-            throw Refusal.of(directory, "an empty directory", "that of node \"" + formation.nodeId() + "\"",
+            throw DirectoryErrors.of(directory, "an empty directory", "that of node \"" + formation.nodeId() + "\"",
                     "Check that the volume is mounted and the path is spelled right.");
         }
     }

@@ -5,13 +5,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** Handles messages from a leader: appends, heartbeats, snapshots, resignations and transfer requests. */
-final class Following {
+final class LeaderRequests {
     private final ReplicaState state;
     private final Elections elections;
     private long commitAtFirstContact = -1;
     private @Nullable Installing installing;
 
-    Following(ReplicaState state, Elections elections) {
+    LeaderRequests(ReplicaState state, Elections elections) {
         this.state = state;
         this.elections = elections;
     }
@@ -287,7 +287,7 @@ final class Following {
                 correlation,
                 new Message.TransferResponse(state.epoch(), state.leaderToName(), accepted));
         if (accepted) {
-            elections.campaign(Edges.Promotion.TRANSFER, RoundSummary.Ending.TRANSFER);
+            elections.campaign(RoleTransitions.Promotion.TRANSFER, RoundSummary.Ending.TRANSFER);
         }
     }
 

@@ -6,8 +6,8 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** Builds the errors for a refused directory: its path, what was found, what was expected and what to do. */
-final class Refusal {
-    private Refusal() {}
+final class DirectoryErrors {
+    private DirectoryErrors() {}
 
     static StorageException of(Path directory, String found, String expected, String whatToDo) {
         return new StorageException("The Raft directory " + directory + " was not opened. Found: " + found

@@ -21,7 +21,7 @@ import org.rocksdb.WriteBatch;
  * <p>The batch with the first base or installation marker also raises the directory's format. This keeps an older
  * release from misreading a compacted log.
  */
-final class LogWriter implements AutoCloseable {
+final class BatchWriter implements AutoCloseable {
     /** Entries up to this size are encoded in a reused off-heap buffer, which RocksDB reads directly. */
     private static final int BUFFERED_VALUE_BYTES = 1 << 20;
     /** A batch that grows beyond this size is replaced, to free its native memory. */
@@ -45,7 +45,7 @@ final class LogWriter implements AutoCloseable {
     }
 
     /** @param shape the shape of the stored log; this writer takes ownership of it */
-    LogWriter(Path directory, LogDatabase database, LogShape shape, StoredMeta meta) {
+    BatchWriter(Path directory, LogDatabase database, LogShape shape, StoredMeta meta) {
         this.directory = directory;
         this.database = database;
         this.shape = shape;
@@ -97,7 +97,7 @@ final class LogWriter implements AutoCloseable {
             empty();
         } catch (RocksDBException e) {
             firstFailure = e;
-            if (Refusal.codeOf(e) == Status.Code.Corruption) {
+            if (DirectoryErrors.codeOf(e) == Status.Code.Corruption) {
                 // A background compaction found a block with a bad checksum.
                 throw new DamagedLogException("A write to " + directory + " was refused, because what is there is"
                         + " damaged: " + e.getMessage() + ". " + UnreadableException.REPLACE, e);

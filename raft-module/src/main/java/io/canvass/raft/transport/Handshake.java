@@ -9,11 +9,11 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
 
 /** Encodes and validates the handshake (Hello and HelloAck), using the rules of {@link StreamTable}. Stateless. */
-final class Greeter {
+final class Handshake {
     private final TransportConfig config;
     private final StreamTable<?> table;
 
-    Greeter(TransportConfig config, StreamTable<?> table) {
+    Handshake(TransportConfig config, StreamTable<?> table) {
         this.config = config;
         this.table = table;
     }

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /** Pure functions that validate a membership change and apply it to a configuration. */
-final class Membership {
-    private Membership() {}
+final class MembershipRules {
+    private MembershipRules() {}
 
     /** Either the new configuration or the reason for refusing the change. */
     record Changed(Optional<Configuration> configuration, Optional<MemberChange.Refusal> refusal) {

@@ -21,7 +21,7 @@ import io.canvass.raft.core.ReplicaKey;
  *   <li>an older process responds after the handshake of a newer one has arrived.
  * </ul>
  */
-final class Holders {
+final class IdentityOwners {
     /** Maximum number of replicas to track. The least recently used is evicted. */
     private static final int MAX_REPLICAS = 1024;
 

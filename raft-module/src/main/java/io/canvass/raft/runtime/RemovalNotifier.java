@@ -4,13 +4,13 @@ import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.RaftCore;
 
 /** Reports this replica's removal from the cluster once the removal is applied. Used on the core thread. */
-final class Membership {
+final class RemovalNotifier {
     private final Applier<?> applier;
     private final StatusBoard board;
     private final RaftListener listener;
     private boolean told;
 
-    Membership(Applier<?> applier, StatusBoard board, RaftListener listener) {
+    RemovalNotifier(Applier<?> applier, StatusBoard board, RaftListener listener) {
         this.applier = applier;
         this.board = board;
         this.listener = listener;

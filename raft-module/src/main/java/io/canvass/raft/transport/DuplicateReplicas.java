@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Records replicas that had two processes running at once, until an operator clears the record. Thread-safe. */
-final class Duplicates {
+final class DuplicateReplicas {
     /** Far more than are expected in practice. */
     private static final int MAX = 64;
 
-    private static final Logger LOG = LoggerFactory.getLogger(Duplicates.class);
+    private static final Logger LOG = LoggerFactory.getLogger(DuplicateReplicas.class);
 
     private final ConcurrentMap<String, String> found = new ConcurrentHashMap<>();
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * until the target has the whole log, and asks it to campaign. It remains leader until it sees the new epoch. If the
  * deadline passes first, it accepts proposals again. Owned by {@link Replication}.
  */
-final class Handover {
+final class LeadershipTransfer {
     private record UnderWay(long requestId, String target, long deadlineNanos, boolean ordered) {}
 
     private final ReplicaState state;
@@ -18,7 +18,7 @@ final class Handover {
     /** Never reset, because a delayed or duplicated transfer request can still take effect. */
     private boolean everOrdered;
 
-    Handover(ReplicaState state, LeaderState leader) {
+    LeadershipTransfer(ReplicaState state, LeaderState leader) {
         this.state = state;
         this.leader = leader;
     }

@@ -4,8 +4,8 @@ package io.canvass.raft.core;
  * The allowed role transitions (see {@code docs/design/elections.md}). Any other transition is a programming error: the
  * step throws, the replica halts and nothing is sent.
  */
-final class Edges {
-    private Edges() {}
+final class RoleTransitions {
+    private RoleTransitions() {}
 
     /** The only reasons for which a replica may become Candidate. */
     enum Promotion {
