@@ -66,7 +66,7 @@ class ShutdownTest {
                 new RaftException.TransferFailed(Effect.Result.TransferFailed.Why.REFUSED)));
         node.close();
         assertThat(raft.resignations()).isOne();
-        assertThat(output).contains("not handed over to another voter (Leadership was not handed over: REFUSED)");
+        assertThat(output).contains("not handed over to another voter (The leadership transfer failed: REFUSED)");
     }
 
     @Test

@@ -88,7 +88,7 @@ class AimedKillLoopIT {
             cluster.nodes().forEach(AimedKillLoopIT::awaitShortLog);
             workload.stop();
             System.out.printf("Kills %s; %d writes acknowledged; %d snapshots begun, %d installed; entries in the logs: %s%n",
-                    struck, workload.acknowledged(), lines("Sending "), lines("The state is that of a snapshot"),
+                    struck, workload.acknowledged(), lines("Sending "), lines("Installed the snapshot"),
                     cluster.nodes().stream().map(AimedKillLoopIT::entries).toList());
             cluster.nodes().forEach(workload::verify);
         }
@@ -118,7 +118,7 @@ class AimedKillLoopIT {
             }
             case INSTALLATION -> {
                 LocalNode late = late();
-                yield killed(awaitLine(List.of(late), "takes the place of the state", late::start), 50);
+                yield killed(awaitLine(List.of(late), "Installing the snapshot", late::start), 50);
             }
             case COMPACTION -> killed(awaitCompaction(), 50);
             case MEMBERS -> {

@@ -27,7 +27,7 @@ class ShutdownIT {
 
     /** What a node says when something did not end in its time. */
     private static final List<String> OVERRUN =
-            List.of("Failed to shut down", "Graceful shutdown aborted", "did not end", "not closed in time", "Interrupted while clients");
+            List.of("Failed to shut down", "Graceful shutdown aborted", "did not end", "did not stop", "did not close in time", "Interrupted while clients");
 
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(3);

@@ -123,7 +123,7 @@ class TlsIT {
     @Test
     void onlyANodeWithItsOwnCertificateOfTheAuthorityComesInAtThePeerPort() {
         LocalNode node = cluster.awaitLeader();
-        assertRefused(node, PeerSecurity.plain(), "plain_connection", "This node takes TLS only from its peers");
+        assertRefused(node, PeerSecurity.plain(), "plain_connection", "This node requires TLS from its peers");
         assertRefused(node, tls(second.issue("kv-9")), "tls_handshake", "Received fatal alert");
         assertRefused(node, tls(first.issue(Duration.ofHours(-1), "kv-9")), "tls_handshake", "Received fatal alert");
         assertRefused(node, tls(first.issue("kv-8")), "foreign_certificate", "FOREIGN_CERTIFICATE");

@@ -114,7 +114,7 @@ class HealCommandTest {
         NodeOnDisk node = node(BEGIN);
         List<String> before = node.names();
         try (RaftStore _ = node.open()) {
-            assertRefused(node, before, "is open in this very process");
+            assertRefused(node, before, "is already open in this process");
         }
     }
 

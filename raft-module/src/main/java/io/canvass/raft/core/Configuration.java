@@ -45,14 +45,14 @@ public record Configuration(List<Member> voters, List<Member> observers) {
 
         public Member {
             if (key.isNone()) {
-                throw new IllegalArgumentException("A member has a node id");
+                throw new IllegalArgumentException("A member needs a node id");
             }
             requireShort("node id", key.nodeId());
             requireShort("address", address);
             requireShort("URL", url);
             if (minVersion < 0 || maxVersion < minVersion) {
                 throw new IllegalArgumentException(
-                        "No range of protocol versions: " + minVersion + " to " + maxVersion);
+                        "Invalid range of protocol versions: " + minVersion + " to " + maxVersion);
             }
         }
 
@@ -65,7 +65,7 @@ public record Configuration(List<Member> voters, List<Member> observers) {
             int bytes = text.getBytes(StandardCharsets.UTF_8).length;
             if (bytes > MAX_TEXT_BYTES) {
                 throw new IllegalArgumentException(
-                        "The " + what + " of a member has at most " + MAX_TEXT_BYTES + " bytes, not " + bytes);
+                        "The " + what + " of a member must be at most " + MAX_TEXT_BYTES + " bytes, not " + bytes);
             }
         }
 
@@ -96,7 +96,7 @@ public record Configuration(List<Member> voters, List<Member> observers) {
             requireNew(seen, member);
         }
         if (voters.isEmpty()) {
-            throw new IllegalArgumentException("A cluster has at least one voter");
+            throw new IllegalArgumentException("A cluster needs at least one voter");
         }
     }
 

@@ -43,15 +43,15 @@ final class ConfigurationCodec {
         try {
             byte format = in.get();
             if (format != PLAIN && format != FULL) {
-                throw new IllegalArgumentException("Unknown format of a configuration entry: " + format);
+                throw new IllegalArgumentException("Unknown configuration entry format: " + format);
             }
             Configuration configuration = new Configuration(take(in, format), take(in, format));
             if (in.hasRemaining()) {
-                throw new IllegalArgumentException(in.remaining() + " bytes too many in a configuration entry");
+                throw new IllegalArgumentException(in.remaining() + " unexpected bytes at the end of a configuration entry");
             }
             return configuration;
         } catch (BufferUnderflowException e) {
-            throw new IllegalArgumentException("A configuration entry is cut short", e);
+            throw new IllegalArgumentException("A configuration entry is truncated", e);
         }
     }
 
@@ -120,7 +120,7 @@ final class ConfigurationCodec {
         return switch (number) {
             case 0 -> Promotion.AUTO;
             case 1 -> Promotion.MANUAL;
-            default -> throw new IllegalArgumentException("Unknown way of promotion of a member: " + number);
+            default -> throw new IllegalArgumentException("Unknown promotion mode: " + number);
         };
     }
 }

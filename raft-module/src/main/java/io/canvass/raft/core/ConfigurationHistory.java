@@ -23,7 +23,7 @@ final class ConfigurationHistory {
         }
         stored.forEach(this::appended);
         if (history.isEmpty()) {
-            throw new IllegalArgumentException("A log without a configuration entry cannot be started from");
+            throw new IllegalArgumentException("Cannot start from a log without a configuration entry");
         }
     }
 

@@ -15,7 +15,7 @@ public record Entry(long index, long epoch, EntryKind kind, long timestampMillis
 
     public Entry {
         if (index < 1 || epoch < 0) {
-            throw new IllegalArgumentException("No such entry: index " + index + ", epoch " + epoch);
+            throw new IllegalArgumentException("Invalid entry: index " + index + ", epoch " + epoch);
         }
     }
 

@@ -57,7 +57,7 @@ final class EpochRuns {
                 return starts.get(i).epoch();
             }
         }
-        throw new IllegalStateException("Index " + index + " is before the log");
+        throw new IllegalStateException("Index " + index + " is before the start of the log");
     }
 
     /**

@@ -13,7 +13,7 @@ public record HardState(long epoch, ReplicaKey vote, ReplicaKey leader) {
 
     public HardState {
         if (epoch < 0) {
-            throw new IllegalArgumentException("An epoch is never negative: " + epoch);
+            throw new IllegalArgumentException("An epoch must not be negative: " + epoch);
         }
     }
 }

@@ -71,11 +71,11 @@ final class LeaderRequests {
 
     private boolean isForThisReplica(ReplicaKey from, Message.Request request) {
         if (from.matches(state.self())) {
-            state.refuse(from, "is this replica itself");
+            state.refuse(from, "has this replica's own identity");
             return false;
         }
         if (!request.clusterId().equals(state.config.clusterId())) {
-            state.refuse(from, "speaks for cluster " + request.clusterId());
+            state.refuse(from, "belongs to cluster " + request.clusterId());
             return false;
         }
         if (!request.to().matches(state.self())) {
@@ -100,7 +100,7 @@ final class LeaderRequests {
             epoch = entry.epoch();
         }
         if (!sound) {
-            state.refuse(from, "sends entries that cannot be one log");
+            state.refuse(from, "sends an invalid sequence of entries");
         }
         return !sound;
     }
@@ -209,7 +209,7 @@ final class LeaderRequests {
             return Message.SnapshotResult.REFUSED;
         }
         if (request.base().position().epoch() > request.epoch()) {
-            state.refuse(from, "sends a snapshot of an epoch beyond its own");
+            state.refuse(from, "sends a snapshot from a later epoch than its own");
             return Message.SnapshotResult.REFUSED;
         }
         if (request.epoch() < state.epoch()) {
@@ -229,7 +229,7 @@ final class LeaderRequests {
     void onInstalled(LogBase base) {
         Installing done = installing;
         if (done == null || !done.base().equals(base)) {
-            throw new IllegalStateException("The snapshot up to " + base.position() + " was not asked for");
+            throw new IllegalStateException("The snapshot up to " + base.position() + " was not requested");
         }
         installing = null;
         state.log.installed(base);

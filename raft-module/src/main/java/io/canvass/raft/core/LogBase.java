@@ -9,7 +9,7 @@ public record LogBase(LogPosition position, Configuration configuration) {
     public LogBase {
         boolean isPlace = position.index() > 0 && position.epoch() >= 0;
         if (!isPlace && !position.equals(LogPosition.ZERO)) {
-            throw new IllegalArgumentException("A log cannot begin after " + position);
+            throw new IllegalArgumentException("Invalid log base: " + position);
         }
     }
 }

@@ -99,7 +99,7 @@ public record RaftConfig(
                     + " half the election timeout (" + electionTimeoutNanos + " ns)");
         }
         if (commitDelayNanos < 0) {
-            throw new IllegalArgumentException("The delay of a commit is below zero: " + commitDelayNanos + " ns");
+            throw new IllegalArgumentException("The commit delay must not be negative: " + commitDelayNanos + " ns");
         }
         if (maxAppendBytes <= 0
                 || maxInflightAppends <= 0
@@ -107,14 +107,14 @@ public record RaftConfig(
                 || maxUncommittedBytes <= 0
                 || maxPendingReads <= 0
                 || maxTailBytes <= 0) {
-            throw new IllegalArgumentException("Every bound must be above zero");
+            throw new IllegalArgumentException("Every limit must be above zero");
         }
         if (protocolVersion < 0 || protocolVersion > NEWEST_VERSION) {
-            throw new IllegalArgumentException("No such protocol version: " + protocolVersion);
+            throw new IllegalArgumentException("Unknown protocol version: " + protocolVersion);
         }
         if (leaseNanos < 0 || leaseNanos >= electionTimeoutNanos || (leaseNanos > 0 && !leaseReads)) {
-            throw new IllegalArgumentException("A lease of " + leaseNanos + " ns must be from 0 to below the election timeout ("
-                    + electionTimeoutNanos + " ns), and above 0 only where votes are judged for lease reads");
+            throw new IllegalArgumentException("The lease (" + leaseNanos + " ns) must be at least 0 and below the"
+                    + " election timeout (" + electionTimeoutNanos + " ns). It must be 0 unless lease reads are on");
         }
     }
 

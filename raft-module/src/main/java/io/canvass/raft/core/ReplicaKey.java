@@ -21,7 +21,7 @@ public record ReplicaKey(String nodeId, UUID directoryId) {
         Objects.requireNonNull(nodeId);
         Objects.requireNonNull(directoryId);
         if (nodeId.isEmpty() && !directoryId.equals(UNASSIGNED)) {
-            throw new IllegalArgumentException("A directory without a node: " + directoryId);
+            throw new IllegalArgumentException("A directory id requires a node id: " + directoryId);
         }
     }
 

@@ -183,10 +183,10 @@ final class ReplicaLog {
     void truncate(long from) {
         if (from <= commitIndex) {
             throw new IllegalStateException(
-                    "The log would be truncated from " + from + " on, but it is committed up to " + commitIndex);
+                    "Cannot truncate the log from index " + from + ": it is committed up to " + commitIndex);
         }
         if (stagedTruncateFrom != 0 || !stagedEntries.isEmpty()) {
-            throw new IllegalStateException("A step truncates once, before it appends");
+            throw new IllegalStateException("A step may truncate only once, and only before it appends");
         }
         epochs.truncated(from);
         tail.truncate(from);
@@ -313,8 +313,8 @@ final class ReplicaLog {
     /** @throws IllegalStateException if the token was never issued, or is older than one already reported */
     void persisted(Token token) {
         if (token.sequence() > lastToken || token.sequence() < durableToken || token.generation() > generation) {
-            throw new IllegalStateException("Token " + token + " was reported durable; given out were "
-                    + lastToken + ", durable " + durableToken);
+            throw new IllegalStateException("Token " + token + " was reported durable out of order: last issued "
+                    + lastToken + ", last durable " + durableToken);
         }
         durableToken = token.sequence();
         while (!pending.isEmpty() && pending.getFirst().sequence() <= durableToken) {

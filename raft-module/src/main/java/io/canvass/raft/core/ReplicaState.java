@@ -311,7 +311,8 @@ final class ReplicaState {
     /** Replaces the data of the current role without a transition. */
     void update(Role same) {
         if (same.name() != role.name()) {
-            throw new IllegalStateException("From " + role.name() + " to " + same.name() + " is an edge, not an update");
+            throw new IllegalStateException("Changing from " + role.name() + " to " + same.name() + " is a role"
+                    + " transition, not an update");
         }
         role = same;
     }
@@ -335,11 +336,11 @@ final class ReplicaState {
 
     private void setHardState(HardState next) {
         if (next.epoch() < hardState.epoch()) {
-            throw new IllegalStateException("The epoch would fall from " + hardState.epoch() + " to " + next.epoch());
+            throw new IllegalStateException("The epoch cannot decrease from " + hardState.epoch() + " to " + next.epoch());
         }
         boolean sameEpoch = next.epoch() == hardState.epoch();
         if (sameEpoch && vote().isKnown() && !next.vote().matches(vote())) {
-            throw new IllegalStateException("The vote of epoch " + epoch() + " for " + vote() + " would be changed");
+            throw new IllegalStateException("The vote of epoch " + epoch() + " for " + vote() + " cannot be changed");
         }
         if (!sameEpoch) {
             log.stageEpoch();

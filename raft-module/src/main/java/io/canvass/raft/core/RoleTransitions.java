@@ -30,8 +30,8 @@ final class RoleTransitions {
                     case RESIGNED -> !raised && from == RoleName.LEADER;
                 };
         if (!allowed) {
-            throw new IllegalStateException("No way leads from " + from + " in epoch " + fromEpoch + " to " + to
-                    + " in epoch " + toEpoch);
+            throw new IllegalStateException("Illegal role transition from " + from + " in epoch " + fromEpoch + " to "
+                    + to + " in epoch " + toEpoch);
         }
     }
 

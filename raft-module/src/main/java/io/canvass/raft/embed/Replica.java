@@ -101,7 +101,8 @@ public final class Replica implements AutoCloseable {
             case RESULT -> response.getResult().toByteArray();
             case NOT_APPLIED -> throw elsewhere;
             case UNKNOWN, OUTCOME_NOT_SET ->
-                throw new RaftException.OutcomeUnknown("No result came from " + elsewhere.leader().nodeId() + ": " + response.getUnknown());
+                throw new RaftException.OutcomeUnknown("No result received from " + elsewhere.leader().nodeId()
+                        + ": " + response.getUnknown());
         };
     }
 

@@ -59,7 +59,8 @@ public final class ReplicaBuilder {
      */
     public ReplicaBuilder voter(String id, String address) {
         if (id.isBlank() || id.length() > TransportConfig.MAX_NODE_ID_LENGTH) {
-            throw new IllegalArgumentException("A voter's id has 1 to " + TransportConfig.MAX_NODE_ID_LENGTH + " characters");
+            throw new IllegalArgumentException("A voter's id must have 1 to " + TransportConfig.MAX_NODE_ID_LENGTH
+                    + " characters");
         }
         PeerAddress parsed = PeerAddress.parse(address);
         if (voters.containsKey(id) || voters.containsValue(parsed)) {

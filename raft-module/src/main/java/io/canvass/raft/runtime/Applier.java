@@ -174,7 +174,7 @@ final class Applier<R> implements Runnable {
                         copied.completeExceptionally(e);
                     }
                 },
-                () -> copied.completeExceptionally(new RaftException.Stopped("The replica stops"))));
+                () -> copied.completeExceptionally(new RaftException.Stopped("The replica is stopping"))));
         return copied;
     }
 
@@ -209,7 +209,8 @@ final class Applier<R> implements Runnable {
                 for (Waiter<R> waiter = place.getValue(); waiter != null; waiter = waiter.next) {
                     CompletableFuture<Applied<R>> future = waiter.future;
                     completions.add(() -> future.completeExceptionally(
-                            new RaftException.OutcomeUnknown("A snapshot took the place of the entries in question")));
+                            new RaftException.OutcomeUnknown("A snapshot replaced the log entries before they were"
+                                    + " applied")));
                 }
                 return true;
             });
@@ -245,7 +246,7 @@ final class Applier<R> implements Runnable {
         if (appliedIndex >= index) {
             future.complete(index);
         } else {
-            future.completeExceptionally(new RaftException.Stopped("The replica stops"));
+            future.completeExceptionally(new RaftException.Stopped("The replica is stopping"));
         }
     }
 
@@ -265,7 +266,7 @@ final class Applier<R> implements Runnable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
-            LOG.error("Applying the log failed; this replica stops", e);
+            LOG.error("Applying the log failed, stopping the replica", e);
             inbox.offer(new Event.ApplyFailed("Applying the log failed", e));
         }
     }
@@ -460,6 +461,6 @@ final class Applier<R> implements Runnable {
         errands.forEach(errand -> errand.dropped().run());
         unknown.forEach(future -> future.completeExceptionally(
                 new RaftException.OutcomeUnknown("The replica stopped before the command was applied")));
-        unread.forEach(future -> future.completeExceptionally(new RaftException.Stopped("The replica stops")));
+        unread.forEach(future -> future.completeExceptionally(new RaftException.Stopped("The replica is stopping")));
     }
 }

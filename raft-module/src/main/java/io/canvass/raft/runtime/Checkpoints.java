@@ -139,7 +139,7 @@ final class Checkpoints implements AutoCloseable {
 
     private synchronized long nextNumber() throws IOException {
         if (closed) {
-            throw new IOException("The replica stops; no copy of its state is made any more");
+            throw new IOException("Cannot create a checkpoint: the replica is stopping");
         }
         return ++made;
     }

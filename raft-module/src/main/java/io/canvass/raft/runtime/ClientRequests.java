@@ -127,7 +127,7 @@ final class ClientRequests {
             case Effect.Result.NotLeader not ->
                 outcome.failed(new RaftException.NotLeader(not.leader(), not.epoch()));
             case Effect.Result.Overloaded o ->
-                outcome.failed(new RaftException.Overloaded("Too many bytes of the log wait for a majority"));
+                outcome.failed(new RaftException.Overloaded("Too many log bytes are waiting to be committed"));
             case Effect.Result.ReadAt r -> throw mixedUp(result);
             case Effect.Result.ChangeRefused c -> throw mixedUp(result);
             case Effect.Result.ChangeAllowed c -> throw mixedUp(result);
@@ -152,7 +152,8 @@ final class ClientRequests {
             case Effect.Result.NotLeader not ->
                 read.applied().completeExceptionally(new RaftException.NotLeader(not.leader(), not.epoch()));
             case Effect.Result.Overloaded o ->
-                read.applied().completeExceptionally(new RaftException.Overloaded("Too many reads wait for a confirmation"));
+                read.applied().completeExceptionally(new RaftException.Overloaded("Too many reads are waiting for"
+                        + " confirmation"));
             case Effect.Result.Appended a -> throw mixedUp(result);
             case Effect.Result.ChangeRefused c -> throw mixedUp(result);
             case Effect.Result.ChangeAllowed c -> throw mixedUp(result);
@@ -162,7 +163,7 @@ final class ClientRequests {
     }
 
     static IllegalStateException mixedUp(Effect.Result result) {
-        return new IllegalStateException("A client was answered what it did not ask: " + result);
+        return new IllegalStateException("Unexpected result for a client request: " + result);
     }
 
     /** Fails the current batch with an unknown outcome, because the core may already have appended part of it. */

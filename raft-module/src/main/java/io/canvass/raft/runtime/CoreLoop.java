@@ -139,10 +139,10 @@ final class CoreLoop implements Runnable {
                     inbox.await(Math.min(MAX_WAIT_NANOS, nextDeadline - now()));
                 }
             }
-            end("The replica stops");
+            end("The replica is stopping");
         } catch (RuntimeException | Error e) {
-            LOG.error("The replica broke a rule of its own and stops", e);
-            halt("The replica broke a rule of its own: " + e.getMessage());
+            LOG.error("Internal invariant violated, stopping the replica", e);
+            halt("Internal invariant violated: " + e.getMessage());
         }
     }
 
@@ -296,7 +296,7 @@ final class CoreLoop implements Runnable {
                 try {
                     inbox.offer(new Event.Flushed(applier.flush()));
                 } catch (RuntimeException e) {
-                    inbox.offer(new Event.ApplyFailed("Making the state durable failed", e));
+                    inbox.offer(new Event.ApplyFailed("Flushing the state to disk failed", e));
                 }
             });
         }
@@ -378,7 +378,7 @@ final class CoreLoop implements Runnable {
             }
             case Effect.Refused refused -> {
                 board.refused();
-                LOG.warn("Refused a message of {}, which {}", refused.from(), refused.what());
+                LOG.warn("Refused a message from {}, which {}", refused.from(), refused.what());
             }
             case Effect.SendSnapshot send -> snapshots.send(send);
             case Effect.InstallSnapshot install -> snapshots.install(install.base());

@@ -35,15 +35,15 @@ public final class ElectionStory {
             case LEADER_RESIGNED -> led + "resigned";
             case TRANSFER_ORDERED -> led + "ordered " + election.self() + " to take over";
             case OTHER_TAKES_OVER -> led + "ordered " + by + " to take over, which asked for votes";
-            case OTHER_CAMPAIGNS -> by + " asked for votes in a higher epoch than " + election.formerEpoch() + ", that of "
+            case OTHER_CAMPAIGNS -> by + " asked for votes in an epoch above " + election.formerEpoch() + ", the epoch of "
                     + election.formerLeader() + ", " + heard(election);
-            case OTHER_LEADS -> "the word of " + by + " came, which leads since " + led + heard(election);
-            case HIGHER_EPOCH -> by + " answered with a higher epoch than " + election.formerEpoch() + ", that of "
+            case OTHER_LEADS -> "a message arrived from the new leader " + by + ", which replaced " + led + heard(election);
+            case HIGHER_EPOCH -> by + " answered with an epoch above " + election.formerEpoch() + ", the epoch of "
                     + election.formerLeader();
-            case QUORUM_LOST -> ledHere + "resigned, for no majority answered: the last one "
-                    + length(election.contactAgeMillis()) + " ago";
-            case DISK_STALLED -> ledHere + "resigned, for its disk did not finish a write in time";
-            case STORAGE_FAILED -> ledHere + "stops, for its store failed";
+            case QUORUM_LOST -> ledHere + "resigned because a majority last answered " + length(election.contactAgeMillis())
+                    + " ago";
+            case DISK_STALLED -> ledHere + "resigned because its disk did not finish a write in time";
+            case STORAGE_FAILED -> ledHere + "stopped because its store failed";
             case RESIGNED -> ledHere + "was asked to resign";
             case REMOVED -> ledHere + "resigned, because it is no longer a voter";
         };
@@ -71,11 +71,11 @@ public final class ElectionStory {
         RoundSummary round = asked.round();
         List<String> answers = new ArrayList<>();
         if (!asked.grantedBy().isEmpty()) {
-            answers.add("yes of " + String.join(", ", asked.grantedBy()));
+            answers.add("granted by " + String.join(", ", asked.grantedBy()));
         }
-        round.refusedBy().forEach((node, why) -> answers.add("no of " + node + " (" + describe(why) + ")"));
+        round.refusedBy().forEach((node, why) -> answers.add("refused by " + node + " (" + describe(why) + ")"));
         if (!asked.unanswered().isEmpty()) {
-            answers.add("no answer of " + String.join(", ", asked.unanswered()));
+            answers.add("no answer from " + String.join(", ", asked.unanswered()));
         }
         String epoch = round.phase() == RoundSummary.Phase.VOTE ? "epoch " + round.epoch() + "; " : "";
         return describe(round) + " (" + epoch + String.join("; ", answers) + ")";
@@ -113,9 +113,9 @@ public final class ElectionStory {
             case ENDED_BY_LEADER_CONTACT -> "ended by contact from a leader";
             case HIGHER_EPOCH -> "ended by a higher epoch";
             case GUARD_REFUSED -> "won too late to be used";
-            case UNSUPPORTED_VERSION -> "answered by a peer that knows no pre-vote";
+            case UNSUPPORTED_VERSION -> "answered by a peer without pre-vote support";
             case VOTED_FOR_OTHER -> "ended by a vote for another node";
-            case LEADER_NAMED -> "ended by the name of a leader";
+            case LEADER_NAMED -> "ended by a response that named a leader";
             case TRANSFER -> "ended by a transfer of leadership";
         };
     }
@@ -130,7 +130,7 @@ public final class ElectionStory {
             case JUST_STARTED -> "it has just started";
             case ALREADY_VOTED -> "it has voted for another node";
             case LEADER_KNOWN -> "it knows a leader of this epoch";
-            case INVALID -> "it takes this node for a stranger, or is not the voter that this node means";
+            case INVALID -> "it belongs to another cluster, or is not the expected voter";
         };
     }
 

@@ -27,10 +27,12 @@ public record LogPolicy(
         long snapshotBytesPerSecond) {
     public LogPolicy {
         if (everyBytes <= 0 || everyEntries <= 0 || keptBytes < 0 || keptEntries < 0 || snapshotBytesPerSecond < 0) {
-            throw new IllegalArgumentException("A log begins later after a number above zero, and keeps none below zero");
+            throw new IllegalArgumentException("Compaction thresholds must be above zero, and retention limits must not be"
+                    + " negative");
         }
         if (heldBytes < keptBytes || heldEntries < keptEntries) {
-            throw new IllegalArgumentException("While a peer takes a snapshot, no less of the log is kept than always");
+            throw new IllegalArgumentException("Log retention during a snapshot transfer must be at least the normal"
+                    + " retention");
         }
     }
 

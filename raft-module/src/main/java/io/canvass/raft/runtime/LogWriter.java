@@ -107,7 +107,7 @@ final class LogWriter implements Runnable {
             Thread.currentThread().interrupt();
         } catch (RuntimeException | Error e) {
             // Never retry: the disk's contents are now unknown, and a second sync could falsely succeed.
-            LOG.error("Writing the log failed; this replica stops", e);
+            LOG.error("Writing the log failed, stopping the replica", e);
             inbox.offer(new Event.StoreFailed("Writing the log failed", e));
         }
     }

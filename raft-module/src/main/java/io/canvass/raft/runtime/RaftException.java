@@ -73,7 +73,7 @@ public abstract sealed class RaftException extends RuntimeException {
         private final MemberChange.Refusal refusal;
 
         public ChangeRefused(MemberChange.Refusal refusal) {
-            super("The change of the members was refused: " + refusal);
+            super("The membership change was refused: " + refusal);
             this.refusal = refusal;
         }
 
@@ -93,7 +93,7 @@ public abstract sealed class RaftException extends RuntimeException {
         private final Effect.Result.TransferFailed.Why why;
 
         public TransferFailed(Effect.Result.TransferFailed.Why why) {
-            super("Leadership was not handed over: " + why);
+            super("The leadership transfer failed: " + why);
             this.why = why;
         }
 

@@ -219,7 +219,7 @@ public final class RaftNode<R> implements AutoCloseable {
         if (pendingProposals.incrementAndGet() > config.maxPendingProposals()) {
             pendingProposals.decrementAndGet();
             future.completeExceptionally(new RaftException.Overloaded(
-                    config.maxPendingProposals() + " commands wait for their outcome already"));
+                    config.maxPendingProposals() + " commands are already pending"));
             return future;
         }
         inbox.offer(new Event.Proposed(command, awaiting(future)));
@@ -310,7 +310,7 @@ public final class RaftNode<R> implements AutoCloseable {
     public CompletableFuture<Void> transfer(ReplicaKey target, Duration timeout) {
         if (timeout.isNegative() || timeout.isZero() || timeout.compareTo(MAX_TRANSFER_TIMEOUT) > 0) {
             throw new IllegalArgumentException(
-                    "A transfer takes more than zero and at most " + MAX_TRANSFER_TIMEOUT + ", not " + timeout);
+                    "The transfer timeout must be above zero and at most " + MAX_TRANSFER_TIMEOUT + ", not " + timeout);
         }
         CompletableFuture<Void> handedOver = new CompletableFuture<>();
         return askAsOperator(handedOver, new Event.TransferAsked(target, timeout.toNanos(), handedOver));
@@ -319,7 +319,7 @@ public final class RaftNode<R> implements AutoCloseable {
     private <T> CompletableFuture<T> askAsOperator(CompletableFuture<T> answer, Event asked) {
         if (pendingOperators.incrementAndGet() > MAX_PENDING_OPERATORS) {
             answer.completeExceptionally(new RaftException.Overloaded(
-                    MAX_PENDING_OPERATORS + " requests that concern the members wait for their outcome already"));
+                    MAX_PENDING_OPERATORS + " membership requests are already pending"));
         } else {
             inbox.offer(asked);
         }
@@ -446,7 +446,7 @@ public final class RaftNode<R> implements AutoCloseable {
             machine.close();
             store.close();
         } else {
-            LOG.error("A thread of the replica did not end; its stores are left as they are");
+            LOG.error("A thread of the replica did not stop, so its stores were not closed");
         }
     }
 

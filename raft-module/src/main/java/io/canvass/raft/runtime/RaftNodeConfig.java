@@ -28,7 +28,7 @@ public record RaftNodeConfig(
     public RaftNodeConfig {
         addresses = Map.copyOf(addresses);
         if (diskStallLimit.isNegative() || diskStallLimit.isZero() || maxPendingProposals <= 0) {
-            throw new IllegalArgumentException("The disk stall limit and the bound of pending proposals must be above zero");
+            throw new IllegalArgumentException("The disk stall limit and the limit of pending proposals must be above zero");
         }
     }
 

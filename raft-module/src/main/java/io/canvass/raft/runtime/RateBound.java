@@ -14,7 +14,7 @@ public final class RateBound {
      */
     public RateBound(long bytesPerSecond) {
         if (bytesPerSecond < 0) {
-            throw new IllegalArgumentException("A rate of " + bytesPerSecond + " bytes per second; 0 is for no bound");
+            throw new IllegalArgumentException("Invalid rate of " + bytesPerSecond + " bytes per second; use 0 for no limit");
         }
         this.bytesPerSecond = bytesPerSecond;
     }

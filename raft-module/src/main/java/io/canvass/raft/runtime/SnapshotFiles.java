@@ -43,7 +43,8 @@ final class SnapshotFiles {
                 if (Files.isRegularFile(path, LinkOption.NOFOLLOW_LINKS)) {
                     found.add(path);
                 } else if (!Files.isDirectory(path, LinkOption.NOFOLLOW_LINKS)) {
-                    throw new IOException(path + " is neither a directory nor a plain file; no snapshot holds such");
+                    throw new IOException(path + " cannot be part of a snapshot: it is neither a directory nor a regular"
+                            + " file");
                 }
             }
         }
@@ -68,7 +69,7 @@ final class SnapshotFiles {
         try (FileChannel channel = FileChannel.open(path, StandardOpenOption.READ, LinkOption.NOFOLLOW_LINKS)) {
             while (channel.read(buffer) >= 0) {
                 if (stopped.getAsBoolean()) {
-                    throw new CancellationException("No snapshot is wanted any more");
+                    throw new CancellationException("The snapshot was cancelled");
                 }
                 size += buffer.position();
                 crc.update(buffer.flip());
@@ -110,7 +111,7 @@ final class SnapshotFiles {
     static void prepareEmpty(Path directory) throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)
                 && !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException(directory + " is to hold snapshots for a while but is no directory; nothing was"
+            throw new IOException(directory + " is reserved for temporary snapshots but is not a directory. Nothing was"
                     + " removed. Move it away.");
         }
         delete(directory);

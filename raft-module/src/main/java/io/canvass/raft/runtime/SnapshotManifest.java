@@ -22,10 +22,10 @@ record SnapshotManifest(List<FileEntry> files) {
     record FileEntry(String path, long size, int checksum) {
         FileEntry {
             if (size < 0) {
-                throw new IllegalArgumentException("The file " + path + " of a snapshot has " + size + " bytes");
+                throw new IllegalArgumentException("Snapshot file " + path + " has an invalid size of " + size + " bytes");
             }
             if (size == 0 && checksum != 0) {
-                throw new IllegalArgumentException("The empty file " + path + " of a snapshot has a checksum");
+                throw new IllegalArgumentException("Snapshot file " + path + " is empty but has a checksum");
             }
         }
     }
@@ -37,7 +37,7 @@ record SnapshotManifest(List<FileEntry> files) {
         long total = 0;
         for (FileEntry file : files) {
             if (file.size() > Long.MAX_VALUE - total) {
-                throw new IllegalArgumentException("A snapshot of more bytes than can be counted");
+                throw new IllegalArgumentException("The total size of the snapshot overflows");
             }
             total += file.size();
         }
@@ -68,8 +68,8 @@ record SnapshotManifest(List<FileEntry> files) {
             int count = in.getInt();
             if (count < 0 || count > MAX_FILES) {
                 throw new BrokenSnapshotException(
-                        "A snapshot of " + Integer.toUnsignedString(count) + " files; at most " + MAX_FILES
-                                + " are taken");
+                        "The snapshot has " + Integer.toUnsignedString(count) + " files; at most " + MAX_FILES + " are"
+                                + " allowed");
             }
             List<FileEntry> files = new ArrayList<>();
             for (int i = 0; i < count; i++) {
@@ -78,11 +78,11 @@ record SnapshotManifest(List<FileEntry> files) {
                 files.add(new FileEntry(new String(path, StandardCharsets.UTF_8), in.getLong(), in.getInt()));
             }
             if (in.hasRemaining()) {
-                throw new BrokenSnapshotException(in.remaining() + " bytes too many in the manifest of a snapshot");
+                throw new BrokenSnapshotException(in.remaining() + " unexpected bytes at the end of the snapshot manifest");
             }
             return new SnapshotManifest(files);
         } catch (BufferUnderflowException e) {
-            throw new BrokenSnapshotException("The manifest of a snapshot is cut short", e);
+            throw new BrokenSnapshotException("The snapshot manifest is truncated", e);
         } catch (IllegalArgumentException e) {
             throw new BrokenSnapshotException(String.valueOf(e.getMessage()), e);
         }

@@ -74,21 +74,21 @@ sealed interface SnapshotPart {
         ByteBuffer in = bytes.asReadOnlyBuffer();
         try {
             if (in.getInt() != checksum(bytes.array())) {
-                throw new BrokenSnapshotException("A part of a snapshot is not as it was sent: its checksum differs");
+                throw new BrokenSnapshotException("A snapshot chunk does not match its checksum");
             }
             byte format = in.get();
             if (format != FORMAT) {
-                throw new BrokenSnapshotException("Unknown format of a snapshot: " + format);
+                throw new BrokenSnapshotException("Unknown snapshot format: " + format);
             }
             byte kind = in.get();
             return switch (kind) {
                 case KIND_MANIFEST -> new Manifest(SnapshotManifest.decode(in));
                 case KIND_PIECE -> new Piece(in.getInt(), in.getLong(), in.slice());
                 case KIND_END -> new End();
-                default -> throw new BrokenSnapshotException("Unknown kind of a part of a snapshot: " + kind);
+                default -> throw new BrokenSnapshotException("Unknown kind of snapshot chunk: " + kind);
             };
         } catch (BufferUnderflowException e) {
-            throw new BrokenSnapshotException("A part of a snapshot is cut short", e);
+            throw new BrokenSnapshotException("A snapshot chunk is truncated", e);
         }
     }
 }

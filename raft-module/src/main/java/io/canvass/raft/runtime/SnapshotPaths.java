@@ -23,13 +23,13 @@ public final class SnapshotPaths {
     public static void require(List<String> paths) {
         if (paths.size() > MAX_FILES) {
             throw new IllegalArgumentException(
-                    "A snapshot of " + paths.size() + " files; at most " + MAX_FILES + " are taken");
+                    "The snapshot has " + paths.size() + " files; at most " + MAX_FILES + " are allowed");
         }
         Set<String> seen = new HashSet<>();
         for (String path : paths) {
             requireBelow(path);
             if (!seen.add(path)) {
-                throw new IllegalArgumentException("The file " + path + " is twice in a snapshot");
+                throw new IllegalArgumentException("Snapshot file " + path + " is listed twice");
             }
         }
         for (String path : paths) {
@@ -45,7 +45,7 @@ public final class SnapshotPaths {
             bad |= name.isEmpty() || name.equals(".") || name.equals("..") || !isPlain(name);
         }
         if (bad) {
-            throw new IllegalArgumentException("A snapshot has no file at such a path: '" + path + "'");
+            throw new IllegalArgumentException("Invalid path for a snapshot file: '" + path + "'");
         }
     }
 
@@ -56,7 +56,7 @@ public final class SnapshotPaths {
     private static void requireNoFileAbove(String path, Set<String> files) {
         for (int slash = path.indexOf('/'); slash >= 0; slash = path.indexOf('/', slash + 1)) {
             if (files.contains(path.substring(0, slash))) {
-                throw new IllegalArgumentException("The file " + path + " of a snapshot is below another file");
+                throw new IllegalArgumentException("Snapshot file " + path + " has another file as its parent directory");
             }
         }
     }

@@ -138,7 +138,8 @@ final class SnapshotReceiver implements AutoCloseable {
     Path completed(LogBase base) {
         synchronized (disk) {
             if (!base.equals(complete)) {
-                throw new IllegalStateException("No snapshot of " + base.position() + " is complete");
+                throw new IllegalStateException("The snapshot up to " + base.position() + " has not been received"
+                        + " completely");
             }
             return directory.resolve(COMPLETE);
         }
@@ -173,7 +174,7 @@ final class SnapshotReceiver implements AutoCloseable {
         try {
             told.accept(verdict);
         } catch (RuntimeException e) {
-            LOG.error("What became of a part of a snapshot could not be told", e);
+            LOG.error("Could not report the result of a snapshot chunk", e);
         }
     }
 
@@ -211,7 +212,7 @@ final class SnapshotReceiver implements AutoCloseable {
             } catch (IOException | RuntimeException e) {
                 LOG.warn("A snapshot could not be written to {}", directory, e);
                 discard();
-                return refused(request, "It could not be written: " + e);
+                return refused(request, "The snapshot could not be written: " + e);
             }
         }
     }
@@ -231,7 +232,7 @@ final class SnapshotReceiver implements AutoCloseable {
     /** Refuses the rest of the session. Keeps the received data, so that a new session can resume. */
     private Verdict refused(SnapshotRequest request, String why) {
         broken |= standing.isOf(request);
-        LOG.warn("A snapshot up to {} is not taken any further: {}", request.base().position(), why);
+        LOG.warn("Stopped receiving the snapshot up to {}: {}", request.base().position(), why);
         return new Verdict.Refused(why);
     }
 
@@ -242,7 +243,7 @@ final class SnapshotReceiver implements AutoCloseable {
             return passed(request, false);
         }
         if (request.last()) {
-            throw new BrokenSnapshotException("A manifest is not the last part of a snapshot");
+            throw new BrokenSnapshotException("A manifest must not be the last chunk of a snapshot");
         }
         Transfer before = transfer;
         if (before == null || !before.base.equals(request.base()) || !before.writer.manifest().equals(manifest)) {
@@ -258,8 +259,8 @@ final class SnapshotReceiver implements AutoCloseable {
     private void requireRoom(SnapshotManifest manifest) throws IOException {
         long room = Files.getFileStore(directory).getUsableSpace();
         if (manifest.totalBytes() > room) {
-            throw new IOException("The snapshot has " + manifest.totalBytes() + " bytes, and the disk of " + directory
-                    + " has room for " + room + "; make room there");
+            throw new IOException("The snapshot needs " + manifest.totalBytes() + " bytes, but the disk of " + directory
+                    + " has only " + room + " available. Free some disk space");
         }
     }
 
@@ -267,7 +268,7 @@ final class SnapshotReceiver implements AutoCloseable {
             throws IOException, BrokenSnapshotException, SnapshotWriter.CorruptFileException {
         Transfer current = current(request);
         if (request.last()) {
-            throw new BrokenSnapshotException("A piece is not the last part of a snapshot");
+            throw new BrokenSnapshotException("File data must not be the last chunk of a snapshot");
         }
         current.writer.take(piece);
         note(request);
@@ -277,7 +278,7 @@ final class SnapshotReceiver implements AutoCloseable {
     private Verdict end(SnapshotRequest request) throws IOException, BrokenSnapshotException {
         Transfer current = current(request);
         if (!request.last()) {
-            throw new BrokenSnapshotException("The end of a snapshot that is not its last part");
+            throw new BrokenSnapshotException("The end marker must be the last chunk of a snapshot");
         }
         current.writer.finish();
         current.writer.close();
@@ -293,7 +294,7 @@ final class SnapshotReceiver implements AutoCloseable {
     private Transfer current(SnapshotRequest request) throws BrokenSnapshotException {
         Transfer current = transfer;
         if (current == null || !standing.isOf(request) || !current.base.equals(request.base())) {
-            throw new BrokenSnapshotException("A part of a snapshot whose manifest is not here");
+            throw new BrokenSnapshotException("A snapshot chunk arrived without its manifest");
         }
         return current;
     }
@@ -317,7 +318,7 @@ final class SnapshotReceiver implements AutoCloseable {
             }
             SnapshotFiles.delete(directory.resolve(UNFINISHED));
         } catch (IOException e) {
-            LOG.warn("What there is of an unwanted snapshot in {} could not be removed", directory, e);
+            LOG.warn("Could not delete the abandoned snapshot in {}", directory, e);
         }
     }
 
@@ -335,7 +336,7 @@ final class SnapshotReceiver implements AutoCloseable {
             Thread.currentThread().interrupt();
         }
         if (thread.isAlive()) {
-            LOG.warn("A part of a snapshot is still being written to {}; it is left as it is", directory);
+            LOG.warn("A snapshot chunk is still being written to {}, so the directory was not deleted", directory);
         } else {
             synchronized (disk) {
                 discard();

@@ -94,7 +94,7 @@ final class SnapshotSender {
                 throw new IllegalArgumentException("window is " + window + "; it must be from 1 to " + MAX_WINDOW);
             }
             if (bytesPerSecond < 0) {
-                throw new IllegalArgumentException("bytesPerSecond is " + bytesPerSecond + "; 0 is for no bound");
+                throw new IllegalArgumentException("bytesPerSecond is " + bytesPerSecond + "; use 0 for no limit");
             }
         }
     }
@@ -182,8 +182,8 @@ final class SnapshotSender {
         }
         switch (response.result()) {
             case TAKEN -> taken(response.received());
-            case INSTALLED -> end(Ending.INSTALLED, "It is in place");
-            case BUSY -> end(Ending.BUSY, "The peer wants it begun anew");
+            case INSTALLED -> end(Ending.INSTALLED, "The peer installed the snapshot");
+            case BUSY -> end(Ending.BUSY, "The peer asked to restart the transfer");
             case FENCED -> end(Ending.FENCED, "The peer is in epoch " + response.epoch());
             case REFUSED -> end(Ending.REFUSED, "The peer refuses the leader of epoch " + recipient.epoch());
         }
@@ -206,7 +206,7 @@ final class SnapshotSender {
     }
 
     void cancel() {
-        end(Ending.CANCELLED, "It is not wanted any more");
+        end(Ending.CANCELLED, "The transfer was cancelled");
     }
 
     /** Records the outcome unless there already is one, and returns the first outcome. */
@@ -243,12 +243,12 @@ final class SnapshotSender {
         } catch (EndedException e) {
             how = e.how;
         } catch (CancellationException e) {
-            how = new Ended(Ending.CANCELLED, "It is not wanted any more");
+            how = new Ended(Ending.CANCELLED, "The transfer was cancelled");
         } catch (InterruptedException e) {
             how = new Ended(Ending.CANCELLED, "The thread was interrupted");
         } catch (IOException | RuntimeException | Error e) {
             LOG.warn("The snapshot for {} could not be sent", recipient.to(), e);
-            how = new Ended(Ending.FAILED, "It could not be made or read: " + e);
+            how = new Ended(Ending.FAILED, "The snapshot could not be created or read: " + e);
         }
         Ended first = end(how.ending(), how.why());
         LOG.info("The snapshot for {} ended as {}: {}", recipient.to(), first.ending(), first.why());
@@ -263,7 +263,7 @@ final class SnapshotSender {
         Bytes first = SnapshotPart.encode(manifest);
         if (first.size() > limits.maxPartBytes()) {
             throw new IOException("The manifest of " + manifest.files().size() + " files has " + first.size()
-                    + " bytes; a part has at most " + limits.maxPartBytes());
+                    + " bytes, but the chunk limit is " + limits.maxPartBytes());
         }
         long total = manifest.totalBytes();
         progress = new Progress(0, total);
@@ -273,7 +273,7 @@ final class SnapshotSender {
         if (position > total) {
             throw new IOException("The peer says it has " + position + " of " + total + " bytes");
         }
-        LOG.info("Sending {} a snapshot up to {}: {} bytes in {} files, {} bytes are there already",
+        LOG.info("Sending {} a snapshot up to {}: {} bytes in {} files, {} bytes already transferred",
                 recipient.to(), checkpoint.base().position(), total, manifest.files().size(), position);
         try (SnapshotReader reader = new SnapshotReader(checkpoint.directory(), manifest, position)) {
             progress = new Progress(position, total);
@@ -289,7 +289,7 @@ final class SnapshotSender {
         submit(checkpoint, SnapshotPart.encodeEnd(), true);
         // The peer responds after the installation, which makes this throw EndedException.
         awaitAnswers(1, limits.installTimeout());
-        return new Ended(Ending.SILENT, "The last part was taken, and nothing came of it");
+        return new Ended(Ending.SILENT, "The peer received the last chunk but did not install the snapshot");
     }
 
     private void submit(Checkpoint checkpoint, Bytes data, boolean last) throws EndedException, InterruptedException {
@@ -365,7 +365,7 @@ final class SnapshotSender {
         while (!line.isReady()) {
             if (clock.getAsLong() >= deadline) {
                 throw new EndedException(new Ended(
-                        Ending.UNREACHABLE, "No line for " + limits.lineTimeout().toMillis() + " ms"));
+                        Ending.UNREACHABLE, "No connection for " + limits.lineTimeout().toMillis() + " ms"));
             }
             requireGoingOn();
             pause(this::isOver, LINE_POLL_NANOS);

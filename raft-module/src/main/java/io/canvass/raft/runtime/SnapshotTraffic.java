@@ -39,8 +39,8 @@ final class SnapshotTraffic {
     /** Fails if a compaction or an installed snapshot has moved the log base past the checkpoint. */
     void tellBase(Event.BaseAsked asked) {
         if (asked.index() < Math.max(1, core.logBase())) {
-            asked.base().completeExceptionally(new IllegalStateException("The log begins after index " + core.logBase()
-                    + " and no longer knows the place " + asked.index() + " of the copy"));
+            asked.base().completeExceptionally(new IllegalStateException("The log was compacted up to index "
+                    + core.logBase() + ", past the index " + asked.index() + " of the checkpoint"));
         } else {
             asked.base().complete(core.baseAt(asked.index()));
         }
@@ -48,7 +48,7 @@ final class SnapshotTraffic {
 
     void send(Effect.SendSnapshot send) {
         if (snapshots == null) {
-            throw new IllegalStateException("A log that never begins later leaves nobody behind");
+            throw new IllegalStateException("Cannot send a snapshot: log compaction is disabled");
         }
         snapshots.send(send, core.logBase());
     }
@@ -98,10 +98,10 @@ final class SnapshotTraffic {
 
     void install(LogBase base) {
         if (snapshots == null) {
-            throw new IllegalStateException("Nowhere to take a snapshot from");
+            throw new IllegalStateException("Cannot install a snapshot: no snapshot directory is configured");
         }
         installing = true;
-        LOG.info("A snapshot up to {} takes the place of the state", base.position());
+        LOG.info("Installing the snapshot up to {}", base.position());
         Snapshots from = snapshots;
         Runnable then = () -> inbox.offer(new Event.Installed(base));
         noteToWrite =
@@ -117,7 +117,7 @@ final class SnapshotTraffic {
     }
 
     void installed(LogBase base) {
-        LOG.info("The state is that of a snapshot up to {} now", base.position());
+        LOG.info("Installed the snapshot up to {}", base.position());
         if (snapshots != null) {
             snapshots.installed();
         }

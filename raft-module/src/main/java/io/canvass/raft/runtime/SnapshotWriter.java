@@ -57,16 +57,16 @@ final class SnapshotWriter implements Closeable {
     void take(SnapshotPart.Piece piece) throws IOException, BrokenSnapshotException, CorruptFileException {
         int length = piece.data().remaining();
         if (file == manifest.files().size()) {
-            throw new BrokenSnapshotException("A piece after the end of a snapshot");
+            throw new BrokenSnapshotException("Received data after the end of the snapshot");
         }
         FileEntry entry = manifest.files().get(file);
         if (piece.file() != file || piece.offset() != offset) {
-            throw new BrokenSnapshotException("A piece of file " + piece.file() + " at " + piece.offset()
-                    + " where file " + file + " at " + offset + " is next");
+            throw new BrokenSnapshotException("Received data for file " + piece.file() + " at offset " + piece.offset()
+                    + ", but file " + file + " at offset " + offset + " is next");
         }
         if (length == 0 || length > entry.size() - offset) {
-            throw new BrokenSnapshotException("A piece of " + length + " bytes at " + offset + " of " + entry.path()
-                    + ", which has " + entry.size());
+            throw new BrokenSnapshotException("Invalid chunk of " + length + " bytes at offset " + offset + " of "
+                    + entry.path() + ", whose size is " + entry.size());
         }
         ByteBuffer data = piece.data().duplicate();
         crc.update(data.duplicate());
@@ -116,7 +116,7 @@ final class SnapshotWriter implements Closeable {
             made = made.resolve(name);
         }
         if (!made.equals(path)) {
-            throw new IOException("The path " + path + " leads out of " + directory);
+            throw new IOException("The path " + path + " is outside " + directory);
         }
     }
 
@@ -124,7 +124,7 @@ final class SnapshotWriter implements Closeable {
         FileChannel whole = opened(entry);
         if ((int) crc.getValue() != entry.checksum()) {
             throw new CorruptFileException(
-                    "The file " + entry.path() + " of a snapshot is not as its manifest says: its checksum differs");
+                    "Snapshot file " + entry.path() + " does not match the checksum in the manifest");
         }
         whole.force(true);
         close();
@@ -141,7 +141,7 @@ final class SnapshotWriter implements Closeable {
     void finish() throws IOException, BrokenSnapshotException {
         if (file < manifest.files().size()) {
             throw new BrokenSnapshotException(
-                    "The end of a snapshot of which " + received + " of " + manifest.totalBytes() + " bytes are there");
+                    "The snapshot ended after " + received + " of " + manifest.totalBytes() + " bytes");
         }
         for (Path each : directories) {
             SnapshotFiles.sync(each);

@@ -92,7 +92,7 @@ final class Snapshots implements AutoCloseable {
             applier.verify(empty);
             return base.get();
         } catch (RuntimeException e) {
-            throw new IOException("The copy of the state is of no use: " + e.getMessage(), e);
+            throw new IOException("The checkpoint is unusable: " + e.getMessage(), e);
         } catch (ExecutionException e) {
             throw new IOException("The state could not be copied: " + e.getCause(), e);
         }
@@ -149,7 +149,7 @@ final class Snapshots implements AutoCloseable {
                 transport.send(peer, Lane.SNAPSHOT, correlation.incrementAndGet(), part);
             }
         };
-        LOG.info("{} needs what the log no longer holds: it is sent a snapshot", peer.nodeId());
+        LOG.info("{} needs log entries that were compacted, sending a snapshot", peer.nodeId());
         SnapshotSender sender = new SnapshotSender(
                 new SnapshotSender.Recipient(clusterId, peer, asked.epoch(), asked.session()),
                 stopped -> checkpoints.take(logBase, stopped),
@@ -238,7 +238,7 @@ final class Snapshots implements AutoCloseable {
                 case SnapshotReceiver.Verdict.Passed passed ->
                     inbox.offer(new Event.SnapshotPart(inbound, passed.request()));
                 case SnapshotReceiver.Verdict.Refused refused -> {
-                    LOG.warn("A part of a snapshot of {} was not taken: {}", inbound.from().nodeId(), refused.why());
+                    LOG.warn("Refused a snapshot chunk from {}: {}", inbound.from().nodeId(), refused.why());
                     listener.snapshotTaken(SnapshotEnding.FAILED);
                     inbox.offer(new Event.SnapshotRefused(inbound, part));
                 }
@@ -297,7 +297,7 @@ final class Snapshots implements AutoCloseable {
             try {
                 receiver.clear();
             } catch (IOException e) {
-                LOG.warn("What is left of a snapshot could not be removed: {}", e.getMessage());
+                LOG.warn("Could not delete leftover snapshot files: {}", e.getMessage());
             }
         });
     }

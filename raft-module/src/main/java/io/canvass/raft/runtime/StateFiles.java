@@ -71,14 +71,14 @@ public final class StateFiles {
                     }
                 }
             } catch (BrokenSnapshotException | SnapshotWriter.CorruptFileException e) {
-                throw new IOException("A copy of the state is broken: " + e.getMessage(), e);
+                throw new IOException("The copy of the state is corrupt: " + e.getMessage(), e);
             }
         }
 
         private SnapshotWriter begun() throws IOException {
             SnapshotWriter begun = writer;
             if (begun == null || complete) {
-                throw new IOException("A part of a copy of the state where none belongs");
+                throw new IOException("Unexpected chunk in the copy of the state");
             }
             return begun;
         }

@@ -121,7 +121,7 @@ final class StatusBoard {
     private Snapshot latest() {
         Snapshot last = snapshot;
         if (last == null) {
-            throw new IllegalStateException("A status is asked for before the replica was started");
+            throw new IllegalStateException("No status is available before the replica has started");
         }
         return last;
     }

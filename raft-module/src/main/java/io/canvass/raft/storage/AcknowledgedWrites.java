@@ -73,8 +73,8 @@ final class AcknowledgedWrites implements AutoCloseable {
 
     /** A stale number is still a valid lower bound, so an error on this file never fails a write. */
     private void giveUp(IOException e) {
-        LOG.warn("{} was not written: {}. Writes go on. Check the disk: until the next start, damage to the end of the log may be"
-                + " taken for an unfinished write.", path, e.toString());
+        LOG.warn("Could not write {}: {}. Log writes continue. Check the disk: until the next start, damage to the end"
+                + " of the log may be mistaken for an unfinished write.", path, e.toString());
         file = null;
     }
 

@@ -70,9 +70,8 @@ final class BatchWriter implements AutoCloseable {
     void noteInstalling(LogBase base) {
         writeOnce(() -> {
             if (base.position().index() <= shape.base().index()) {
-                throw new StorageException("No installation of a snapshot up to " + base.position() + " was noted, as"
-                        + " the log begins after " + shape.base() + " already. This is a fault of Canvass; please"
-                        + " report it.");
+                throw new StorageException("Cannot install a snapshot up to " + base.position() + ": the log begins"
+                        + " after " + shape.base() + " already. This is a bug in Canvass; please report it.");
             }
             putInstalling(base);
         });
@@ -86,8 +85,8 @@ final class BatchWriter implements AutoCloseable {
     private void writeOnce(Fill fill) {
         if (firstFailure != null) {
             throw new StorageException("Nothing was written to " + directory + ", because an earlier write failed ("
-                    + firstFailure.getMessage() + ") and what the disk holds since then is not known. Restart this"
-                    + " node: it then reads what is there.", firstFailure);
+                    + firstFailure.getMessage() + ") and the state of the disk is unknown. Restart this node to reload the"
+                    + " log.", firstFailure);
         }
         try {
             fill.run();
@@ -99,12 +98,12 @@ final class BatchWriter implements AutoCloseable {
             firstFailure = e;
             if (DirectoryErrors.codeOf(e) == Status.Code.Corruption) {
                 // A background compaction found a block with a bad checksum.
-                throw new DamagedLogException("A write to " + directory + " was refused, because what is there is"
+                throw new DamagedLogException("A write to " + directory + " was refused, because the stored data is"
                         + " damaged: " + e.getMessage() + ". " + UnreadableException.REPLACE, e);
             }
-            throw new StorageException("A write to " + directory + " failed: " + e.getMessage() + ". Whether it is on"
-                    + " the disk is not known, so this node acknowledges nothing of it and writes nothing more. Check"
-                    + " the disk and its free space, then restart this node.", e);
+            throw new StorageException("A write to " + directory + " failed: " + e.getMessage() + ". It may or may not"
+                    + " be on disk, so this node does not acknowledge it and stops writing. Check the disk and its free"
+                    + " space, then restart this node.", e);
         } catch (RuntimeException | Error e) {
             firstFailure = e;
             throw e;

@@ -45,12 +45,12 @@ final class DataDirectory implements AutoCloseable {
             create(absolute);
         }
         if (!Files.isDirectory(absolute)) {
-            throw DirectoryErrors.of(absolute, Files.exists(absolute) ? "a file" : "something that cannot be looked at",
+            throw DirectoryErrors.of(absolute, Files.exists(absolute) ? "a file" : "a path that cannot be inspected",
                     "a directory", FREE_PATH);
         }
         if (!Files.isWritable(absolute)) {
             throw DirectoryErrors.of(absolute, "a directory that this process may not write to", "a writable one",
-                    "Give it to the user that runs this process (" + System.getProperty("user.name", "unknown")
+                    "Change its owner to the user that runs this process (" + System.getProperty("user.name", "unknown")
                             + "), and check that the file system is not mounted read-only.");
         }
         return new DataDirectory(absolute, DirectoryLock.acquire(absolute));

@@ -17,13 +17,13 @@ final class DirectoryCheck {
     static void requireOwner(Path directory, StorageIdentity found, Formation formation) {
         if (!found.nodeId().equals(formation.nodeId())) {
             throw DirectoryErrors.of(directory, "the data of node \"" + found.nodeId() + "\"",
-                    "that of node \"" + formation.nodeId() + "\"",
+                    "the data of node \"" + formation.nodeId() + "\"",
                     "Give each node its own directory, or start this node as \"" + found.nodeId()
                             + "\". Never copy a directory to make a second node of it.");
         }
         UUID required = formation.requiredCluster().orElse(found.clusterId());
         if (!found.clusterId().equals(required)) {
-            throw DirectoryErrors.of(directory, "the data of cluster " + found.clusterId(), "that of cluster " + required,
+            throw DirectoryErrors.of(directory, "the data of cluster " + found.clusterId(), "the data of cluster " + required,
                     "Correct the configured cluster id, or give this node the directory of that cluster or an empty"
                             + " one.");
         }
@@ -32,7 +32,7 @@ final class DirectoryCheck {
     /** @throws StorageException if the caller expected a formatted directory instead of this empty one */
     static void requireFormation(Path directory, Formation formation) {
         if (formation instanceof Formation.Existing) {
-            throw DirectoryErrors.of(directory, "an empty directory", "that of node \"" + formation.nodeId() + "\"",
+            throw DirectoryErrors.of(directory, "an empty directory", "the data of node \"" + formation.nodeId() + "\"",
                     "Check that the volume is mounted and the path is spelled right.");
         }
     }
@@ -60,10 +60,10 @@ final class DirectoryCheck {
         // An epoch is always durable no later than its entries, so only corruption can cause this.
         if (meta.hardState().epoch() < end.epoch()) {
             throw UnreadableException.damaged("epoch " + meta.hardState().epoch() + " stored beside a log of epoch "
-                    + end.epoch() + ", so that this node may have forgotten a vote");
+                    + end.epoch() + ", so this node may have forgotten a vote");
         }
         if (meta.base() == null && meta.format().isOfOneThatJoined()) {
-            throw UnreadableException.damaged("no base of the log, in a directory that was formatted with one");
+            throw UnreadableException.damaged("no log base, in a directory that was formatted with one");
         }
         Entry first = StoreFormatter.firstEntry(meta.bootstrap());
         if (meta.base() == null && !log.configurations().stream().limit(1).toList().equals(List.of(first))) {
@@ -77,8 +77,8 @@ final class DirectoryCheck {
     private static void requireNoteOfLaterSnapshot(StoredMeta meta) throws UnreadableException {
         LogBase noted = meta.installing();
         if (noted != null && noted.position().index() <= meta.logBegin().index()) {
-            throw UnreadableException.damaged("a note that a snapshot up to index " + noted.position().index()
-                    + " is to be installed, beside a log that begins after index " + meta.logBegin().index());
+            throw UnreadableException.damaged("a pending installation of a snapshot up to index "
+                    + noted.position().index() + ", but a log that begins after index " + meta.logBegin().index());
         }
     }
 }

@@ -30,7 +30,7 @@ final class DirectoryErrors {
         if (code == Status.Code.Corruption) {
             return unreadable(directory, caused(UnreadableException.damaged("damage (" + e.getMessage() + ")"), e));
         }
-        return of(directory, "an error of the file system or of RocksDB (" + e.getMessage() + ")",
+        return of(directory, "a file system or RocksDB error (" + e.getMessage() + ")",
                 "a database that opens",
                 "Check the disk, free space, permissions and the limit of open files, then start this node again."
                         + " If files are lost: " + UnreadableException.REPLACE,

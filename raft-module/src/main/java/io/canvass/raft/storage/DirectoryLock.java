@@ -39,7 +39,7 @@ final class DirectoryLock implements AutoCloseable {
                     "Check the path and permissions.", e);
         }
         if (!HELD.add(real)) {
-            throw DirectoryErrors.of(directory, "it is open in this very process already", "one store per directory",
+            throw DirectoryErrors.of(directory, "it is already open in this process", "one store per directory",
                     "Close the other store first, or give each node a directory of its own.");
         }
         try {
@@ -59,8 +59,8 @@ final class DirectoryLock implements AutoCloseable {
             if (channel.tryLock() == null) {
                 throw DirectoryErrors.of(directory, "it is locked by another running process (" + content() + ")",
                         "a directory that no other process uses",
-                        "Stop that process, or give this node a directory of its own. Do not delete " + FILE
-                                + ": the lock ends with its process by itself.");
+                        "Stop that process, or give this node a directory of its own. Do not delete " + FILE + ": the"
+                                + " lock is released when the process exits.");
             }
             byte[] content = ("process id " + ProcessHandle.current().pid()).getBytes(StandardCharsets.US_ASCII);
             channel.truncate(0).write(ByteBuffer.wrap(content), 0);

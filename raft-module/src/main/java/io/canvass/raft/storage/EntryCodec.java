@@ -32,7 +32,7 @@ final class EntryCodec {
 
     static long index(byte[] key) throws UnreadableException {
         if (key.length != KEY_BYTES) {
-            throw UnreadableException.damaged("a key of " + key.length + " bytes in the log, where each has "
+            throw UnreadableException.damaged("a key of " + key.length + " bytes in the log, instead of "
                     + KEY_BYTES);
         }
         return ByteBuffer.wrap(key).getLong();
@@ -78,7 +78,7 @@ final class EntryCodec {
     /** Runs the checks of {@link #decode} without creating an entry. */
     static void verify(long index, byte[] value, int length) throws UnreadableException {
         if (length < OVERHEAD_BYTES) {
-            throw UnreadableException.damaged("log entry " + index + " cut down to " + length + " bytes");
+            throw UnreadableException.damaged("log entry " + index + " truncated to " + length + " bytes");
         }
         CRC32C crc = startCrc(index);
         crc.update(value, 0, length - CRC_BYTES);

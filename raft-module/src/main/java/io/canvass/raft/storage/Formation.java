@@ -34,9 +34,9 @@ public sealed interface Formation {
         public Founding {
             Set<String> members = nodeIds(bootstrap.members());
             if (!members.contains(nodeId)) {
-                throw new IllegalArgumentException("Node \"" + nodeId
-                        + "\" is not in the list of members of its cluster, " + members
-                        + ". Give it a node id out of this list, or put it on the list of every node.");
+                throw new IllegalArgumentException("Node \"" + nodeId + "\" is not in the list of members of its"
+                        + " cluster, " + members + ". Use a node id from this list, or add the node to the list on every"
+                        + " node.");
             }
         }
 
@@ -56,7 +56,8 @@ public sealed interface Formation {
     record Joining(String nodeId, UUID clusterId, Configuration known, Optional<UUID> directoryId) implements Formation {
         public Joining {
             if (nodeIds(known.members()).contains(nodeId)) {
-                throw new IllegalArgumentException("Node \"" + nodeId + "\" cannot join by what names it already");
+                throw new IllegalArgumentException("Node \"" + nodeId + "\" cannot join with a configuration that"
+                        + " already contains it");
             }
         }
 
@@ -95,8 +96,8 @@ public sealed interface Formation {
         List<Configuration.Member> voters = others(known.voters(), nodeId);
         if (voters.isEmpty()) {
             throw new IllegalArgumentException("Node \"" + nodeId + "\" is the only voter of cluster " + clusterId
-                    + " and comes without its data: no other voter is there that could give it the log. Give it its data"
-                    + " directory back, or restore the cluster from a backup.");
+                    + " and has lost its data, so no other voter can send it the log. Put its data directory back, or"
+                    + " restore the cluster from a backup.");
         }
         return new Joining(nodeId, clusterId, new Configuration(voters, others(known.observers(), nodeId)), directoryId);
     }

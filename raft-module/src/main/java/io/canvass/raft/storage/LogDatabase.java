@@ -98,7 +98,8 @@ final class LogDatabase implements AutoCloseable {
         try {
             return WriteAheadLog.check(path);
         } catch (IOException e) {
-            throw DirectoryErrors.of(path, "a write-ahead log that cannot be read or cut (" + e + ")", "a database that opens",
+            throw DirectoryErrors.of(path, "a write-ahead log that cannot be read or truncated (" + e
+                    + ")", "a database that opens",
                     "Check the disk and the permissions of its files, then start this node again.", e);
         }
     }
@@ -110,7 +111,7 @@ final class LogDatabase implements AutoCloseable {
     private static void requireWriteAheadLog(Path path) throws UnreadableException {
         String[] logs = path.toFile().list((directory, name) -> name.endsWith(".log"));
         if (logs == null || logs.length == 0) {
-            throw UnreadableException.damaged("a database whose write-ahead log (*.log) is gone");
+            throw UnreadableException.damaged("a database whose write-ahead log (*.log) is missing");
         }
     }
 
@@ -137,8 +138,7 @@ final class LogDatabase implements AutoCloseable {
         }
         if (found.size() > COLUMN_FAMILIES.size()) {
             requireKnownFormat(path);
-            throw UnreadableException.damaged("a database with the column families " + found
-                    + ", which no version makes");
+            throw UnreadableException.damaged("a database with the column families " + found + ", which no version creates");
         }
     }
 

@@ -32,7 +32,7 @@ final class LogReader {
     List<Entry> read(long from, long to, int maxBytes) {
         if (from < 1 || to < from || maxBytes < 1) {
             throw new IllegalArgumentException(
-                    "No such range of the log: " + from + " to " + to + ", at most " + maxBytes + " bytes");
+                    "Invalid log range: " + from + " to " + to + ", at most " + maxBytes + " bytes");
         }
         if (from <= dropped) {
             return List.of();
@@ -40,15 +40,15 @@ final class LogReader {
         try {
             return readStored(from, to, maxBytes);
         } catch (UnreadableException e) {
-            throw new DamagedLogException("The log in " + directory + " was not read from " + from + " to " + to
-                    + ". Found: " + e.what() + ". " + e.whatToDo(), e);
+            throw new DamagedLogException("Cannot read the log in " + directory + " from " + from + " to " + to + "."
+                    + " Found: " + e.what() + ". " + e.whatToDo(), e);
         } catch (RocksDBException e) {
             if (DirectoryErrors.codeOf(e) == Status.Code.Corruption) {
-                throw new DamagedLogException("The log in " + directory + " was not read from " + from + " to " + to
+                throw new DamagedLogException("Cannot read the log in " + directory + " from " + from + " to " + to
                         + ". Found: damage (" + e.getMessage() + "). " + UnreadableException.REPLACE, e);
             }
-            throw new StorageException("The log in " + directory + " was not read from " + from + " to " + to + ": "
-                    + e.getMessage() + ". Check the disk, then restart this node: it verifies its whole log.", e);
+            throw new StorageException("Cannot read the log in " + directory + " from " + from + " to " + to + ": "
+                    + e.getMessage() + ". Check the disk, then restart this node to verify its whole log.", e);
         }
     }
 
@@ -80,8 +80,8 @@ final class LogReader {
             if (wasDropped(from)) {
                 return List.of();
             }
-            throw new StorageException("Log entry " + next + " was not read from " + directory
-                    + ": the log ends before it. If it was truncated meanwhile, read again up to the new end.");
+            throw new StorageException("Log entry " + next + " cannot be read from " + directory + ": the log ends"
+                    + " before it. If it was truncated meanwhile, read again up to the new end.");
         }
     }
 
@@ -97,7 +97,7 @@ final class LogReader {
 
     private static void requireIndex(long expected, long found) throws UnreadableException {
         if (found != expected) {
-            throw UnreadableException.damaged("log entry " + found + " where " + expected + " must be");
+            throw UnreadableException.damaged("log entry " + found + " where " + expected + " was expected");
         }
     }
 }

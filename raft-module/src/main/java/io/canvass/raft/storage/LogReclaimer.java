@@ -69,13 +69,13 @@ final class LogReclaimer implements AutoCloseable {
                 return;
             }
             database.db().compactRange(database.log(), EntryCodec.key(0), EntryCodec.key(last), options);
-            LOG.info("Dropped log entries up to {} took {} bytes in {}, now {}", last, before, directory,
+            LOG.info("Compacted log entries up to {} used {} bytes in {}, and now use {}", last, before, directory,
                     bytesUpTo(last));
         } catch (RocksDBException e) {
             // No data is lost. If the disk is faulty, the next write fails and halts the replica.
             if (!options.canceled()) {
-                LOG.warn("The disk space of dropped log entries in {} was not given back: {}. It is tried again with"
-                        + " the next ones.", directory, e.getMessage());
+                LOG.warn("Could not free the disk space of compacted log entries in {}: {}. The next compaction will"
+                        + " retry.", directory, e.getMessage());
             }
         }
     }

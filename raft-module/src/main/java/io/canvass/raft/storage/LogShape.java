@@ -58,7 +58,7 @@ final class LogShape {
     /** Why an entry with this index and epoch cannot be appended; empty if it can. */
     String objectionTo(long index, long epoch) {
         if (index != lastIndex + 1) {
-            return "log entry " + index + " where " + (lastIndex + 1) + " must follow";
+            return "log entry " + index + " where " + (lastIndex + 1) + " was expected";
         }
         if (epoch < lastEpoch()) {
             return "log entry " + index + " of epoch " + epoch + " after one of epoch " + lastEpoch();

@@ -98,11 +98,11 @@ record MergedWrite(
             }
             // The bootstrap entry is never replaced.
             require(from < 2 || from > shape.lastIndex() + 1
-                    ? "a truncation from " + from + " on in a log that ends at " + shape.lastIndex()
+                    ? "a truncation from " + from + " in a log that ends at " + shape.lastIndex()
                     : "");
             // Everything up to the base is committed and must never be truncated.
             require(from <= shape.base().index()
-                    ? "a truncation from " + from + " on in a log that begins after " + shape.base().index()
+                    ? "a truncation from " + from + " in a log that begins after " + shape.base().index()
                     : "");
             while (!puts.isEmpty() && puts.getLast().index() >= from) {
                 puts.removeLast();
@@ -126,12 +126,12 @@ record MergedWrite(
 
         private void replace(LogBase next, List<Entry> entries) {
             LogPosition position = next.position();
-            require(entries.isEmpty() ? "" : "entries in the write with which a snapshot up to " + position
+            require(entries.isEmpty() ? "" : "entries in the same write in which a snapshot up to " + position
                     + " replaces the log");
             requireRising(position);
             // A log that matches the snapshot must keep its later entries, which may have been acknowledged.
-            require(shape.holds(position) ? "a snapshot up to " + position + " that replaces a log which holds that"
-                    + " place" : "");
+            require(shape.holds(position) ? "a snapshot up to " + position + " that replaces a log which already"
+                    + " contains that entry" : "");
             puts.clear();
             shape.replaceBy(position);
             base = next;
@@ -159,14 +159,14 @@ record MergedWrite(
         boolean voteKept = before.epoch() < after.epoch()
                 || before.vote().isNone()
                 || before.vote().matches(after.vote());
-        require(voteKept ? "" : "a vote for " + after.vote() + " in epoch " + after.epoch() + ", in which "
-                + before.vote() + " has it");
+        require(voteKept ? "" : "a vote for " + after.vote() + " in epoch " + after.epoch() + ", after a vote for "
+                + before.vote() + " in that epoch");
     }
 
     private static void require(String objection) {
         if (!objection.isEmpty()) {
-            throw new StorageException("A write was not done, because it contradicts what is stored: " + objection
-                    + ". This is a fault of Canvass; please report it.");
+            throw new StorageException("A write was refused, because it contradicts what is stored: " + objection + "."
+                    + " This is a bug in Canvass; please report it.");
         }
     }
 }

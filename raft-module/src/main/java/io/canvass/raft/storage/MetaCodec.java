@@ -139,8 +139,7 @@ final class MetaCodec {
                 return value;
             }
         } catch (BufferUnderflowException | IllegalArgumentException e) {
-            throw UnreadableException.damaged("the record \"" + key + "\" has a content that nothing writes ("
-                    + e + ")");
+            throw UnreadableException.damaged("the record \"" + key + "\" has invalid content (" + e + ")");
         }
         throw UnreadableException.damaged("the record \"" + key + "\" is " + in.remaining() + " bytes too long");
     }

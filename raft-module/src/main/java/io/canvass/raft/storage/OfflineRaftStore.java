@@ -75,8 +75,8 @@ public final class OfflineRaftStore {
     /** @throws StorageException if the directory is not formatted; nothing is created */
     private static DataDirectory claimFormatted(Path raftDirectory, OwnedResources resources) {
         if (!RocksRaftStore.isFormatted(raftDirectory)) {
-            throw DirectoryErrors.of(raftDirectory, "no Raft store", "that of a node that has run",
-                    "Name the data directory of the node, as kv.data-dir does.");
+            throw DirectoryErrors.of(raftDirectory, "no Raft store", "the store of a node that has been started before",
+                    "Specify the node's data directory (kv.data-dir).");
         }
         return resources.own(DataDirectory.claim(raftDirectory));
     }
@@ -184,10 +184,10 @@ public final class OfflineRaftStore {
         return contents.configuration().members().stream()
                 .filter(member -> member.key().matches(contents.identity().replica()))
                 .findFirst()
-                .orElseThrow(() -> DirectoryErrors.of(raftDirectory, "the log of node \""
-                                + contents.identity().nodeId() + "\", which is no member by its own log (members: "
-                                + nodeIds(contents.configuration().members()) + ")",
-                        "that of a member", "Recover from another surviving node, or restore a snapshot."));
+                .orElseThrow(() -> DirectoryErrors.of(raftDirectory, "the log of node \"" + contents.identity().nodeId()
+                        + "\", which does not list that node as a member (members: "
+                        + nodeIds(contents.configuration().members()) + ")",
+                        "the log of a member", "Recover from another surviving node, or restore a snapshot."));
     }
 
     private static String nodeIds(List<Configuration.Member> members) {

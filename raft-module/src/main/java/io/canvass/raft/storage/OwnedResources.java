@@ -21,8 +21,8 @@ final class OwnedResources implements AutoCloseable {
                 newestFirst.pop().close();
             } catch (Exception e) {
                 if (failure == null) {
-                    failure = new StorageException("The Raft store was not closed cleanly (" + e.getMessage()
-                            + "). Nothing that was acknowledged is lost by this.", e);
+                    failure = new StorageException("The Raft store was not closed cleanly (" + e.getMessage() + "). No"
+                            + " acknowledged write was lost.", e);
                 } else {
                     failure.addSuppressed(e);
                 }

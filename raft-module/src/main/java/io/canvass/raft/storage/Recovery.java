@@ -17,7 +17,8 @@ import org.jspecify.annotations.Nullable;
  * the applied index to tell whether the state was replaced. Not thread-safe.
  */
 final class Recovery {
-    private static final String OTHER_TIME = "One of the two directories was replaced or restored from another time.";
+    private static final String OTHER_TIME = "One of the two directories was replaced or restored from a different"
+            + " point in time.";
 
     private final Path directory;
     private final BatchWriter writer;
@@ -35,9 +36,8 @@ final class Recovery {
     /** @throws StorageException if an interrupted installation is still unresolved */
     void requireSettled() {
         if (interrupted != null) {
-            throw new StorageException("Nothing was written to " + directory + ", because the installation of a"
-                    + " snapshot was interrupted and recovered() has not yet brought it to its end. This is a fault of"
-                    + " Canvass; please report it.");
+            throw new StorageException("Nothing was written to " + directory + ", because a snapshot installation was"
+                    + " interrupted and recovered() has not yet resolved it. This is a bug in Canvass; please report it.");
         }
     }
 
@@ -90,9 +90,9 @@ final class Recovery {
         long dropped = base == null ? 0 : base.position().index();
         if (appliedIndex < dropped) {
             throw DirectoryErrors.of(directory, "a log that begins after index " + dropped, "one that begins at index "
-                    + (appliedIndex + 1) + " or before, as this node's state machine holds the log up to index "
-                    + appliedIndex + " only", "The state was lost, or is of another time, and the log no longer holds"
-                    + " what it lacks. If the state's directory was moved, put it back. If not, " + remedy());
+                    + (appliedIndex + 1) + " or before, because this node's state machine has applied the log up to"
+                    + " index " + appliedIndex + " only", "The state is missing or outdated, and the log entries needed to rebuild"
+                    + " it were compacted. If the state's directory was moved, put it back. If not, " + remedy());
         }
         if (appliedIndex < 0 || appliedIndex > lastIndex) {
             throw DirectoryErrors.of(directory, "a log that ends at index " + lastIndex,
@@ -107,9 +107,9 @@ final class Recovery {
      */
     private String remedy() {
         return interrupted == null
-                ? "type: kvctl heal --data-dir " + directory.getParent() + " - then start this node again, while another"
-                        + " one of its cluster runs: it fetches the state from there and keeps its log, epoch and vote."
-                : "this node is to be replaced as one that lost its disk, as a snapshot was about to be installed. "
+                ? "run: kvctl heal --data-dir " + directory.getParent() + " - then start this node while another member"
+                        + " is running. It fetches the state from that member and keeps its log, epoch and vote."
+                : "replace this node as if it had lost its disk, because a snapshot installation was interrupted. "
                         + UnreadableException.REPLACE;
     }
 }

@@ -75,7 +75,7 @@ public final class RocksLibrary {
             }
             Files.deleteIfExists(folder);
         } catch (IOException e) {
-            LOG.debug("{} stays until this process ends", folder, e);
+            LOG.debug("Could not delete {}; it remains until this process exits", folder, e);
         }
     }
 }

@@ -183,9 +183,8 @@ public final class RocksRaftStore implements RaftStore {
             database.write(batch);
         }
         if (database.walSyncs() == syncsBefore) {
-            throw new StorageException("The Raft store in " + directory + " was not opened, because RocksDB did not"
-                    + " sync a write that it was told to sync. This is a fault of Canvass or of its RocksDB; please"
-                    + " report it.");
+            throw new StorageException("The Raft store in " + directory + " was not opened, because RocksDB ignored a"
+                    + " request to sync a write. This is a bug in Canvass or RocksDB; please report it.");
         }
     }
 
@@ -282,7 +281,7 @@ public final class RocksRaftStore implements RaftStore {
             requireOpen();
             return database.sizeBytes();
         } catch (RocksDBException e) {
-            throw new StorageException("The size of " + directory + " is not known: " + e.getMessage(), e);
+            throw new StorageException("Cannot determine the size of " + directory + ": " + e.getMessage(), e);
         } finally {
             lifetime.readLock().unlock();
         }

@@ -33,8 +33,8 @@ final class StoreFormatter {
             database.write(batch);
         } catch (RocksDBException e) {
             throw DirectoryErrors.of(directory.path(), "an error when formatting it (" + e.getMessage() + ")",
-                    "a disk that can be written to", "Check free space and permissions, then start this node again:"
-                            + " it formats the directory anew.", e);
+                    "a disk that can be written to", "Check free space and permissions, then restart this node to"
+                            + " format the directory again.", e);
         }
         directory.publishUnfinished();
     }
@@ -43,7 +43,8 @@ final class StoreFormatter {
         switch (formation) {
             case Formation.Founding founding -> found(batch, database, founding);
             case Formation.Joining joining -> join(batch, database, joining);
-            case Formation.Existing e -> throw new IllegalArgumentException("Nothing to format a directory with");
+            case Formation.Existing e -> throw new IllegalArgumentException("Cannot format a directory without an initial"
+                    + " configuration");
         }
     }
 

@@ -50,7 +50,7 @@ record StoredMeta(
         }
         if (database.db().get(database.meta(), key.bytes()) != null) {
             throw UnreadableException.damaged("a record \"" + key + "\" in a directory of format " + format.number()
-                    + ", which has none");
+                    + ", which has no such record");
         }
         return null;
     }

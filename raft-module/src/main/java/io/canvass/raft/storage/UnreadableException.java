@@ -9,10 +9,10 @@ final class UnreadableException extends Exception {
      * state must be removed too, or it would be ahead of the empty log.
      */
     static final String REPLACE = "Keep this directory as it is for analysis. If every other voter is running and has"
-            + " caught up with the leader, move it away together with the state that was applied from it, which is all of"
-            + " the node's data directory, and start this node without them: it joins as a new replica, and is sent"
-            + " everything by the leader. While another voter is down or behind, do not: a voter that has lost its log could"
-            + " help to elect a leader that lacks committed entries.";
+            + " caught up with the leader, move the node's whole data directory away, both log and state, and start the"
+            + " node again. It joins as a new replica and receives all data from the leader. Do not do this while"
+            + " another voter is down or behind: a voter that has lost its log could help to elect a leader that lacks"
+            + " committed entries.";
 
     private static final String UPGRADE = "Start this node with that version of Canvass, or a newer one.";
 

@@ -59,7 +59,7 @@ final class WriteAheadLog {
             return;
         }
         requireUnproven(file, hasRecords && acknowledged >= file.next() ? "it was acknowledged" : "");
-        LOG.info("Cut an unfinished write off the end of {}, after {} bytes", file.path(), file.end());
+        LOG.info("Removed an unfinished write from the end of {}, after {} bytes", file.path(), file.end());
         file.cut();
     }
 

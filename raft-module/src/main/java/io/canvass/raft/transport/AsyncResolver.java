@@ -83,7 +83,7 @@ final class AsyncResolver {
         try {
             threads.execute(() -> answer(host, lookUp(host)));
         } catch (RejectedExecutionException e) {
-            answer(host, new Resolution.Failed("Too many names are being looked up; " + host + " was not"));
+            answer(host, new Resolution.Failed("Too many name lookups are in progress; " + host + " was not looked up"));
         }
     }
 

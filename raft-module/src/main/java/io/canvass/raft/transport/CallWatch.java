@@ -51,7 +51,7 @@ final class CallWatch {
     /** Called when a connection closes. */
     void gone(SocketAddress caller) {
         if (withoutCall.remove(caller)) {
-            refusals.count(RefusalReason.NO_CALL, String.valueOf(caller), "A connection that ended without a call");
+            refusals.count(RefusalReason.NO_CALL, String.valueOf(caller), "The connection closed without making a call");
         }
     }
 }

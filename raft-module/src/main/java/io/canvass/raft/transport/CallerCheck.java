@@ -41,7 +41,7 @@ final class CallerCheck implements ServerInterceptor {
             refusals.count(
                     RefusalReason.FOREIGN_CERTIFICATE,
                     String.valueOf(attributes.get(Grpc.TRANSPORT_ATTR_REMOTE_ADDR)),
-                    "A call of " + service + ": " + refused.get());
+                    "Call to " + service + ": " + refused.get());
             call.close(Status.PERMISSION_DENIED.withDescription(refused.get()), new Metadata());
             return new ServerCall.Listener<>() {};
         }
@@ -52,7 +52,7 @@ final class CallerCheck implements ServerInterceptor {
     private Optional<String> refusal(Attributes call) {
         Optional<PeerCertificate> shown = tls.certificate(call);
         if (shown.isEmpty()) {
-            return tls.requiresTls() ? Optional.of("No certificate was shown") : Optional.empty();
+            return tls.requiresTls() ? Optional.of("No certificate was presented") : Optional.empty();
         }
         if (members.isEmpty()) {
             return Optional.empty();
@@ -60,6 +60,6 @@ final class CallerCheck implements ServerInterceptor {
         Set<String> known = members.get().get();
         return shown.get().nodeIds().stream().anyMatch(known::contains)
                 ? Optional.empty()
-                : Optional.of("Only members may ask this, and there is " + shown.get());
+                : Optional.of("Only members may call this service, but the caller presented " + shown.get());
     }
 }

@@ -46,7 +46,8 @@ final class DialLoop {
         try {
             task.run();
         } catch (RuntimeException e) {
-            LOG.error("A fault in the transport; the connection it concerns may stay down until the next change", e);
+            LOG.error("Internal transport error; the affected connection may stay down until the next configuration"
+                    + " change", e);
         }
     }
 
@@ -63,7 +64,7 @@ final class DialLoop {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            LOG.warn("Connections to peers were not closed in time; their threads are ended regardless", e);
+            LOG.warn("Connections to peers did not close in time; stopping their threads anyway", e);
         }
         executor.shutdownNow();
         try {

@@ -98,7 +98,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
                 context.table().disputed(rival);
                 refuse(
                         RefusalReason.REFUSED_BY_PEER,
-                        "Another process with this replica's data directory id is connected there, or was: "
+                        "Another process with this replica's data directory id is or was connected to the peer: "
                                 + Long.toHexString(rival));
             }
             case AckVerdict.Copied c -> {
@@ -133,7 +133,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     private void take(Frame frame, Deliveries open) {
         if (frame.hasHello() || frame.hasHelloAck()) {
-            refuse(RefusalReason.HELLO_REPEATED, "A second greeting on one stream");
+            refuse(RefusalReason.HELLO_REPEATED, "A second handshake on one stream");
             return;
         }
         if (frame.hasIdentityCheck()) {
@@ -145,7 +145,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
             switch (MessageDecoder.decode(frame)) {
                 case Message.Response response -> takeResponse(frame, response, open);
                 case Message.Request request ->
-                    refuse(RefusalReason.WRONG_DIRECTION, "A request on a stream that was dialled here: " + frame.getBodyCase());
+                    refuse(RefusalReason.WRONG_DIRECTION, "Unexpected request on an outgoing stream: " + frame.getBodyCase());
             }
         } catch (MalformedFrameException e) {
             refuse(RefusalReason.MALFORMED_FRAME, e.getMessage() + ", in " + frame.getBodyCase());
@@ -154,7 +154,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     private void takeResponse(Frame frame, Message.Response response, Deliveries open) {
         if (!open.carries(response)) {
-            refuse(RefusalReason.WRONG_LANE, "Lane " + lane + " carries no " + frame.getBodyCase());
+            refuse(RefusalReason.WRONG_LANE, "Lane " + lane + " does not carry " + frame.getBodyCase());
             return;
         }
         OptionalLong correlation = context.table().responseArrived(this, frame.getCorrelation());
@@ -165,7 +165,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
                     .count(
                             RefusalReason.UNEXPECTED_RESPONSE,
                             to.nodeId(),
-                            "A response to nothing that was asked on this stream, or asked and answered already");
+                            "A response matches no pending request on this stream");
             call.request(1);
         }
     }
@@ -214,7 +214,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     @Override
     public void replaced() {
-        cancel("A newer stream to the same node and lane took its place");
+        cancel("Replaced by a newer stream to the same node and lane");
     }
 
     /** Whether the peer refused the handshake. */

@@ -37,7 +37,7 @@ final class Dialler {
         }
         for (String nodeId : links.keySet()) {
             if (!members.containsKey(nodeId)) {
-                drop(nodeId, "It is no member any more");
+                drop(nodeId, "The peer is no longer a member");
             }
         }
         members.values().forEach(this::link);
@@ -54,7 +54,7 @@ final class Dialler {
             undialled.put(
                     nodeId,
                     new Transport.PeerConnection(member.key(), member.address(), false, System.nanoTime(), why, Optional.empty()));
-            LOG.warn("{} is not dialled: {}. Correct the member's address.", nodeId, why);
+            LOG.warn("Cannot connect to {}: {}. Correct the member's address.", nodeId, why);
             return;
         }
         PeerLink existing = links.get(nodeId);
@@ -84,7 +84,7 @@ final class Dialler {
     Channel channelTo(String nodeId) {
         PeerLink link = links.get(nodeId);
         if (link == null) {
-            throw new TransportException("No member " + nodeId + " is dialled by " + context.config().self().nodeId()
+            throw new TransportException("Node " + nodeId + " is not a peer of " + context.config().self().nodeId()
                     + "; nothing was sent. The members are " + links.keySet() + ".");
         }
         return link.serviceChannel();
@@ -98,7 +98,7 @@ final class Dialler {
 
     /** Must be called on the dial loop. */
     void closeNow() {
-        links.values().forEach(link -> link.closeNow("This replica closes its transport"));
+        links.values().forEach(link -> link.closeNow("This replica is closing its transport"));
         links.clear();
     }
 }

@@ -109,11 +109,11 @@ public final class GrpcTransport implements Transport {
 
     private void start(Listener listener, Incarnation incarnation) {
         if (started.getAndSet(true) || closed.get()) {
-            throw new IllegalStateException("A transport is started once, and not after it was closed");
+            throw new IllegalStateException("The transport was already started or closed");
         }
         if (HostResolver.isPinnedForEver()) {
-            LOG.warn("This JVM keeps a resolved name for ever (networkaddress.cache.ttl): a member that gets a new"
-                    + " address under its old name will not be found. Set the property to a few seconds.");
+            LOG.warn("This JVM caches DNS results permanently (networkaddress.cache.ttl), so a member whose IP address"
+                    + " changes will not be found. Set the property to a few seconds.");
         }
         Running parts = assemble(new GatedListener(listener), incarnation);
         running.set(parts);
@@ -254,7 +254,7 @@ public final class GrpcTransport implements Transport {
     private Running parts() {
         Running parts = running.get();
         if (parts == null) {
-            throw new IllegalStateException("The transport is not started, or closed");
+            throw new IllegalStateException("The transport is not running");
         }
         return parts;
     }

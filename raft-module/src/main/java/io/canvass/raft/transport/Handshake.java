@@ -135,10 +135,10 @@ final class Handshake {
         try {
             ReplicaKey from = WireValues.key(ack.getFrom(), "from");
             if (!from.matches(to) || from.directoryId().equals(ReplicaKey.UNASSIGNED)) {
-                return new AckVerdict.Invalid("There is " + from + ", not " + to);
+                return new AckVerdict.Invalid("The peer at this address is " + from + ", not " + to);
             }
             if (ack.getSession() != session || !table.speaks(ack.getMinVersion(), ack.getMaxVersion())) {
-                return new AckVerdict.Invalid("The answer to the greeting is of another session or version");
+                return new AckVerdict.Invalid("The handshake response has the wrong session or version");
             }
             return new AckVerdict.Accepted(
                     seen(ack, from), WireValues.incarnation(ack.getStarts(), ack.getProcess()));
@@ -149,7 +149,7 @@ final class Handshake {
 
     /** Also detects a node with a new disk, whose refusal contains a different directory ID than expected. */
     private static AckVerdict refusedBy(HelloAck ack, ReplicaKey to) {
-        String why = "It refused this replica: " + ack.getRefusal();
+        String why = "The peer refused this replica: " + ack.getRefusal();
         if (ack.getRefusal() != HelloAck.Refusal.INVALID_VOTER_KEY) {
             return new AckVerdict.RefusedByPeer(why, Optional.empty());
         }
@@ -160,7 +160,7 @@ final class Handshake {
                     && !from.matches(to);
             return otherDisk
                     ? new AckVerdict.RefusedByPeer(
-                            "It has another disk: it is " + from + ", and " + to + " is the member",
+                            "The peer has a different data directory: it is " + from + ", but " + to + " is the member",
                             Optional.of(seen(ack, from)))
                     : new AckVerdict.RefusedByPeer(why, Optional.empty());
         } catch (MalformedFrameException e) {

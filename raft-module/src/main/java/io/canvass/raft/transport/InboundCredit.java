@@ -23,7 +23,7 @@ final class InboundCredit {
     /** Counts a message that is about to be delivered. Returns whether to request the next one now. */
     synchronized boolean hold(int size) {
         if (withheld) {
-            throw new IllegalStateException("A message came that was not asked for");
+            throw new IllegalStateException("Received a message without flow control credit");
         }
         messages++;
         bytes += size;
@@ -34,7 +34,7 @@ final class InboundCredit {
     /** Returns true if this release restored exhausted credit, in which case the caller must request one message. */
     synchronized boolean release(int size) {
         if (messages < 1 || bytes < size) {
-            throw new IllegalStateException("More was released than delivered");
+            throw new IllegalStateException("More messages were released than delivered");
         }
         messages--;
         bytes -= size;

@@ -91,11 +91,11 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
 
     private void take(Frame frame, Deliveries open) {
         if (frame.hasHello()) {
-            refuse(RefusalReason.HELLO_REPEATED, "A second greeting on one stream");
+            refuse(RefusalReason.HELLO_REPEATED, "A second handshake on one stream");
             return;
         }
         if (frame.hasHelloAck()) {
-            refuse(RefusalReason.WRONG_DIRECTION, "An answer to a greeting on a stream that it dialled itself");
+            refuse(RefusalReason.WRONG_DIRECTION, "Unexpected handshake response on an incoming stream");
             return;
         }
         if (frame.hasIdentityCheck()) {
@@ -111,11 +111,12 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
                                 .requestArrived(this, frame.getCorrelation())
                                 .ifPresent(correlation -> open.deliver(frame, correlation, request));
                     } else {
-                        refuse(RefusalReason.WRONG_LANE, "This lane carries no " + frame.getBodyCase());
+                        refuse(RefusalReason.WRONG_LANE, "This lane does not carry " + frame.getBodyCase());
                     }
                 }
                 case Message.Response response ->
-                    refuse(RefusalReason.WRONG_DIRECTION, "A response on a stream that it dialled itself: " + frame.getBodyCase());
+                    refuse(RefusalReason.WRONG_DIRECTION, "Unexpected response on an incoming"
+                            + " stream: " + frame.getBodyCase());
             }
         } catch (MalformedFrameException e) {
             refuse(RefusalReason.MALFORMED_FRAME, e.getMessage() + ", in " + frame.getBodyCase());
@@ -125,7 +126,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     /** Closes the stream if no Hello has arrived. May be called from any thread. */
     void expireGreeting() {
         if (greeting.get() == null && !isClosed()) {
-            refuse(RefusalReason.HELLO_OVERDUE, "No greeting came");
+            refuse(RefusalReason.HELLO_OVERDUE, "Timed out waiting for the handshake");
         }
     }
 
@@ -144,12 +145,12 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     @Override
     public void withdraw() {
         signal(IdentityChecks.withdrawal());
-        close(Status.ABORTED.withDescription("This process stops taking part: its data directory was copied"));
+        close(Status.ABORTED.withDescription("This process is withdrawing from the cluster: its data directory was copied"));
     }
 
     @Override
     public void replaced() {
-        close(Status.ABORTED.withDescription("A newer stream of the same peer and lane took its place"));
+        close(Status.ABORTED.withDescription("Replaced by a newer stream from the same peer and lane"));
     }
 
     private boolean trySend(Frame frame) {

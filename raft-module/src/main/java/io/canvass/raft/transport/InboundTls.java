@@ -69,8 +69,9 @@ final class InboundTls {
         if (shown.isPresent()) {
             return shown.get().speaksFor(nodeId)
                     ? Optional.empty()
-                    : Optional.of("Who says that it is " + nodeId + " shows " + shown.get());
+                    : Optional.of("The peer claims to be " + nodeId + " but presented " + shown.get());
         }
-        return requiresTls() ? Optional.of("Who says that it is " + nodeId + " shows no certificate") : Optional.empty();
+        return requiresTls() ? Optional.of("The peer claims to be " + nodeId + " but presented no"
+                + " certificate") : Optional.empty();
     }
 }

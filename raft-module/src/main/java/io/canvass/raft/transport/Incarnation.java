@@ -12,7 +12,7 @@ public record Incarnation(long starts, long process) {
 
     public Incarnation {
         if (starts < 0 || (process == 0 && starts != 0)) {
-            throw new IllegalArgumentException("No incarnation has " + starts + " starts and the process number " + process);
+            throw new IllegalArgumentException("Invalid incarnation: " + starts + " starts, process number " + process);
         }
     }
 

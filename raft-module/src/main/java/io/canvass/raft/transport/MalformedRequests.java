@@ -20,7 +20,7 @@ import io.grpc.StatusRuntimeException;
  */
 final class MalformedRequests implements ServerInterceptor {
     private static final Status REFUSED =
-            Status.INVALID_ARGUMENT.withDescription("The request is not a message of this method; nothing was done");
+            Status.INVALID_ARGUMENT.withDescription("The request is not a valid message for this method; nothing was done");
 
     private final Refusals refusals;
 

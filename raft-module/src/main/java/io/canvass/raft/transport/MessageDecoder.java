@@ -51,8 +51,8 @@ final class MessageDecoder {
             case SNAPSHOT_REQUEST -> snapshotRequest(frame.getSnapshotRequest());
             case SNAPSHOT_RESPONSE -> snapshotResponse(frame.getSnapshotResponse());
             case HELLO, HELLO_ACK, IDENTITY_CHECK ->
-                throw new MalformedFrameException("A greeting in place of a message");
-            case BODY_NOT_SET -> throw new MalformedFrameException("A frame without a body that this version knows");
+                throw new MalformedFrameException("Expected a message, but received a handshake");
+            case BODY_NOT_SET -> throw new MalformedFrameException("The frame has an unknown or missing body");
         };
     }
 
@@ -96,7 +96,7 @@ final class MessageDecoder {
     private static List<Entry> entries(AppendRequest m) throws MalformedFrameException {
         int count = m.getEntriesCount();
         if (m.getPrevIndex() > Long.MAX_VALUE - count) {
-            throw new MalformedFrameException(count + " entries after index " + m.getPrevIndex() + " have no index");
+            throw new MalformedFrameException(count + " entries after index " + m.getPrevIndex() + " overflow the log index");
         }
         List<Entry> entries = new ArrayList<>(count);
         long index = m.getPrevIndex();
@@ -153,7 +153,7 @@ final class MessageDecoder {
         try {
             return new LogBase(position, Configuration.decode(WireValues.data(m.getConfiguration())));
         } catch (IllegalArgumentException e) {
-            throw new MalformedFrameException("The base of a snapshot is none: " + e.getMessage(), e);
+            throw new MalformedFrameException("Invalid snapshot base: " + e.getMessage(), e);
         }
     }
 

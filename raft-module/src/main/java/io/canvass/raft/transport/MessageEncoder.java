@@ -104,7 +104,7 @@ final class MessageEncoder {
             index++;
             // Indexes are implicit on the wire, so a gap would silently renumber entries.
             if (entry.index() != index) {
-                throw new IllegalArgumentException("Entry " + entry.index() + " stands where " + index + " belongs");
+                throw new IllegalArgumentException("Found entry " + entry.index() + " where " + index + " was expected");
             }
             wire.addEntries(entry(entry));
         }

@@ -34,7 +34,7 @@ final class OutstandingRequests {
     /** @return the number assigned to this request */
     long add(long value) {
         if (value < 0) {
-            throw new IllegalArgumentException("A correlation is never negative: " + value);
+            throw new IllegalArgumentException("A correlation ID must not be negative: " + value);
         }
         if (next - oldest == values.length) {
             makeRoom();

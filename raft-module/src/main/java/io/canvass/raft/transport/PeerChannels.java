@@ -45,7 +45,7 @@ final class PeerChannels {
                     : InetAddress.getByAddress(address.getAddress());
             return new InetSocketAddress(nameless, named.getPort());
         } catch (UnknownHostException e) {
-            throw new AssertionError("An address has 4 or 16 bytes", e);
+            throw new AssertionError("An IP address must have 4 or 16 bytes", e);
         }
     }
 

@@ -30,7 +30,7 @@ public record PeerIdentity(List<String> forms) {
     public PeerIdentity {
         forms = List.copyOf(forms);
         if (forms.isEmpty()) {
-            throw new IllegalArgumentException("no form is given; " + DEFAULT_FORM + " is the usual one");
+            throw new IllegalArgumentException("no name pattern is given; " + DEFAULT_FORM + " is the default");
         }
         forms.forEach(PeerIdentity::requireForm);
     }
@@ -39,7 +39,7 @@ public record PeerIdentity(List<String> forms) {
         int id = form.indexOf(ID);
         boolean typed = form.startsWith(DNS) || form.startsWith(URI);
         if (!typed || id < 0 || form.indexOf(ID, id + 1) >= 0) {
-            throw new IllegalArgumentException("\"" + form + "\" is not dns: or uri: and a text with {id} once");
+            throw new IllegalArgumentException("\"" + form + "\" must start with dns: or uri: and contain {id} exactly once");
         }
     }
 

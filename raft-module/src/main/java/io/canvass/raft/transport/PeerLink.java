@@ -89,7 +89,7 @@ final class PeerLink implements LaneLink.Watcher {
     /** Creates the channel on first use, and replaces it if it has broken. */
     synchronized Channel serviceChannel() {
         if (closed) {
-            throw new TransportException(peer.nodeId() + " is no longer dialled; nothing was sent to it.");
+            throw new TransportException(peer.nodeId() + " is no longer a peer; nothing was sent to it.");
         }
         ServiceChannel made = services;
         if (made != null && made.isBroken()) {
@@ -138,7 +138,7 @@ final class PeerLink implements LaneLink.Watcher {
         setDetail(lane, why);
         failures.tryPass()
                 .ifPresent(heldBack ->
-                        LOG.info("{} at {} is not reached on lane {}: {}", peer.nodeId(), address, lane, why));
+                        LOG.info("{} at {} is unreachable on lane {}: {}", peer.nodeId(), address, lane, why));
     }
 
     private void setDetail(Lane lane, String detail) {
@@ -171,7 +171,7 @@ final class PeerLink implements LaneLink.Watcher {
         boolean now = connected && control.isUp() && data.isUp();
         String detail = controlDetail.isEmpty() ? dataDetail : controlDetail;
         if (now) {
-            detail = snapshotDetail.isEmpty() ? "" : "No snapshots: " + snapshotDetail;
+            detail = snapshotDetail.isEmpty() ? "" : "Cannot send snapshots: " + snapshotDetail;
         }
         return new Transport.PeerConnection(peer, address.toString(), now, sinceNanos, detail, Optional.ofNullable(seen));
     }

@@ -92,8 +92,8 @@ final class PeerServer {
             throw new TransportException(
                     "Cannot listen for peers on " + config.host() + ", port " + config.port() + ": "
                             + cause.getMessage() + ". This replica was not started. If another process holds the port"
-                            + " (\"ss -ltnp\" names it), stop that process or give this replica another peer port;"
-                            + " the address must be one of this machine.",
+                            + " (\"ss -ltnp\" names it), stop that process or give this replica another peer port. The"
+                            + " address must belong to this machine.",
                     e);
         }
     }

@@ -89,7 +89,7 @@ public final class PeerTls implements PeerSecurity {
             } catch (KeyManagementException e) {
                 throw new IllegalStateException("The key for peers cannot be used: " + e.getMessage(), e);
             } catch (GeneralSecurityException e) {
-                throw new IllegalStateException("This JVM knows no TLS", e);
+                throw new IllegalStateException("This JVM does not support TLS", e);
             }
         }
 

@@ -43,7 +43,7 @@ final class PeerTrust extends X509ExtendedTrustManager {
             throw new CertificateException(shown + " names no node: none of its alternative names is of the form " + identity);
         }
         if (expected.isPresent() && !shown.speaksFor(expected.get())) {
-            throw new CertificateException(expected.get() + " was dialled, and there is " + shown);
+            throw new CertificateException(expected.get() + " was dialled, but the peer presented " + shown);
         }
     }
 

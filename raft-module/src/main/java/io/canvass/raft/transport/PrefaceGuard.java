@@ -34,7 +34,7 @@ final class PrefaceGuard extends ChannelInboundHandlerAdapter {
     public void handlerAdded(ChannelHandlerContext ctx) {
         deadline = ctx.executor()
                 .schedule(
-                        () -> refuse(ctx, RefusalReason.SILENT_CONNECTION, "No HTTP/2 preface came"),
+                        () -> refuse(ctx, RefusalReason.SILENT_CONNECTION, "Timed out waiting for the HTTP/2 preface"),
                         prefaceNanos,
                         TimeUnit.NANOSECONDS);
     }
@@ -53,9 +53,11 @@ final class PrefaceGuard extends ChannelInboundHandlerAdapter {
             boolean secured = matched == 0 && bytes.isReadable() && bytes.getByte(bytes.readerIndex()) == TlsGate.HANDSHAKE_RECORD;
             bytes.release();
             if (secured) {
-                refuse(ctx, RefusalReason.TLS_CONNECTION, "A TLS connection, and this node takes plain ones only (kv.peer.tls)");
+                refuse(ctx, RefusalReason.TLS_CONNECTION, "The caller uses TLS, but this node accepts only plaintext"
+                        + " connections (kv.peer.tls)");
             } else {
-                refuse(ctx, RefusalReason.NOT_HTTP2, "Bytes that are not HTTP/2; peers and kv services speak gRPC here");
+                refuse(ctx, RefusalReason.NOT_HTTP2, "Received data that is not HTTP/2; this port serves only gRPC between"
+                        + " nodes");
             }
             return;
         }

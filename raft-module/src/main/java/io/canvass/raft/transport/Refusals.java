@@ -32,7 +32,7 @@ final class Refusals {
         if (limiter != null) {
             limiter.tryPass()
                     .ifPresent(heldBack -> LOG.atLevel(level(reason)).log(
-                            "Refused from {}: {} ({}; {} more of this reason since the last such line)",
+                            "Refused from {}: {} ({}; {} similar messages suppressed)",
                             who,
                             what,
                             reason,

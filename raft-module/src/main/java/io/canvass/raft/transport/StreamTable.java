@@ -137,12 +137,12 @@ public final class StreamTable<S> {
         }
         if (!canBePeer(greeting.from())) {
             return refused(
-                    RefusalReason.INVALID_SENDER, "A greeting from " + greeting.from() + " is not one of a peer");
+                    RefusalReason.INVALID_SENDER, "The handshake from " + greeting.from() + " does not identify a peer");
         }
         if (!speaks(greeting.minVersion(), greeting.maxVersion())) {
             return refused(
                     RefusalReason.UNSUPPORTED_VERSION,
-                    "This replica speaks the versions " + TransportConfig.OLDEST_PROTOCOL_VERSION + " to "
+                    "This replica supports protocol versions " + TransportConfig.OLDEST_PROTOCOL_VERSION + " to "
                             + protocolVersion);
         }
         return Optional.empty();
@@ -216,7 +216,7 @@ public final class StreamTable<S> {
             case DISPUTED ->
                 new Welcome.Refused<>(
                         RefusalReason.DIRECTORY_IN_USE,
-                        holder + " of " + line.peer() + " is connected or greeted before, and this is "
+                        holder + " of " + line.peer() + " is or was connected, but this connection is from "
                                 + line.incarnation(),
                         holder.process(),
                         held);
@@ -224,7 +224,7 @@ public final class StreamTable<S> {
                 new Welcome.Refused<>(
                         RefusalReason.DIRECTORY_COPIED,
                         "Two processes run as " + line.peer() + ", on copies of one data directory: " + holder
-                                + " keeps its place, and " + line.incarnation() + " is refused",
+                                + " stays connected, and " + line.incarnation() + " is refused",
                         holder.process(),
                         held);
         };

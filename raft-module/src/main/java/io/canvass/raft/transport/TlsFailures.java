@@ -28,10 +28,10 @@ final class TlsFailures {
         String reason = "";
         for (@Nullable Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof NotSslRecordException) {
-                return "No TLS connection: the other end speaks no TLS";
+                return "No TLS connection: the other end does not use TLS";
             }
             if (cause instanceof ClosedChannelException) {
-                return "No TLS connection: it was closed before the two had agreed";
+                return "No TLS connection: it was closed during the handshake";
             }
             String message = cause.getMessage();
             reason = message == null || message.isBlank() ? reason : message;

@@ -31,7 +31,7 @@ final class TlsGate extends ChannelDuplexHandler {
     /** Generous: gRPC writes only its settings before the client has sent anything. */
     private static final int MAX_HELD = 64;
 
-    private static final String TLS_ONLY = "This node takes TLS only from its peers (kv.peer.tls)";
+    private static final String TLS_ONLY = "This node requires TLS from its peers (kv.peer.tls)";
 
     private final InboundTls tls;
     private final Refusals refusals;
@@ -58,7 +58,8 @@ final class TlsGate extends ChannelDuplexHandler {
     public void handlerAdded(ChannelHandlerContext ctx) {
         deadline = ctx.executor()
                 .schedule(
-                        () -> refuse(ctx, RefusalReason.SILENT_CONNECTION, "Nothing came", Unpooled.EMPTY_BUFFER),
+                        () -> refuse(ctx, RefusalReason.SILENT_CONNECTION, "Timed out waiting for the first"
+                                + " byte", Unpooled.EMPTY_BUFFER),
                         nanos,
                         TimeUnit.NANOSECONDS);
     }
@@ -91,7 +92,7 @@ final class TlsGate extends ChannelDuplexHandler {
             case PLAIN_PREFACE -> takePlain(ctx, bytes);
             default -> {
                 bytes.release();
-                refuse(ctx, RefusalReason.NOT_HTTP2, "Bytes that are neither TLS nor HTTP/2", Unpooled.EMPTY_BUFFER);
+                refuse(ctx, RefusalReason.NOT_HTTP2, "Received data that is neither TLS nor HTTP/2", Unpooled.EMPTY_BUFFER);
             }
         }
     }
@@ -99,7 +100,7 @@ final class TlsGate extends ChannelDuplexHandler {
     private void takePlain(ChannelHandlerContext ctx, ByteBuf bytes) {
         if (tls.requiresTls()) {
             bytes.release();
-            refuse(ctx, RefusalReason.PLAIN_CONNECTION, TLS_ONLY + ", and this one is plain", goAway());
+            refuse(ctx, RefusalReason.PLAIN_CONNECTION, TLS_ONLY + ", but this connection is plaintext", goAway());
         } else {
             letThrough(ctx, bytes, false);
         }

@@ -57,7 +57,7 @@ public record TransportConfig(
             throw new IllegalArgumentException("A replica needs a node id and a directory id, not " + self);
         }
         if (self.nodeId().length() > MAX_NODE_ID_LENGTH) {
-            throw new IllegalArgumentException("A node id has at most " + MAX_NODE_ID_LENGTH + " characters, not "
+            throw new IllegalArgumentException("A node id must have at most " + MAX_NODE_ID_LENGTH + " characters, not "
                     + self.nodeId().length());
         }
         if (bindHost.isBlank()) {

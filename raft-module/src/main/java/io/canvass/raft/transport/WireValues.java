@@ -107,7 +107,7 @@ final class WireValues {
         try {
             UnsafeByteOperations.unsafeWriteTo(wire, taker);
         } catch (IOException e) {
-            throw new IllegalStateException("An output in memory failed", e);
+            throw new IllegalStateException("Writing to a memory buffer failed", e);
         }
         return taker.taken();
     }
@@ -124,7 +124,7 @@ final class WireValues {
 
         Bytes taken() {
             if (filled != size) {
-                throw new IllegalStateException("Took " + filled + " of " + size + " bytes");
+                throw new IllegalStateException("Copied only " + filled + " of " + size + " bytes");
             }
             return Bytes.wrap(array);
         }

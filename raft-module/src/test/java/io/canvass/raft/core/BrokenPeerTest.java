@@ -152,11 +152,11 @@ class BrokenPeerTest {
             for (long epoch : new long[] {5, 9}) {
                 CoreFixture replica = stand.apply(voters(3));
                 ReplicaKey named = namedBy(replica);
-                assertRefused(replica, N1, heartbeat(epoch), named, "is this replica itself");
+                assertRefused(replica, N1, heartbeat(epoch), named, "has this replica's own identity");
                 Role role = replica.role();
                 assertThat(replica.request(N1, Messages.resigning(epoch, N1)))
                         .containsExactly(
-                                new Effect.Refused(N1, "is this replica itself"),
+                                new Effect.Refused(N1, "has this replica's own identity"),
                                 reply(
                                         N1,
                                         new Message.ResigningResponse(5, named),
@@ -174,7 +174,7 @@ class BrokenPeerTest {
             CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1300);
             Message.AppendRequest foreign =
                     new Message.AppendRequest(OTHER_CLUSTER, N1, epoch, 40, at(3, 2), List.of(), 3, 0, 123_456);
-            assertRefused(replica, N2, foreign, N2, "speaks for cluster " + OTHER_CLUSTER);
+            assertRefused(replica, N2, foreign, N2, "belongs to cluster " + OTHER_CLUSTER);
             for (ReplicaKey to : List.of(N3, CoreFixture.otherDisk(N1))) {
                 Message.AppendRequest astray =
                         new Message.AppendRequest(CLUSTER, to, epoch, 40, at(3, 2), List.of(), 3, 0, 123_456);
@@ -198,7 +198,7 @@ class BrokenPeerTest {
                 append(9, end, 0, command(4, 5), command(5, 4)),
                 append(9, end, 0, command(4, 1)),
                 append(9, end, 0, command(4, 10)))) {
-            assertRefused(replica, N2, request, N2, "sends entries that cannot be one log");
+            assertRefused(replica, N2, request, N2, "sends an invalid sequence of entries");
         }
     }
 

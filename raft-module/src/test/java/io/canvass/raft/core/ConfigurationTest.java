@@ -65,7 +65,7 @@ class ConfigurationTest {
         bytes[0] = 3;
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Configuration.decode(Bytes.wrap(bytes)))
-                .withMessage("Unknown format of a configuration entry: 3");
+                .withMessage("Unknown configuration entry format: 3");
     }
 
     private static final UUID DIRECTORY = new UUID(0x0102030405060708L, 0x090a0b0c0d0e0f10L);
@@ -97,7 +97,7 @@ class ConfigurationTest {
         unknown[1 + 2 + 3 + 16 + 5 + 3] = 2;
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Configuration.decode(Bytes.wrap(unknown)))
-                .withMessage("Unknown way of promotion of a member: 2");
+                .withMessage("Unknown promotion mode: 2");
     }
 
     @Test
@@ -106,7 +106,7 @@ class ConfigurationTest {
         assertThat(new Configuration.Member(A, long4096).address()).isEqualTo(long4096);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Configuration.Member(A, long4096 + "x"))
-                .withMessage("The address of a member has at most 4096 bytes, not 4097");
+                .withMessage("The address of a member must be at most 4096 bytes, not 4097");
         for (short[] range : new short[][] {{-1, 0}, {2, 1}, {0, -1}}) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> new Configuration.Member(

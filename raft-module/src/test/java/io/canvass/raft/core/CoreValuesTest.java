@@ -36,7 +36,7 @@ class CoreValuesTest {
         assertThat(hard(0, NONE, NONE)).isEqualTo(HardState.INITIAL);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> hard(-1, NONE, NONE))
-                .withMessage("An epoch is never negative: -1");
+                .withMessage("An epoch must not be negative: -1");
     }
 
     @Test
@@ -46,7 +46,7 @@ class CoreValuesTest {
         assertThat(new ReplicaKey("n1", directory)).isEqualTo(N1);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new ReplicaKey("", directory))
-                .withMessage("A directory without a node: " + directory);
+                .withMessage("A directory id requires a node id: " + directory);
     }
 
     @Test

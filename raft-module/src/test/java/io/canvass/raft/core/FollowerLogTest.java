@@ -105,7 +105,7 @@ class FollowerLogTest {
         log.commitUpTo(2);
         assertThatIllegalStateException()
                 .isThrownBy(() -> log.truncate(2))
-                .withMessage("The log would be truncated from 2 on, but it is committed up to 2");
+                .withMessage("Cannot truncate the log from index 2: it is committed up to 2");
         assertThatIllegalStateException().isThrownBy(() -> log.truncate(1));
         log.truncate(3);
         assertThat(log.lastIndex()).isEqualTo(2);

@@ -33,7 +33,7 @@ class GuardedEdgesTest {
         assertThatIllegalStateException()
                 .isThrownBy(() ->
                         state.become(new Role.Leader(new Replication(state)), RoundSummary.Ending.WON))
-                .withMessage("No way leads from UNATTACHED in epoch 5 to LEADER in epoch 5");
+                .withMessage("Illegal role transition from UNATTACHED in epoch 5 to LEADER in epoch 5");
         assertThat(state.role()).isEqualTo(before);
     }
 
@@ -53,10 +53,10 @@ class GuardedEdgesTest {
         state.grantVoteTo(N2);
         assertThatIllegalStateException()
                 .isThrownBy(() -> state.grantVoteTo(N3))
-                .withMessage("The vote of epoch 5 for " + N2 + " would be changed");
+                .withMessage("The vote of epoch 5 for " + N2 + " cannot be changed");
         assertThatIllegalStateException()
                 .isThrownBy(() -> state.adopt(4))
-                .withMessage("The epoch would fall from 5 to 4");
+                .withMessage("The epoch cannot decrease from 5 to 4");
         assertThat(state.hardState()).isEqualTo(hard(5, N2, NONE));
     }
 
@@ -65,7 +65,7 @@ class GuardedEdgesTest {
         Role before = state.role();
         assertThatIllegalStateException()
                 .isThrownBy(() -> state.update(new Role.Follower(N2, true, new ElectionTimer.Never())))
-                .withMessage("From UNATTACHED to FOLLOWER is an edge, not an update");
+                .withMessage("Changing from UNATTACHED to FOLLOWER is a role transition, not an update");
         assertThat(state.role()).isEqualTo(before);
     }
 }

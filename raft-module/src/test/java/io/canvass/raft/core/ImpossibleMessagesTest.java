@@ -95,7 +95,7 @@ class ImpossibleMessagesTest {
 
         assertThat(replica.request(N2, append(5, at(-1, 0), 0)))
                 .containsExactly(
-                        new Effect.Refused(N2, "sends entries that cannot be one log"),
+                        new Effect.Refused(N2, "sends an invalid sequence of entries"),
                         reply(N2, answer(5, N2, new Message.AppendResult.Refused()), 1));
     }
 }

@@ -201,6 +201,6 @@ class LeaseReadsTest {
         RaftConfig config = RaftConfig.of(CLUSTER, N1, 1_000);
         assertThat(config.withLease(999).leaseReads()).isTrue();
         assertThatThrownBy(() -> config.withLease(1_000)).hasMessageContaining("below the election timeout");
-        assertThatThrownBy(() -> config.withLease(-1)).hasMessageContaining("from 0");
+        assertThatThrownBy(() -> config.withLease(-1)).hasMessageContaining("at least 0");
     }
 }

@@ -44,7 +44,7 @@ class RaftConfigTest {
         assertThatCode(() -> timed(1000, 100, 0)).doesNotThrowAnyException();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> timed(1000, 100, -1))
-                .withMessage("The delay of a commit is below zero: -1 ns");
+                .withMessage("The commit delay must not be negative: -1 ns");
     }
 
     @Test
@@ -56,7 +56,7 @@ class RaftConfigTest {
             assertThatIllegalArgumentException()
                     .as(Arrays.toString(bounds))
                     .isThrownBy(() -> bounded(bounds))
-                    .withMessage("Every bound must be above zero");
+                    .withMessage("Every limit must be above zero");
         }
     }
 
@@ -70,8 +70,8 @@ class RaftConfigTest {
         assertThat(of(N1, 0).capped()).isTrue();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> of(N1, RaftConfig.NEWEST_VERSION + 1))
-                .withMessageStartingWith("No such protocol version: ");
-        assertThatIllegalArgumentException().isThrownBy(() -> of(N1, -1)).withMessage("No such protocol version: -1");
+                .withMessageStartingWith("Unknown protocol version: ");
+        assertThatIllegalArgumentException().isThrownBy(() -> of(N1, -1)).withMessage("Unknown protocol version: -1");
         assertThatIllegalArgumentException().isThrownBy(() -> of(ReplicaKey.NONE, 1));
         assertThatIllegalArgumentException().isThrownBy(() -> of(ReplicaKey.ofNode("n1"), 1));
     }

@@ -126,7 +126,7 @@ class SnapshotTakingTest {
 
         assertThat(replica.request(N2, foreign))
                 .containsExactly(
-                        new Effect.Refused(N2, "speaks for cluster " + OTHER_CLUSTER),
+                        new Effect.Refused(N2, "belongs to cluster " + OTHER_CLUSTER),
                         reply(N2, snapshot(5, N2, Message.SnapshotResult.REFUSED), 1));
         assertThat(replica.request(N2, misled))
                 .containsExactly(
@@ -134,7 +134,7 @@ class SnapshotTakingTest {
                         reply(N2, snapshot(5, N2, Message.SnapshotResult.REFUSED), 1));
         assertThat(replica.request(N2, lastPart(5, new LogBase(at(20, 6), THREE))))
                 .containsExactly(
-                        new Effect.Refused(N2, "sends a snapshot of an epoch beyond its own"),
+                        new Effect.Refused(N2, "sends a snapshot from a later epoch than its own"),
                         reply(N2, snapshot(5, N2, Message.SnapshotResult.REFUSED), 1));
         assertThat(replica.role()).isEqualTo(before);
     }

@@ -160,7 +160,7 @@ class TransferTest {
         Effect answer = reply(N2, new Message.TransferResponse(5, N2, false), 1);
 
         assertThat(replica.request(N2, new Message.TransferRequest(OTHER_CLUSTER, N1, 5, 3)))
-                .containsExactly(new Effect.Refused(N2, "speaks for cluster " + OTHER_CLUSTER), answer);
+                .containsExactly(new Effect.Refused(N2, "belongs to cluster " + OTHER_CLUSTER), answer);
         assertThat(replica.request(N2, new Message.TransferRequest(CoreFixture.CLUSTER, N3, 5, 3)))
                 .containsExactly(new Effect.Refused(N2, "means " + N3), answer);
         assertThat(replica.role()).isEqualTo(before);

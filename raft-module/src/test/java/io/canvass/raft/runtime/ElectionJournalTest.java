@@ -71,8 +71,8 @@ class ElectionJournalTest {
         assertThat(ended).hasSize(2);
         assertThat(ended.getLast().story())
                 .isEqualTo("Election 2 as kv-2 saw it: kv-1, leader of epoch 7, was not heard for 1200 ms."
-                        + " After 10 ms, pre-vote round 3 won: 2 of 2 needed (yes of kv-2, kv-3; no answer of kv-1)."
-                        + " After 30 ms, vote round 4 won: 2 of 2 needed (epoch 8; yes of kv-2, kv-3; no answer of kv-1)."
+                        + " After 10 ms, pre-vote round 3 won: 2 of 2 needed (granted by kv-2, kv-3; no answer from kv-1)."
+                        + " After 30 ms, vote round 4 won: 2 of 2 needed (epoch 8; granted by kv-2, kv-3; no answer from kv-1)."
                         + " After 30 ms, kv-2 leads epoch 8.");
         assertThat(ended.getLast().cause()).isEqualTo(Election.Cause.LEADER_SILENT);
         assertThat(ended.getLast().tookMillis()).isEqualTo(30);
@@ -88,7 +88,7 @@ class ElectionJournalTest {
         assertThat(ended.getLast().story())
                 .isEqualTo("Election 2 as kv-2 saw it: kv-1, leader of epoch 7, was not heard for 1260 ms."
                         + " After 10 ms, pre-vote round 3 lost: 1 of 2 needed"
-                        + " (yes of kv-2; no of kv-3 (its leader is alive); no answer of kv-1)."
+                        + " (granted by kv-2; refused by kv-3 (its leader is alive); no answer from kv-1)."
                         + " After 100 ms, kv-2 hears kv-1 again, which leads epoch 7 as before.");
     }
 
@@ -99,7 +99,7 @@ class ElectionJournalTest {
         step(900, received(900, KV_3, asked), 200, role(RoleName.UNATTACHED, 8), votes(8, KV_3));
         follow(950, KV_3, 8);
         assertThat(ended.getLast().story())
-                .isEqualTo("Election 2 as kv-2 saw it: kv-3 asked for votes in a higher epoch than 7, that of kv-1,"
+                .isEqualTo("Election 2 as kv-2 saw it: kv-3 asked for votes in an epoch above 7, the epoch of kv-1,"
                         + " last heard 700 ms ago. After 0 ms, kv-2 voted for kv-3 in epoch 8."
                         + " After 50 ms, kv-2 follows kv-3, the leader of epoch 8.");
     }

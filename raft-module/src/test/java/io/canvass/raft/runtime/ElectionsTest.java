@@ -65,7 +65,7 @@ class ElectionsTest {
                                     && asked.unanswered().equals(others)
                                     && asked.grantedBy().equals(List.of(alone)));
             assertThat(later.isOver()).isFalse();
-            assertThat(later.story()).contains("no answer of " + String.join(", ", others), "No leader yet");
+            assertThat(later.story()).contains("no answer from " + String.join(", ", others), "No leader yet");
         }
     }
 }

@@ -167,7 +167,7 @@ class MembersTest {
             assertThat(peer.seen()).isEqualTo(replacement);
             assertThat(peer.key()).isEqualTo(old);
             assertThat(peer.connected()).isFalse();
-            assertThat(peer.detail()).contains("another disk");
+            assertThat(peer.detail()).contains("different data directory");
             assertThat(peer.maxVersion()).isEqualTo(RaftConfig.NEWEST_VERSION);
         });
         group.propose(group.awaitLeading(), "without it");

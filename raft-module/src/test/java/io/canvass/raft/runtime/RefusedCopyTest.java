@@ -45,7 +45,7 @@ class RefusedCopyTest {
                     }
                 });
 
-                assertThat(told.get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS)).contains("n2 refused this one");
+                assertThat(told.get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS)).contains("n2 refused this process");
                 await().atMost(LocalGroup.PATIENCE).until(() -> refused.status().halted().isPresent());
             }
         }

@@ -48,24 +48,24 @@ class SnapshotManifestTest {
                 "1/2/3/4/5/6/7/8/9"
             })
     void aPathThatIsNotPlainlyBelowTheDirectoryIsRefused(String path) {
-        assertRefused("at such a path", path);
+        assertRefused("Invalid path", path);
     }
 
     @Test
     void aPathThatIsTooLongOrNoTextIsRefused() {
-        assertRefused("at such a path", "a".repeat(SnapshotManifest.MAX_PATH_BYTES + 1));
+        assertRefused("Invalid path", "a".repeat(SnapshotManifest.MAX_PATH_BYTES + 1));
         byte[] path = {'a', (byte) 0xff};
         ByteBuffer raw = ByteBuffer.allocate(100).putInt(1).putShort((short) 2).put(path).putLong(1).putInt(0).flip();
         assertThatThrownBy(() -> SnapshotManifest.decode(raw))
                 .isInstanceOf(BrokenSnapshotException.class)
-                .hasMessageContaining("at such a path");
+                .hasMessageContaining("Invalid path");
     }
 
     @Test
     void aNameThatIsThereTwiceIsRefused() {
-        assertRefused("is twice", "a", "b", "a");
-        assertRefused("below another file", "a", "a/b");
-        assertRefused("below another file", "a/b/c", "a/b/c/d");
+        assertRefused("listed twice", "a", "b", "a");
+        assertRefused("as its parent directory", "a", "a/b");
+        assertRefused("as its parent directory", "a/b/c", "a/b/c/d");
     }
 
     @Test
@@ -79,14 +79,14 @@ class SnapshotManifestTest {
 
     @Test
     void sizesThatCannotBeAreRefused() {
-        assertRefusedSize(-1, 0, "has -1 bytes");
+        assertRefusedSize(-1, 0, "size of -1 bytes");
         assertRefusedSize(0, 5, "has a checksum");
         ByteBuffer raw = ByteBuffer.allocate(100).putInt(2);
         put(raw, "a", Long.MAX_VALUE, 1);
         put(raw, "b", 1, 1);
         assertThatThrownBy(() -> SnapshotManifest.decode(raw.flip()))
                 .isInstanceOf(BrokenSnapshotException.class)
-                .hasMessageContaining("than can be counted");
+                .hasMessageContaining("overflows");
     }
 
     private static void assertRefusedSize(long size, int checksum, String why) {

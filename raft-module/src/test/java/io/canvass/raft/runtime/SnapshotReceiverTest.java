@@ -137,7 +137,7 @@ class SnapshotReceiverTest {
         complete(1);
         LogBase later = SnapshotTrees.base(50);
         assertPassed(offer(SnapshotPipe.request(8, 1, later, MANIFEST, false)), false);
-        assertRefused(offer(SnapshotPipe.request(8, 1, later, piece(0, 0, 0, 10), false)), "manifest is not here");
+        assertRefused(offer(SnapshotPipe.request(8, 1, later, piece(0, 0, 0, 10), false)), "without its manifest");
         assertThat(SnapshotTrees.read(receiver.completed(BASE))).hasSize(2);
         receiver.clear();
         assertPassed(offer(SnapshotPipe.request(8, 2, later, MANIFEST, false)), false);
@@ -157,12 +157,12 @@ class SnapshotReceiverTest {
 
     @Test
     void withoutItsManifestNoPartIsTaken() throws InterruptedException {
-        assertRefused(offer(1, piece(0, 0, 0, 60)), "manifest is not here");
-        assertRefused(offerEnd(1), "manifest is not here");
+        assertRefused(offer(1, piece(0, 0, 0, 60)), "without its manifest");
+        assertRefused(offerEnd(1), "without its manifest");
         assertPassed(offer(2, MANIFEST), false);
-        assertRefused(offer(3, piece(0, 0, 0, 60)), "manifest is not here");
+        assertRefused(offer(3, piece(0, 0, 0, 60)), "without its manifest");
         LogBase other = SnapshotTrees.base(42);
-        assertRefused(offer(SnapshotPipe.request(7, 2, other, piece(0, 0, 0, 60), false)), "manifest is not here");
+        assertRefused(offer(SnapshotPipe.request(7, 2, other, piece(0, 0, 0, 60), false)), "without its manifest");
     }
 
     @Test
@@ -179,7 +179,7 @@ class SnapshotReceiverTest {
         long session = 1;
         for (Bytes data : wrong) {
             assertPassed(offer(session, MANIFEST), false);
-            assertRefused(offer(session, data), "A piece of");
+            assertRefused(offer(session, data), "at offset");
             assertThat(offer(session, piece(0, 0, 0, 60))).isEqualTo(new Verdict.Outdated());
             assertThat(offerEnd(session)).isEqualTo(new Verdict.Outdated());
             session++;
@@ -196,18 +196,18 @@ class SnapshotReceiverTest {
 
     @Test
     void aPartThatSaysItIsTheLastAndIsNotOrTheOtherWayRoundIsRefused() throws InterruptedException {
-        assertRefused(offer(SnapshotPipe.request(7, 1, BASE, MANIFEST, true)), "not the last");
+        assertRefused(offer(SnapshotPipe.request(7, 1, BASE, MANIFEST, true)), "must not be the last");
         assertPassed(offer(2, MANIFEST), false);
-        assertRefused(offer(SnapshotPipe.request(7, 2, BASE, piece(0, 0, 0, 100), true)), "not the last");
+        assertRefused(offer(SnapshotPipe.request(7, 2, BASE, piece(0, 0, 0, 100), true)), "must not be the last");
         assertPassed(offer(3, MANIFEST), false);
         assertPassed(offer(3, piece(0, 0, 0, 100)), false);
-        assertRefused(offer(3, SnapshotPart.encodeEnd()), "not its last part");
+        assertRefused(offer(3, SnapshotPart.encodeEnd()), "must be the last chunk");
     }
 
     @Test
     void aSnapshotForWhichThereIsNoRoomIsRefusedBeforeItIsBegun() throws InterruptedException {
         Bytes vast = SnapshotPart.encode(new SnapshotManifest(List.of(new FileEntry("a", Long.MAX_VALUE, 1))));
-        assertRefused(offer(1, vast), "room for");
+        assertRefused(offer(1, vast), "Free some disk space");
         assertThat(SnapshotTrees.names(directory())).isEmpty();
         complete(2);
     }
@@ -255,10 +255,10 @@ class SnapshotReceiverTest {
         Path others = Files.createDirectory(temporary.resolve("others"));
         Files.writeString(others.resolve("file"), "kept");
         Path link = Files.createSymbolicLink(temporary.resolve("link"), others);
-        assertThatThrownBy(() -> new SnapshotReceiver(link, "test-link", Host.SYSTEM)).hasMessageContaining("is no directory");
+        assertThatThrownBy(() -> new SnapshotReceiver(link, "test-link", Host.SYSTEM)).hasMessageContaining("is not a directory");
         assertThat(others.resolve("file")).hasContent("kept");
         Path file = Files.writeString(temporary.resolve("file"), "kept");
-        assertThatThrownBy(() -> new SnapshotReceiver(file, "test-file", Host.SYSTEM)).hasMessageContaining("is no directory");
+        assertThatThrownBy(() -> new SnapshotReceiver(file, "test-file", Host.SYSTEM)).hasMessageContaining("is not a directory");
         assertThat(file).hasContent("kept");
     }
 

@@ -303,7 +303,7 @@ class SnapshotTransferTest {
                 .singleElement()
                 .asString()
                 .contains("f03")
-                .contains("checksum differs");
+                .contains("does not match");
         assertThat(SnapshotTrees.names(incoming)).isEmpty();
     }
 
@@ -328,7 +328,7 @@ class SnapshotTransferTest {
         });
         pipe.begin(SnapshotPipe.from(linked), LIMITS, 1);
         assertThat(pipe.awaitEnd(1).ending()).isEqualTo(Ending.FAILED);
-        assertThat(pipe.awaitEnd(1).why()).contains("neither a directory nor a plain file");
+        assertThat(pipe.awaitEnd(1).why()).contains("neither a directory nor a regular file");
         assertThat(pipe.sent).isEmpty();
     }
 

@@ -46,7 +46,7 @@ class DamagedBaseTest {
         assertThatThrownBy(() -> Stores.open(directory()))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll(directory().toString(), found, "Expected: the complete log",
-                        "Keep this directory as it is", "While another voter is down or behind, do not");
+                        "Keep this directory as it is", "Do not do this while another voter is down or behind");
     }
 
     private static void put(LogDatabase database, MetaKey key, byte[] value) throws RocksDBException {
@@ -90,7 +90,7 @@ class DamagedBaseTest {
     @Test
     void aBaseThatIsTooLowIsRefused() throws Exception {
         damage(database -> put(database, MetaKey.LOG_BASE, MetaCodec.base(MetaKey.LOG_BASE, Stores.base(2, 2))));
-        assertRefused("log entry 4 where 3 must follow");
+        assertRefused("log entry 4 where 3 was expected");
     }
 
     @Test
@@ -108,7 +108,7 @@ class DamagedBaseTest {
     @Test
     void aBaseThatIsSaidNotToBeIsRefused() throws Exception {
         damage(database -> put(database, MetaKey.LOG_BASE, MetaCodec.noBase(MetaKey.LOG_BASE)));
-        assertRefused("log entry 4 where 1 must follow");
+        assertRefused("log entry 4 where 1 was expected");
     }
 
     @Test
@@ -138,14 +138,14 @@ class DamagedBaseTest {
             store.write(List.of(Stores.compact(Stores.epoch(LAST), Stores.base(LAST, LAST))));
         }
         damage(database -> put(database, MetaKey.HARD_STATE, MetaCodec.hardState(Stores.epoch(5))));
-        assertRefused("epoch 5 stored beside a log of epoch 6, so that this node may have forgotten a vote");
+        assertRefused("epoch 5 stored beside a log of epoch 6, so this node may have forgotten a vote");
     }
 
     @Test
     void aNoteOfAnInstallationThatTheBaseHasReachedIsRefused() throws Exception {
         damage(database -> put(
                 database, MetaKey.INSTALLING, MetaCodec.base(MetaKey.INSTALLING, Stores.base(3, 3))));
-        assertRefused("a note that a snapshot up to index 3 is to be installed, beside a log that begins after"
+        assertRefused("a pending installation of a snapshot up to index 3, but a log that begins after"
                 + " index 3");
     }
 
@@ -153,6 +153,6 @@ class DamagedBaseTest {
     void aBaseInADirectoryOfTheFormatWithoutBasesIsRefused() throws Exception {
         damage(database -> put(
                 database, MetaKey.FORMAT, MetaCodec.format(StoreFormat.of(StoreFormat.WHOLE_LOG))));
-        assertRefused("a record \"log-base\" in a directory of format 1, which has none");
+        assertRefused("a record \"log-base\" in a directory of format 1, which has no such record");
     }
 }

@@ -50,7 +50,7 @@ class DamagedStoreTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll(directory().toString(), found, "Expected: the complete log",
                         "Keep this directory as it is",
-                        "all of the node's data directory", "While another voter is down or behind, do not");
+                        "the node's whole data directory", "Do not do this while another voter is down or behind");
     }
 
     private static byte[] entry(LogDatabase database, long index) throws RocksDBException {
@@ -93,20 +93,20 @@ class DamagedStoreTest {
                     .hasMessageContainingAll(directory().toString(), "log entry 4 does not match its checksum");
             database.db().delete(database.log(), EntryCodec.key(4));
             assertThatThrownBy(() -> reader.read(2, 6, Stores.NO_LIMIT))
-                    .hasMessageContaining("log entry 5 where 4 must be");
+                    .hasMessageContaining("log entry 5 where 4 was expected");
         }
     }
 
     @Test
     void anEntryMissingInTheMiddleIsRefused() throws Exception {
         damage(database -> database.db().delete(database.log(), EntryCodec.key(4)));
-        assertRefused("log entry 5 where 4 must follow");
+        assertRefused("log entry 5 where 4 was expected");
     }
 
     @Test
     void theFirstEntryMissingIsRefused() throws Exception {
         damage(database -> database.db().delete(database.log(), EntryCodec.key(1)));
-        assertRefused("log entry 2 where 1 must follow");
+        assertRefused("log entry 2 where 1 was expected");
     }
 
     @Test
@@ -126,7 +126,7 @@ class DamagedStoreTest {
     void aStoredEpochBelowThatOfTheLogIsRefused() throws Exception {
         damage(database -> database.db().put(
                 database.meta(), MetaKey.HARD_STATE.bytes(), MetaCodec.hardState(Stores.epoch(5))));
-        assertRefused("epoch 5 stored beside a log of epoch 6, so that this node may have forgotten a vote");
+        assertRefused("epoch 5 stored beside a log of epoch 6, so this node may have forgotten a vote");
     }
 
     @Test
@@ -204,7 +204,7 @@ class DamagedStoreTest {
                 Files.delete(file);
             }
         }
-        assertRefused("a database whose write-ahead log (*.log) is gone");
+        assertRefused("a database whose write-ahead log (*.log) is missing");
     }
 
     @Test

@@ -184,7 +184,7 @@ class InterruptedInstallTest {
         }
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThatThrownBy(() -> store.recovered(3)).isInstanceOf(StorageException.class)
-                    .hasMessageContainingAll("The state was lost", "replaced as one that lost its disk")
+                    .hasMessageContainingAll("The state is missing", "replace this node as if it had lost its disk")
                     .hasMessageNotContaining("kvctl heal");
             assertThat(store.recovered(4).lastIndex()).isEqualTo(LAST);
         }

@@ -177,7 +177,7 @@ class JoiningDirectoryTest {
         }
         assertThatThrownBy(this::reopen)
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("no base of the log, in a directory that was formatted with one");
+                .hasMessageContaining("no log base, in a directory that was formatted with one");
     }
 
     @Test

@@ -155,19 +155,19 @@ class MergedBaseTest {
     /** HAZARDS G1. */
     @Test
     void aSnapshotThatWouldDropAnAcknowledgedTailIsRefused() {
-        assertContradicts("a log which holds that place", replace(5, 2));
+        assertContradicts("a log which already contains that entry", replace(5, 2));
     }
 
     @Test
     void aSnapshotWithEntriesIsRefused() {
-        assertContradicts("entries in the write", new Effect.Persist(Token.NOTHING, Stores.epoch(2),
+        assertContradicts("entries in the same write", new Effect.Persist(Token.NOTHING, Stores.epoch(2),
                 new Effect.LogWrite(1, List.of(entry(21, 2)), Stores.base(20, 2))));
     }
 
     /** HAZARDS F5. */
     @Test
     void aTruncationAtOrBelowTheBaseIsRefused() {
-        assertContradicts("a truncation from 2 on in a log that begins after 2", Stores.persist(Stores.epoch(2), 2));
+        assertContradicts("a truncation from 2 in a log that begins after 2", Stores.persist(Stores.epoch(2), 2));
     }
 
     /** HAZARDS E5. */

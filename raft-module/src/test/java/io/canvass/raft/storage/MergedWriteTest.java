@@ -66,13 +66,13 @@ class MergedWriteTest {
     void aGapIsRefused() {
         assertThatThrownBy(() -> merge(Stores.append(Stores.epoch(2), entry(7, 2))))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("log entry 7 where 6 must follow");
+                .hasMessageContaining("log entry 7 where 6 was expected");
     }
 
     @Test
     void anEntryOverAStoredOneWithoutTruncationIsRefused() {
         assertThatThrownBy(() -> merge(Stores.append(Stores.epoch(2), entry(5, 2))))
-                .hasMessageContaining("log entry 5 where 6 must follow");
+                .hasMessageContaining("log entry 5 where 6 was expected");
     }
 
     @Test

@@ -62,10 +62,10 @@ class OfflineRaftStoreTest {
         write();
         try (RocksRaftStore running = Stores.open(directory())) {
             assertThat(running.identity().nodeId()).isEqualTo("a");
-            assertThatThrownBy(() -> OfflineRaftStore.look(directory())).hasMessageContaining("is open in this very"
+            assertThatThrownBy(() -> OfflineRaftStore.look(directory())).hasMessageContaining("is already open in this"
                     + " process");
             assertThatThrownBy(() -> OfflineRaftStore.goOnAlone(directory(), OTHER_CLUSTER, 5, COMMAND, 9))
-                    .hasMessageContaining("is open in this very process");
+                    .hasMessageContaining("is already open in this process");
         }
         assertThat(OfflineRaftStore.look(directory()).identity().clusterId()).isEqualTo(Stores.CLUSTER);
     }
@@ -80,7 +80,7 @@ class OfflineRaftStoreTest {
                     Stores.epoch(3), new Entry(6, 3, EntryKind.CONFIGURATION, 9, latest.encode()))));
         }
         StoreInspection found = RocksRaftStore.inspect(directory(), inspection -> {
-            assertThatThrownBy(() -> Stores.open(directory())).hasMessageContaining("is open in this very process");
+            assertThatThrownBy(() -> Stores.open(directory())).hasMessageContaining("is already open in this process");
             return inspection;
         });
         assertThat(found.configuration()).isEqualTo(latest);

@@ -102,8 +102,8 @@ class RefusedDirectoryTest {
     @Test
     void aDirectoryThatIsOpenInThisProcessIsRefusedAndStaysLocked() {
         try (RocksRaftStore store = Stores.open(directory())) {
-            assertRefused(Stores.formation(), "open in this very process");
-            assertRefused(Stores.formation(), "open in this very process");
+            assertRefused(Stores.formation(), "open in this process");
+            assertRefused(Stores.formation(), "open in this process");
             assertThat(store.recovered(0).boot()).isEqualTo(1);
         }
         assertUntouched();
@@ -115,7 +115,7 @@ class RefusedDirectoryTest {
         try (RocksRaftStore store = Stores.open(directory())) {
             Files.createSymbolicLink(link, directory());
             assertThatThrownBy(() -> RocksRaftStore.open(link, Stores.formation()))
-                    .isInstanceOf(StorageException.class).hasMessageContaining("open in this very process");
+                    .isInstanceOf(StorageException.class).hasMessageContaining("open in this process");
             assertThat(store.recovered(0).boot()).isEqualTo(1);
         }
     }

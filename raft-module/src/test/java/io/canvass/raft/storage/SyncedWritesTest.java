@@ -63,7 +63,7 @@ class SyncedWritesTest {
             database.db().dropColumnFamily(database.log());
             assertThatThrownBy(() -> writer.write(List.of(Stores.append(Stores.epoch(0), Stores.bootstrapEntry()))))
                     .isInstanceOf(StorageException.class)
-                    .hasMessageContaining("Whether it is on the disk is not known");
+                    .hasMessageContaining("It may or may not be on disk");
 
             assertThatThrownBy(() -> writer.write(List.of(Stores.append(Stores.epoch(3)))))
                     .isInstanceOf(StorageException.class)

@@ -127,7 +127,7 @@ class MessageCodecTest {
         assertMalformed(
                 frame -> frame.getAppendRequestBuilder().setLeaderCommitIndex(Long.MIN_VALUE), "leader's commit index");
         assertMalformed(frame -> frame.setCorrelation(-1), "correlation");
-        assertMalformed(frame -> frame.getAppendRequestBuilder().setPrevIndex(Long.MAX_VALUE), "have no index");
+        assertMalformed(frame -> frame.getAppendRequestBuilder().setPrevIndex(Long.MAX_VALUE), "overflow the log index");
     }
 
     @Test
@@ -146,20 +146,20 @@ class MessageCodecTest {
         assertMalformed(frame -> frame.getAppendResponseBuilder().setOutcomeValue(9), "outcome");
         assertMalformed(frame -> frame.getVoteResponseBuilder().setErrorValue(99), "vote error");
         assertMalformed(frame -> frame.getVoteResponseBuilder().setRefusalValue(99), "refuse a vote");
-        assertMalformed(frame -> frame.clearBody(), "without a body");
+        assertMalformed(frame -> frame.clearBody(), "missing body");
         assertMalformed(frame -> frame.getHelloBuilder(), "greeting");
     }
 
     @Test
     void aBaseThatIsNoneIsMalformed() {
-        assertMalformedSnapshot(base -> base.setIndex(0), "cannot begin after");
+        assertMalformedSnapshot(base -> base.setIndex(0), "Invalid log base");
         assertMalformedSnapshot(base -> base.setIndex(-1), "index of the base");
         assertMalformedSnapshot(base -> base.setEpoch(-1), "epoch of the base");
-        assertMalformedSnapshot(base -> base.clearConfiguration(), "cut short");
-        assertMalformedSnapshot(base -> base.setConfiguration(ByteString.copyFromUtf8("x")), "Unknown format");
+        assertMalformedSnapshot(base -> base.clearConfiguration(), "is truncated");
+        assertMalformedSnapshot(base -> base.setConfiguration(ByteString.copyFromUtf8("x")), "Unknown configuration entry format");
         assertMalformedSnapshot(
                 base -> base.setConfiguration(base.getConfiguration().concat(ByteString.copyFromUtf8("x"))),
-                "too many");
+                "unexpected bytes");
         byte[] nobody = {1, 0, 0, 0, 0};
         assertMalformedSnapshot(base -> base.setConfiguration(ByteString.copyFrom(nobody)), "at least one voter");
     }

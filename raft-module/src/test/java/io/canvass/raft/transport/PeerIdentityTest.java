@@ -72,6 +72,6 @@ class PeerIdentityTest {
                     .isInstanceOf(IllegalArgumentException.class)
                     .hasMessageContaining("\"" + wrong + "\"");
         }
-        assertThatThrownBy(() -> identity()).hasMessageContaining("no form");
+        assertThatThrownBy(() -> identity()).hasMessageContaining("no name pattern");
     }
 }

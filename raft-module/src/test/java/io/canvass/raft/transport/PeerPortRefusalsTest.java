@@ -136,7 +136,7 @@ class PeerPortRefusalsTest {
     @Test
     void aSecondGreetingOnOneStreamIsRefused() {
         assertGreetedThenRefused(
-                RawPeer.frame(RawPeer.hello(node, "n3")), RefusalReason.HELLO_REPEATED, "second greeting");
+                RawPeer.frame(RawPeer.hello(node, "n3")), RefusalReason.HELLO_REPEATED, "second handshake");
     }
 
     @Test
@@ -148,7 +148,7 @@ class PeerPortRefusalsTest {
     @Test
     void aFrameWithoutABodyIsRefused() {
         Frame empty = Frame.newBuilder().setCorrelation(1).build();
-        assertGreetedThenRefused(empty, RefusalReason.MALFORMED_FRAME, "without a body");
+        assertGreetedThenRefused(empty, RefusalReason.MALFORMED_FRAME, "missing body");
     }
 
     @Test
@@ -164,19 +164,19 @@ class PeerPortRefusalsTest {
         Frame.Builder spoilt = MessageEncoder.encode(1, Messages.snapshot(node.key, 1)).toBuilder();
         spoilt.getSnapshotRequestBuilder().getBaseBuilder().setConfiguration(ByteString.copyFromUtf8("nobody"));
         assertGreetedThenRefused(
-                Lane.SNAPSHOT, spoilt.build(), RefusalReason.MALFORMED_FRAME, "The base of a snapshot is none");
+                Lane.SNAPSHOT, spoilt.build(), RefusalReason.MALFORMED_FRAME, "Invalid snapshot base");
     }
 
     @Test
     void aSnapshotOnAnyOtherLaneIsRefused() {
         Frame snapshot = MessageEncoder.encode(1, Messages.snapshot(node.key, 1));
-        assertGreetedThenRefused(Lane.DATA, snapshot, RefusalReason.WRONG_LANE, "carries no SNAPSHOT_REQUEST");
+        assertGreetedThenRefused(Lane.DATA, snapshot, RefusalReason.WRONG_LANE, "does not carry SNAPSHOT_REQUEST");
     }
 
     @Test
     void anythingElseOnTheLaneOfSnapshotsIsRefused() {
         Frame append = MessageEncoder.encode(1, Messages.append(node.key, 1));
-        assertGreetedThenRefused(Lane.SNAPSHOT, append, RefusalReason.WRONG_LANE, "carries no APPEND_REQUEST");
+        assertGreetedThenRefused(Lane.SNAPSHOT, append, RefusalReason.WRONG_LANE, "does not carry APPEND_REQUEST");
     }
 
     @Test

@@ -115,7 +115,7 @@ class PeerTlsTest {
         assertStrangers(
                 sound("n1"), node("n2", tls(authority.issue("n3"))),
                 RefusalReason.FOREIGN_CERTIFICATE, "FOREIGN_CERTIFICATE",
-                "n2 was dialled, and there is the certificate of n3 (CN=node)");
+                "n2 was dialled, but the peer presented the certificate of n3 (CN=node)");
     }
 
     @Test
@@ -142,7 +142,7 @@ class PeerTlsTest {
     void aPlainPeerIsRefusedWhereTlsIsRequiredAndBothSay() {
         assertStrangers(
                 sound("n1"), node("n2", PeerSecurity.plain()),
-                RefusalReason.PLAIN_CONNECTION, "This node takes TLS only from its peers", "the other end speaks no TLS");
+                RefusalReason.PLAIN_CONNECTION, "This node requires TLS from its peers", "the other end does not use TLS");
     }
 
     @Test

@@ -72,7 +72,7 @@ class SnapshotLaneTest {
             assertThat(isReady()).isFalse();
             await().until(() -> node.refusals(RefusalReason.REFUSED_BY_PEER) > 0);
             await().until(() -> node.detail("n2").contains("INVALID_REQUEST"));
-            assertThat(node.detail("n2")).startsWith("No snapshots: ");
+            assertThat(node.detail("n2")).startsWith("Cannot send snapshots: ");
             // However often it is asked for.
             for (int i = 0; i < 10_000; i++) {
                 assertThat(isReady()).isFalse();
