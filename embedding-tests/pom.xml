@@ -13,7 +13,7 @@
   <description>The library in applications of Spring Boot, with the versions that each release of Boot manages. Tests only.</description>
 
   <properties>
-    <!-- No library. -->
+    <!-- This module is not a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 
@@ -25,7 +25,7 @@
   <dependencyManagement>
     <dependencies>
       <dependency>
-        <!-- Before all that this project manages, as in an application that has Boot's parent: Boot's protobuf and gRPC count. -->
+        <!-- Imported first, so that Boot's protobuf and gRPC versions win, as they do with Boot's parent POM. -->
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
         <version>${spring-boot.version}</version>
@@ -74,7 +74,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- Without main classes there is no folder of them, which javac would call a bad path. -->
+        <!-- There is no main classes directory, which javac would report as a bad path. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>

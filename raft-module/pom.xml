@@ -39,7 +39,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Runs tests inside a test: against variants with a planted fault. -->
+      <!-- Runs tests against variants with an injected fault. -->
       <groupId>org.junit.platform</groupId>
       <artifactId>junit-platform-launcher</artifactId>
       <scope>test</scope>
@@ -65,8 +65,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Certificates of tests, wrong ones among them: the JDK reads certificates and makes none in the process; its keytool would
-           be a process of a second each. -->
+      <!-- Creates test certificates. The JDK has no API for this, and keytool takes a second per certificate. -->
       <groupId>org.bouncycastle</groupId>
       <artifactId>bcpkix-jdk18on</artifactId>
       <scope>test</scope>
@@ -77,7 +76,7 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- The files of the simulator's replicas: in memory. -->
+      <!-- An in-memory file system for simulated replicas. -->
       <groupId>com.google.jimfs</groupId>
       <artifactId>jimfs</artifactId>
       <scope>test</scope>
@@ -110,7 +109,7 @@
 
   <profiles>
     <profile>
-      <!-- What programs that embed the library get beside it. -->
+      <!-- Additional artifacts for programs that embed the library. -->
       <id>release</id>
       <build>
         <plugins>
@@ -158,7 +157,7 @@
                 <param>io.canvass.raft.core.*</param>
                 <param>io.canvass.raft.script.*</param>
               </targetTests>
-              <!-- Random inputs for a whole core: what they kill differs from run to run, and they cost seconds a mutant. -->
+              <!-- Randomized tests are slow, and kill different mutants in each run. -->
               <excludedTestClasses>
                 <param>io.canvass.raft.core.AnyInputTest</param>
                 <param>io.canvass.raft.core.PreVotePurityTest</param>

@@ -1,34 +1,34 @@
 ------------------------------- MODULE PreVote -------------------------------
-(* Raft elections with Pre-Vote (KIP-996), as io.canvass.raft.core runs them, with as much replication as the safety
-   of elections is about. README.md beside this file maps each action to its method and says what is left out.
+(* Raft elections with Pre-Vote (KIP-996) as implemented in io.canvass.raft.core, with enough replication to state
+   election safety. README.md maps each action to its method and lists the simplifications.
 
-   Time is left out: a timer may run out at any moment, a leader may resign at any moment. So what holds here holds for all
+   Time is not modelled: a timer may expire and a leader may resign at any moment. The results therefore hold for all
    timeouts, clocks and pauses.
 
-   The network keeps what was said for ever. To deliver a message is to read it, so it may come late, in any order, again,
-   or never. A leader is taken to have said all it could say as soon as it could: what it did not send is as if lost. *)
+   The network keeps every message, so a message may arrive late, out of order, repeatedly or never. A leader sends
+   everything as early as possible; a message that the real leader would not send is treated as lost. *)
 EXTENDS Integers, FiniteSets, Sequences, TLC
 
 CONSTANTS
     Server,      \* the voters; all are interchangeable
     None,        \* no server
-    Askers,      \* the voters whose timer may run out: all, but where liveness is checked
+    Askers,      \* the voters whose timer may expire; all of them, except when checking liveness
     Patient,     \* TRUE: a round's timer outlasts its messages; for liveness only
     MaxEpoch,
-    MaxRounds,   \* pre-vote rounds, of all together
+    MaxRounds,   \* total number of pre-vote rounds
     MaxEntries,  \* entries that one leader appends, the first of its epoch included
-    MaxTroubles, \* restarts and resignations, of all together
-    MaxAnswers,  \* different answers of one voter to one request (to a request that came twice)
+    MaxTroubles, \* total number of restarts and resignations
+    MaxAnswers,  \* distinct responses of one voter to a duplicated request
     Lock1,       \* leader contact ends the round
     Lock2,       \* an answer counts only in the round that it answers
     Lock3,       \* at the moment of promotion: no contact since the round began, and its timer has not run out
-    Lock4        \* after a round that came to nothing the next waits for the timer
+    Lock4        \* after a failed round, the next waits for the timer
 
 VARIABLES
-    node,        \* per server, what it knows
-    msgs,        \* what was ever said
+    node,        \* the state of each server
+    msgs,        \* all messages ever sent
     troubles,    \* restarts and resignations so far
-    faults       \* history: what a promotion or a round was guilty of when it happened
+    faults       \* history: the rules that promotions and rounds have violated
 
 vars == <<node, msgs, troubles, faults>>
 
@@ -41,7 +41,7 @@ Roles == {"Unattached", "Prospective", "Candidate", "Leader", "Follower", "Resig
 (* contact and foreign are history for the invariants; the guard (lock 3) reads contact too. *)
 Round(id, granted) == [id |-> id, granted |-> granted, refused |-> {}, contact |-> FALSE, foreign |-> FALSE]
 
-(* A round that is won, lost or otherwise over is not told apart from none: nothing is done with it any more. *)
+(* A finished round is never used again, so it is represented as no round. *)
 NoRound == Round(0, {})
 
 End(log) == IF log = <<>> THEN <<0, 0>> ELSE <<log[Len(log)], Len(log)>>
@@ -55,7 +55,7 @@ Answers == {m \in msgs : m.type = "VoteResponse"}
 Appends == {m \in msgs : m.type = "Append"}
 Acks == {m \in msgs : m.type = "Ack"}
 
-(* Never used twice, not across a restart either: one more than the rounds this server ever asked. *)
+(* Round IDs are unique, even across restarts. *)
 NextRound(s) == Cardinality({m \in Requests : m.from = s}) + 1
 
 (* The role's hint: a server that led this epoch never follows itself. *)
@@ -66,8 +66,8 @@ Named(s, n) ==
       [] n.role \in {"Candidate", "Resigned"} -> None
       [] OTHER -> IF n.left THEN None ELSE Hint(s, n)
 
-(* Nobody can make use of it any more, for rounds do not come back and epochs do not fall. A vote that was given stays, for
-   VotesOncePerEpoch; and without lock 2 no answer is ever spent. *)
+(* A message is spent if no action can use it again, because rounds never return and epochs never decrease.
+   Granted votes are kept for VotesOncePerEpoch. Without lock 2, no response is ever spent. *)
 Spent(m) ==
     CASE m.type = "VoteResponse" ->
             LET to == node[m.to] IN
@@ -78,7 +78,7 @@ Spent(m) ==
       [] m.type = "Fenced" -> m.epoch <= node[m.to].epoch
       [] OTHER -> FALSE
 
-(* ---- changes of one server, as functions of what it knows ----------------------------------------------------------- *)
+(* ---- state changes of one server --------------------------------------------------------------------------------- *)
 
 Adopt(n, e) ==
     [n EXCEPT !.role = "Unattached", !.epoch = e, !.vote = None, !.leader = None, !.heard = FALSE, !.left = FALSE,
@@ -115,17 +115,17 @@ Answer(s, n, m, granted) ==
 Init ==
     /\ node = [s \in Server |->
                 [role |-> "Unattached", epoch |-> 0, vote |-> None, leader |-> None,
-                 heard |-> FALSE,     \* Follower: had contact with this leader itself
+                 heard |-> FALSE,     \* Follower: has had direct contact with this leader
                  left |-> FALSE,      \* the leader of this epoch has said that it resigns
                  round |-> NoRound,
-                 out |-> FALSE,       \* Prospective: the timer has run out, which has not been handled yet
+                 out |-> FALSE,       \* Prospective: the timer has expired but is not handled yet
                  log |-> <<>>,        \* an entry is the epoch it was appended in
-                 durable |-> 0]]      \* so much of the log survives a crash
+                 durable |-> 0]]      \* the length of the log prefix that survives a crash
     /\ msgs = {}
     /\ troubles = 0
     /\ faults = {}
 
-(* Elsewhere than in a Prospective, running out and being handled are one step: nothing there asks for the time. *)
+(* Only a Prospective reads the clock. In other roles, a timer expires and is handled in one step. *)
 TimerRunsOut(s) ==
     LET n == node[s] IN
     /\ s \in Askers
@@ -163,7 +163,7 @@ Campaign(s, n) ==
                         \cup (IF n.round.foreign THEN {"foreign"} ELSE {})
                         \cup (IF n.out THEN {"late"} ELSE {})
 
-(* Its own disk works in parallel with its peers: the entry is said before it is durable. *)
+(* The leader writes in parallel with its peers, so it sends an entry before the entry is durable. *)
 Lead(s, n) ==
     LET log == Append(n.log, n.epoch) IN
     /\ node' = [node EXCEPT ![s] =
@@ -187,7 +187,7 @@ Settle(s, n) ==
                       IF Cardinality(Server \ n.round.refused) < Majority THEN Close(n) ELSE n]
          /\ UNCHANGED <<msgs, faults>>
 
-(* ---- votes asked and answered ---------------------------------------------------------------------------------------- *)
+(* ---- vote requests and responses --------------------------------------------------------------------------------- *)
 
 ReceiveVoteRequest(s, m) ==
     LET n == node[s]
@@ -205,7 +205,7 @@ ReceiveVoteRequest(s, m) ==
     /\ msgs' = msgs \cup IF Spent(answer) THEN {} ELSE {answer}
     /\ UNCHANGED <<troubles, faults>>
 
-(* Whatever its round: a higher epoch is taken over, and its leader followed if it is named. *)
+(* A response from any round raises the epoch. If it names a leader, the server follows that leader. *)
 HigherEpoch(s, m) ==
     LET a == Adopt(node[s], m.epoch) IN
     /\ m.epoch > node[s].epoch
@@ -254,7 +254,7 @@ Persisted(s) ==
                          ELSE {}
     /\ UNCHANGED <<troubles, faults>>
 
-(* m stands for every slice of the leader's log: this one has the entries after prev up to last, none in a heartbeat. *)
+(* m represents every slice of the leader's log. This slice runs from prev + 1 to last, and is empty in a heartbeat. *)
 ReceiveAppend(s, m, prev, last) ==
     LET n == node[s]
         a == IF m.epoch > n.epoch THEN Adopt(n, m.epoch) ELSE n
@@ -305,7 +305,7 @@ ReceiveResigning(s, m) ==
     /\ node' = [node EXCEPT ![s] = [a EXCEPT !.left = TRUE, !.leader = m.from, !.heard = FALSE]]
     /\ UNCHANGED <<msgs, troubles, faults>>
 
-(* What was not durable is lost, and all that is volatile. That it leads is durable in one batch with its first entry. *)
+(* A restart loses all volatile and unsynced state. A leader stores its leadership atomically with its first entry. *)
 Restart(s) ==
     LET n == node[s] IN
     /\ troubles < MaxTroubles
@@ -320,7 +320,7 @@ Restart(s) ==
                                !.log = log, !.durable = kept]]
     /\ UNCHANGED <<msgs, faults>>
 
-(* ---- the whole ---------------------------------------------------------------------------------------------------------- *)
+(* ---- specification ----------------------------------------------------------------------------------------------- *)
 
 Deliver(s) ==
     \E m \in msgs :
@@ -343,10 +343,10 @@ Next ==
 
 Spec == Init /\ [][Next]_vars
 
-(* What TLC need not tell apart: messages that nobody can make use of any more. *)
+(* TLC ignores spent messages when it compares states. *)
 View == <<node, troubles, faults, {m \in msgs : ~Spent(m)}>>
 
-(* ---- what must hold -------------------------------------------------------------------------------------------------------- *)
+(* ---- invariants -------------------------------------------------------------------------------------------------- *)
 
 TypeOK ==
     /\ \A s \in Server :
@@ -363,7 +363,7 @@ TypeOK ==
         /\ \A i \in DOMAIN n.log : n.log[i] \in 1..n.epoch
     /\ troubles \in 0..MaxTroubles
 
-(* Also over time: a server says so when it begins to lead, and what was said stays. Nor does one lead an epoch twice. *)
+(* This covers the whole history, because leaders' messages are kept. It also forbids leading one epoch twice. *)
 OneLeaderPerEpoch ==
     /\ \A a, b \in Appends : a.epoch = b.epoch => a.from = b.from
     /\ "again" \notin faults
@@ -399,7 +399,7 @@ CommittedIsDurable ==
                 Cardinality({s \in Server : node[s].durable >= i
                                               /\ SubSeq(node[s].log, 1, i) = SubSeq(m.log, 1, i)}) >= Majority
 
-(* Without history, from what was said: who raises the epoch has won the round before, by answers to that very round. *)
+(* Uses only the messages: a server that raises its epoch must have a majority of grants for its previous round. *)
 CandidateOnlyFromWonRound ==
     \A m \in Requests \ PreVoteRequests :
         /\ \E p \in PreVoteRequests : p.from = m.from /\ p.round = m.round - 1 /\ p.epoch = m.epoch - 1
@@ -415,9 +415,9 @@ NoPromotionAfterTheTimer == "late" \notin faults
 
 NoRoundWithoutPatience == "hasty" \notin faults
 
-(* ---- of single steps -------------------------------------------------------------------------------------------------------- *)
+(* ---- step properties --------------------------------------------------------------------------------------------- *)
 
-(* A pre-vote is a pure query: whoever answers one, no server changes. *)
+(* Answering a pre-vote changes no server's state. *)
 PreVoteChangesNothing ==
     [][(\E m \in msgs' \ msgs : m.type = "VoteResponse" /\ m.pre) => UNCHANGED <<node, troubles, faults>>]_vars
 
@@ -426,7 +426,7 @@ PromisesAreKept ==
         /\ node'[s].epoch >= node[s].epoch
         /\ node'[s].epoch = node[s].epoch /\ node[s].vote # None => node'[s].vote = node[s].vote]_vars
 
-(* RoleTransitions.java. A restart is not an edge, but where a life begins. *)
+(* See RoleTransitions.java. A restart does not count as a transition. *)
 Edge(n, to) ==
     LET raised == to.epoch > n.epoch IN
     CASE to.role = "Unattached" -> raised \/ n.role \in {"Unattached", "Prospective"}
@@ -444,7 +444,7 @@ OnlyKnownEdges ==
 
 (* ---- liveness ---------------------------------------------------------------------------------------------------------------- *)
 
-(* What can be delivered for ever is delivered, and who can ask for ever asks. *)
+(* Fairness: a message that stays deliverable is delivered, and a server that stays able to start a round starts one. *)
 FairSpec ==
     /\ Spec
     /\ \A s \in Server : WF_vars(TimerRunsOut(s)) /\ WF_vars(Canvass(s)) /\ WF_vars(Persisted(s)) /\ WF_vars(Deliver(s))

@@ -10,7 +10,7 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-/** The arrows of DESIGN.md, Layout. */
+/** The allowed dependencies between the library's packages. */
 @AnalyzeClasses(packages = "io.canvass.raft", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
     private static final String CORE = "io.canvass.raft.core..";
@@ -20,7 +20,7 @@ class ArchitectureTest {
     private static final String RUNTIME = "io.canvass.raft.runtime..";
 
     @ArchTest
-    static final ArchRule theCoreKnowsNothingButValues = classes()
+    static final ArchRule coreDependsOnlyOnBasicJdkTypes = classes()
             .that()
             .resideInAPackage(CORE)
             .should()
@@ -38,7 +38,7 @@ class ArchitectureTest {
                     "org.jspecify.annotations"));
 
     @ArchTest
-    static final ArchRule theBootstrapDecisionKnowsNothingButValuesAndTheCore = classes()
+    static final ArchRule bootstrapDependsOnlyOnCoreAndBasicJdkTypes = classes()
             .that()
             .resideInAPackage(BOOTSTRAP)
             .should()
@@ -55,7 +55,7 @@ class ArchitectureTest {
                     "org.jspecify.annotations"));
 
     @ArchTest
-    static final ArchRule theCoreHasNoThreadClockOrChance = noClasses()
+    static final ArchRule coreUsesNoThreadsClocksOrRandomSources = noClasses()
             .that()
             .resideInAnyPackage(CORE, BOOTSTRAP)
             .should()
@@ -72,7 +72,7 @@ class ArchitectureTest {
                     java.util.Locale.class);
 
     @ArchTest
-    static final ArchRule theCoreReadsNoHiddenClockOrChance = noClasses()
+    static final ArchRule coreCallsNoStaticRandomMethods = noClasses()
             .that()
             .resideInAnyPackage(CORE, BOOTSTRAP)
             .should()
@@ -81,18 +81,18 @@ class ArchitectureTest {
             .callMethod(Math.class, "random");
 
     @ArchTest
-    static final ArchRule nothingOfTheLibraryKnowsSpring = noClasses()
+    static final ArchRule libraryDoesNotDependOnSpring = noClasses()
             .should()
             .dependOnClassesThat()
             .resideInAnyPackage("org.springframework..", "jakarta..");
 
     @ArchTest
-    static final ArchRule storageKnowsNeitherPeersNorThreads =
+    static final ArchRule storageDoesNotDependOnTransportOrRuntime =
             noClasses().that().resideInAPackage(STORAGE).should().dependOnClassesThat().resideInAnyPackage(
                     TRANSPORT, RUNTIME, "io.grpc..", "io.canvass.proto..");
 
     @ArchTest
-    static final ArchRule transportKnowsNeitherDisksNorThreads =
+    static final ArchRule transportDoesNotDependOnStorageOrRuntime =
             noClasses().that().resideInAPackage(TRANSPORT).should().dependOnClassesThat().resideInAnyPackage(
                     STORAGE, RUNTIME, "org.rocksdb..");
 

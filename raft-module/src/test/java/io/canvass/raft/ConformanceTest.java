@@ -19,8 +19,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * conformance.md names only what exists, leaves no number out and counts right. That a test shows what its row says is for
- * readers to judge.
+ * Checks that {@code conformance.md} names only existing tests, skips no rule and has correct totals. It cannot check
+ * that a test really covers its row.
  */
 class ConformanceTest {
     private static final Path PAGE = Path.of("src/test/resources/conformance.md");
@@ -47,7 +47,7 @@ class ConformanceTest {
         OPEN
     }
 
-    /** @param section the heading under which it stands */
+    /** @param section the heading above the row */
     private record Row(String section, List<String> cells) {
         String id() {
             return cells.getFirst();
@@ -105,7 +105,7 @@ class ConformanceTest {
         });
     }
 
-    /** Where two packages have a class of one name, both sources. */
+    /** If two packages have a class with the same name, the sources are concatenated. */
     private static Map<String, String> sourcesByClass() throws IOException {
         Map<String, String> sources = new HashMap<>();
         for (Path folder : TESTS) {
@@ -131,7 +131,7 @@ class ConformanceTest {
     }
 
     @Test
-    void everyRowSaysWhatShowsItOrWhyNothingDoes() {
+    void everyRowNamesATestOrExplainsWhyItHasNone() {
         assertThat(rules()).allSatisfy(row -> {
             assertThat(row.cells()).hasSize(3).noneMatch(String::isBlank);
             if (row.kind() == Kind.SHOWN || row.kind() == Kind.IN_PART) {
@@ -141,7 +141,7 @@ class ConformanceTest {
     }
 
     @Test
-    void everyBehaviourAndEveryHazardStandsThereOnce() {
+    void everyBehaviourAndHazardIsListedOnce() {
         assertThat(idsOf(BEHAVIOURS))
                 .containsExactlyElementsOf(numbers("", LAST_BEHAVIOUR));
         List<String> hazards = new ArrayList<>();
@@ -152,7 +152,7 @@ class ConformanceTest {
         assertThat(rules()).extracting(Row::id).doesNotHaveDuplicates();
     }
 
-    /** Elections, leases and the log: what a person can read a story of. */
+    /** Hazards of elections, leases and the log should have a readable scenario. */
     @Test
     void everyHazardOfThreeGroupsHasAScriptOrSaysWhyItHasNone() {
         List<Row> hazards = rules().stream()

@@ -7,8 +7,8 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * What a test waits for may take a minute if it says nothing else, not the ten seconds of the library: no test judges how
- * fast its machine is. Registered for all tests by {@code META-INF/services} and {@code junit-platform.properties}.
+ * Raises Awaitility's default timeout from ten seconds to a minute, so that tests pass on slow machines. Registered for
+ * all tests by {@code META-INF/services} and {@code junit-platform.properties}.
  */
 public final class PatientAwaits implements BeforeAllCallback {
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -8,7 +8,7 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.runtime.StateMachine;
 
-/** How many commands there were, in memory: a start applies the whole log again. */
+/** Counts commands in memory, so each start replays the whole log. */
 final class Counter implements StateMachine<Integer> {
     private volatile long appliedIndex;
     private volatile int commands;

@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What programs that embed the library find beside it. */
+/** Checks the artifacts that are released with the libraries. */
 class ReleasedLibrariesTest {
     private static final Path ROOT = Path.of("..", "..");
     private static final Pattern MODULE = Pattern.compile("<module>([^<]+)</module>");

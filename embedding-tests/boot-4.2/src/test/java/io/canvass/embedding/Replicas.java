@@ -20,7 +20,7 @@ import io.canvass.raft.transport.GrpcTransport;
 import io.canvass.raft.transport.Ports;
 import io.canvass.raft.transport.TransportConfig;
 
-/** Two replicas in one process, which speak to each other by gRPC. */
+/** Two replicas in one process, connected by gRPC. */
 final class Replicas implements AutoCloseable {
     private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
 

@@ -19,7 +19,7 @@ import org.springframework.context.annotation.Bean;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Generated code refuses a runtime that is older than its generator, and Boot chooses the runtime. */
+/** Spring Boot selects the protobuf runtime, which must not be older than the library's generated code. */
 class SpringBootApplicationTest {
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -1,4 +1,4 @@
-/** An application of Spring Boot that has the consensus library in it. */
+/** A Spring Boot application that embeds the Raft library. */
 @NullMarked
 package io.canvass.embedding;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** What kv-1 does with an empty data directory, by what it was configured with and what it hears. */
+/** What kv-1 decides on an empty data directory, given its settings and the reports of the other nodes. */
 class BootstrapTest {
     private static final UUID CLUSTER = new UUID(1, 1);
     private static final UUID OTHER = new UUID(2, 2);
@@ -68,7 +68,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aNodeWaitsForThoseThatItHasNotHeard() {
+    void nodeWaitsForVotersThatHaveNotReported() {
         Bootstrap bootstrap = of("kv-1");
         assertThat(bootstrap.decide(LISTENS)).isEqualTo(
                 new Wait(Map.of("kv-2", new NodeReport.Unknown(), "kv-3", new NodeReport.Unknown()), 0));
@@ -87,7 +87,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aNodeThatFellSilentHasStillSaidThatItIsEmpty() {
+    void emptyReportStillCountsAfterItsNodeGoesSilent() {
         Bootstrap bootstrap = of("kv-1");
         bootstrap.heard("kv-2", empty("kv-2"));
         bootstrap.heard("kv-3", empty("kv-3"));
@@ -96,7 +96,7 @@ class BootstrapTest {
     }
 
     @Test
-    void allFirstVotersFindTheSameNewIdAndConfiguration() {
+    void allInitialVotersDeriveTheSameClusterIdAndConfiguration() {
         Set<BootstrapDecision> decisions = new HashSet<>();
         for (String id : List.of("kv-1", "kv-2", "kv-3")) {
             decisions.add(formed(id, Map.of()));
@@ -118,7 +118,7 @@ class BootstrapTest {
     }
 
     @Test
-    void withAVoterOfAnEarlierReleaseTheIdIsThatOfTheList() {
+    void clusterIdDerivesFromTheVoterListIfAVoterRunsAnEarlierRelease() {
         Bootstrap bootstrap = of("kv-1");
         bootstrap.heard("kv-2", empty("kv-2"));
         bootstrap.heard("kv-3", empty(LIST, Optional.empty(), ReplicaKey.UNASSIGNED));
@@ -128,7 +128,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aConfiguredIdIsTheClustersId() {
+    void configuredClusterIdIsUsed() {
         Bootstrap bootstrap = new Bootstrap(settings("kv-1", LIST, Optional.of(CLUSTER), Reach.OTHER_MACHINES, false), directory("kv-1"), 0);
         bootstrap.heard("kv-2", empty(LIST, Optional.of(CLUSTER), directory("kv-2")));
         bootstrap.heard("kv-3", empty(LIST, Optional.of(CLUSTER), directory("kv-3")));
@@ -138,7 +138,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aNodeThatIsNotOnItsListNeverForms() {
+    void nodeMissingFromItsVoterListNeverFormsACluster() {
         Bootstrap bootstrap = of("kv-9");
         for (String id : List.of("kv-1", "kv-2", "kv-3")) {
             bootstrap.heard(id, empty(id));
@@ -151,7 +151,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aNodeJoinsByTheLatestConfigurationWithoutItself() {
+    void joiningNodeStartsFromTheLatestConfigurationMinusItself() {
         Bootstrap bootstrap = of("kv-1");
         bootstrap.heard("kv-2", FORMED);
         bootstrap.heard("kv-3", new NodeReport.Formed(CLUSTER, configuration("kv-1", "kv-3", "kv-4"), 8));
@@ -159,7 +159,7 @@ class BootstrapTest {
     }
 
     @Test
-    void withoutTheDiskOfTheOnlyVoterThereIsNothingToJoin() {
+    void soleVoterThatLostItsDiskCannotJoin() {
         Bootstrap bootstrap = of("kv-1");
         bootstrap.heard("kv-2", new NodeReport.Formed(CLUSTER, configuration("kv-1"), 8));
         bootstrap.heard("kv-3", SILENT);
@@ -169,7 +169,7 @@ class BootstrapTest {
     // ---- an earlier cluster
 
     @Test
-    void aNodeAloneDoesNotFormAgainWhileAMemberOfItsOldClusterCalls() {
+    void singleNodeDoesNotBootstrapWhileAMemberOfItsOldClusterCalls() {
         for (boolean confirmed : new boolean[] {false, true}) {
             Bootstrap bootstrap = new Bootstrap(alone(Reach.THIS_MACHINE, confirmed), directory("kv-1"), 0);
             assertThat(bootstrap.decide(LISTENS - 1)).as("it listens first").isEqualTo(new Wait(Map.of(), 1));
@@ -180,7 +180,7 @@ class BootstrapTest {
     }
 
     @Test
-    void theWholeListDoesNotFormAgainWhileALaterMemberOfTheOldClusterCalls() {
+    void initialVotersDoNotBootstrapWhileALaterMemberOfTheOldClusterCalls() {
         Bootstrap bootstrap = of("kv-1");
         bootstrap.called(new Greeting(CLUSTER, key("kv-4"), new ReplicaKey("kv-1", OTHER)));
         bootstrap.heard("kv-2", empty("kv-2"));
@@ -192,7 +192,7 @@ class BootstrapTest {
     }
 
     @Test
-    void aCallThatMeansThisDirectoryOrAnotherNodeProvesNothing() {
+    void callAddressedToThisDirectoryOrAnotherNodeDoesNotProveAnOldCluster() {
         Bootstrap bootstrap = new Bootstrap(alone(Reach.THIS_MACHINE, false), directory("kv-1"), 0);
         bootstrap.called(new Greeting(CLUSTER, key("kv-2"), key("kv-1")));
         bootstrap.called(new Greeting(CLUSTER, key("kv-2"), ReplicaKey.ofNode("kv-1")));
@@ -201,14 +201,14 @@ class BootstrapTest {
     }
 
     @Test
-    void aNodeAloneThatOthersCanReachNeedsAConfirmation() {
+    void reachableSingleNodeNeedsConfirmationToBootstrap() {
         assertThat(new Bootstrap(alone(Reach.OTHER_MACHINES, false), directory("kv-1"), 0).decide(LISTENS))
                 .isEqualTo(new Refuse(new BootstrapRefusal.Unconfirmed()));
         assertThat(new Bootstrap(alone(Reach.OTHER_MACHINES, true), directory("kv-1"), 0).decide(LISTENS)).isInstanceOf(Form.class);
     }
 
     @Test
-    void aFirstVoterTakesPartInWhatAnotherHasFormattedOnlyWithTheDiskThatThatNames() {
+    void initialVoterAdoptsAFormedClusterOnlyIfItListsItsDirectory() {
         Form decided = (Form) formed("kv-3", Map.of());
         Bootstrap same = of("kv-1");
         same.heard("kv-3", new NodeReport.Formatted(decided.clusterId(), decided.first()));
@@ -221,7 +221,7 @@ class BootstrapTest {
         assertThat(newDisk.decide(LISTENS)).isInstanceOf(Join.class);
     }
 
-    /** @param lost node id to the id of the directory that it has instead */
+    /** @param lost the new directory ID of each node that lost its disk */
     private static BootstrapDecision formed(String nodeId, Map<String, UUID> lost) {
         Bootstrap bootstrap = of(nodeId);
         for (String id : List.of("kv-1", "kv-2", "kv-3")) {

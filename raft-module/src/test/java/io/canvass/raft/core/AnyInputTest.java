@@ -21,8 +21,8 @@ import static io.canvass.raft.core.CoreFixture.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Whatever a replica receives, sound or not, in whatever order: it does not throw, its promises hold from step to step,
- * and its deadlines lie ahead.
+ * Feeds a replica valid and invalid inputs in random order. It must not throw, its invariants must hold, and its
+ * deadlines must be in the future.
  */
 class AnyInputTest {
     private static final int STEPS = 120;
@@ -37,10 +37,10 @@ class AnyInputTest {
     private ReplicaKey leaderTold = NONE;
 
     @Property(tries = 2000)
-    void promisesHoldFromStepToStep(@ForAll long seed, @ForAll boolean leases) {
+    void invariantsHoldAfterEveryStep(@ForAll long seed, @ForAll boolean leases) {
         dice = new Random(seed);
         List<Function<CoreFixture.Builder, CoreFixture>> stands =
-                List.of(Stands::unattached, Stands::prospective, Stands::followerThatHeard, Stands::leader);
+                List.of(RoleFixtures::unattached, RoleFixtures::prospective, RoleFixtures::followerThatHeard, RoleFixtures::leader);
         replica = stands.get(dice.nextInt(stands.size())).apply(leases ? voters(3).leaseReads() : voters(3));
         commitBefore = replica.commitIndex();
         appliedBefore = commitBefore;
@@ -175,14 +175,14 @@ class AnyInputTest {
         }
     }
 
-    /** A voter, or one by a configuration that nothing known to be committed has replaced yet. */
+    /** Whether the replica is a voter, or was removed by a configuration that it does not know to be committed. */
     private boolean mayBeNeeded() {
         long committed = Math.max(1, replica.commitIndex());
         return LongStream.rangeClosed(committed, replica.end().index())
                 .anyMatch(index -> replica.core.baseAt(index).configuration().isVoter(N1));
     }
 
-    /** Each change of role, epoch or leader is told once, as it is after the step; an epoch has one leader here too. */
+    /** Each change of role, epoch or leader must be reported once, and no epoch may have two reported leaders. */
     private void checkTold(List<Effect> effects) {
         List<Effect> changes = effects.stream()
                 .filter(Effect.RoleChanged.class::isInstance)
@@ -199,7 +199,7 @@ class AnyInputTest {
             case UNATTACHED, PROSPECTIVE, CANDIDATE, RESIGNED -> assertThat(is.leader()).isEqualTo(NONE);
         }
         assertThat(leaderTold.isNone() || is.leader().isNone() || leaderTold.equals(is.leader()))
-                .as("epoch %s is told to be led by %s, then %s", is.epoch(), leaderTold, is.leader())
+                .as("the leader of epoch %s was reported as %s, then %s", is.epoch(), leaderTold, is.leader())
                 .isTrue();
         leaderTold = is.leader().isKnown() ? is.leader() : leaderTold;
         told = is;

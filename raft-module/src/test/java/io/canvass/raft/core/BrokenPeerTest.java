@@ -23,10 +23,7 @@ import static io.canvass.raft.core.Messages.heartbeat;
 import static io.canvass.raft.core.Messages.preVoteGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * PREVOTE.md, Transitions, last paragraph: what only a broken peer can send is refused and shown, and touches nothing;
- * a replica never follows itself.
- */
+/** Messages that only a faulty peer can send are refused and reported, and change no state. */
 class BrokenPeerTest {
     private static final Message.AppendResult REFUSED = new Message.AppendResult.Refused();
 
@@ -34,16 +31,16 @@ class BrokenPeerTest {
 
     @Test
     void aSecondLeaderInOneEpochIsRefusedByAllThatKnowTheFirst() {
-        assertSecondLeaderRefused(Stands::followerThatHeard, N2, N2);
-        assertSecondLeaderRefused(Stands::followerThatDidNotHear, N2, N2);
-        assertSecondLeaderRefused(Stands::unattachedWithHint, N2, N2);
-        assertSecondLeaderRefused(Stands::prospectiveWithHint, N2, N2);
-        assertSecondLeaderRefused(Stands::leader, N1, N1);
-        assertSecondLeaderRefused(Stands::resigned, N1, NONE);
+        assertSecondLeaderRefused(RoleFixtures::followerThatHeard, N2, N2);
+        assertSecondLeaderRefused(RoleFixtures::followerThatDidNotHear, N2, N2);
+        assertSecondLeaderRefused(RoleFixtures::unattachedWithHint, N2, N2);
+        assertSecondLeaderRefused(RoleFixtures::prospectiveWithHint, N2, N2);
+        assertSecondLeaderRefused(RoleFixtures::leader, N1, N1);
+        assertSecondLeaderRefused(RoleFixtures::resigned, N1, NONE);
     }
 
     @Test
-    void aSecondLeaderIsRefusedByTheFirstEvenWhenItCanvassesAgainInItsEpoch() {
+    void formerLeaderInPreVoteRefusesASecondLeaderOfItsEpoch() {
         assertSecondLeaderRefused(BrokenPeerTest::prospectiveThatLed, N1, NONE);
         assertSecondLeaderRefused(
                 builder -> {
@@ -56,7 +53,7 @@ class BrokenPeerTest {
     }
 
     private static CoreFixture prospectiveThatLed(CoreFixture.Builder builder) {
-        CoreFixture replica = Stands.resigned(builder);
+        CoreFixture replica = RoleFixtures.resigned(builder);
         replica.timeReached(FULL + FULL);
         assertThat(replica.role().name()).isEqualTo(RoleName.PROSPECTIVE);
         return replica;
@@ -88,7 +85,7 @@ class BrokenPeerTest {
 
     @Test
     void aSecondLeaderIsRefusedByACandidateThatWasToldThatTheFirstResigned() {
-        CoreFixture replica = Stands.candidate(voters(3));
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
         replica.request(N2, Messages.resigning(5, N3, N1));
         assertRefused(
                 replica,
@@ -99,8 +96,8 @@ class BrokenPeerTest {
     }
 
     @Test
-    void aCandidateThatWasToldThatALeaderOfItsEpochResignedIsNoSecondOneWhateverItIsGranted() {
-        CoreFixture replica = Stands.candidate(voters(3));
+    void candidateCannotWinAnEpochWhoseLeaderHasResigned() {
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
         replica.request(N2, Messages.resigning(5, N3, N1));
 
         assertThat(replica.response(N3, replica.asked(N3), Messages.voteGranted(5, new RoundId(1, 2))))
@@ -112,7 +109,7 @@ class BrokenPeerTest {
 
     @Test
     void anAnswerThatNamesASecondLeaderIsRefusedAndNotCounted() {
-        CoreFixture replica = Stands.prospectiveWithHint(voters(3));
+        CoreFixture replica = RoleFixtures.prospectiveWithHint(voters(3));
         Role before = replica.role();
 
         assertThat(replica.response(N3, 2, preVoteGranted(5, N3, new RoundId(1, 1))))
@@ -123,7 +120,7 @@ class BrokenPeerTest {
     }
 
     @Test
-    void anAnswerThatNamesASecondLeaderIsRefusedByTheFirstWhenItCanvassesAgainInItsEpoch() {
+    void formerLeaderInPreVoteRefusesAResponseNamingASecondLeader() {
         CoreFixture replica = prospectiveThatLed(voters(3));
         Role before = replica.role();
         RoundId round = replica.round().id();
@@ -136,7 +133,7 @@ class BrokenPeerTest {
     }
 
     @Test
-    void anAnswerThatNamesTheAskerAsLeaderOfItsEpochIsOnlyAnAnswer() {
+    void leaderHintThatNamesTheRequesterIsIgnored() {
         CoreFixture replica = prospectiveThatLed(voters(3));
 
         replica.response(N3, replica.asked(N3), preVoteGranted(5, N1, replica.round().id()));
@@ -144,7 +141,7 @@ class BrokenPeerTest {
         assertThat(replica.role().name()).isEqualTo(RoleName.CANDIDATE);
     }
 
-    // ---- itself
+    // ---- messages from the replica itself
 
     @Test
     void aReplicaNeverFollowsItself() {
@@ -166,12 +163,12 @@ class BrokenPeerTest {
         }
     }
 
-    // ---- appends that cannot be
+    // ---- invalid appends
 
     @Test
     void anAppendOfAForeignClusterOrForAnotherReplicaIsRefusedWhateverItsEpoch() {
         for (long epoch : new long[] {4, 5, 9}) {
-            CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1300);
+            CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1300);
             Message.AppendRequest foreign =
                     new Message.AppendRequest(OTHER_CLUSTER, N1, epoch, 40, at(3, 2), List.of(), 3, 0, 123_456);
             assertRefused(replica, N2, foreign, N2, "belongs to cluster " + OTHER_CLUSTER);
@@ -184,8 +181,8 @@ class BrokenPeerTest {
     }
 
     @Test
-    void entriesThatCannotBeOneLogAreRefused() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1300);
+    void invalidEntrySequencesAreRefused() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1300);
         LogPosition end = at(3, 2);
         for (Message.AppendRequest request : List.of(
                 append(9, at(-1, 2), 0),
@@ -203,9 +200,9 @@ class BrokenPeerTest {
     }
 
     @Test
-    void aConflictAtOrBelowTheCommitIndexIsRefusedAndIsNoContact() {
+    void aConflictAtOrBelowTheCommitIndexIsRefusedAndIsNotContact() {
         for (long epoch : new long[] {5, 9}) {
-            CoreFixture replica = Stands.followerThatHeard(voters(3));
+            CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
             replica.at(1100).request(N2, append(5, at(3, 2), 3));
             replica.at(1300);
             assertRefused(
@@ -247,14 +244,14 @@ class BrokenPeerTest {
 
     private static List<Function<CoreFixture.Builder, CoreFixture>> everyRole() {
         return List.of(
-                Stands::unattached,
-                Stands::unattachedWithHint,
-                Stands::votedForN2,
-                Stands::prospective,
-                Stands::candidate,
-                Stands::followerThatHeard,
-                Stands::leader,
-                Stands::resigned,
+                RoleFixtures::unattached,
+                RoleFixtures::unattachedWithHint,
+                RoleFixtures::votedForN2,
+                RoleFixtures::prospective,
+                RoleFixtures::candidate,
+                RoleFixtures::followerThatHeard,
+                RoleFixtures::leader,
+                RoleFixtures::resigned,
                 builder -> builder.start().at(T));
     }
 }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Bytes that compare by content: all that compares entries, messages and writes rests on it. */
+/** {@link Bytes} compares by content. The equality of entries, messages and writes depends on this. */
 class BytesTest {
     @Test
     void bytesAreEqualIfTheirContentIs() {
@@ -26,7 +26,7 @@ class BytesTest {
     }
 
     @Test
-    void textComesBackAsItWasAndIsShownByItsSizeAlone() {
+    void textRoundTripsAndToStringShowsOnlyTheSize() {
         assertThat(Bytes.ofUtf8("größer").toUtf8()).isEqualTo("größer");
         assertThat(Bytes.ofUtf8("größer").size()).isEqualTo(8);
         assertThat(Bytes.ofUtf8("größer")).hasToString("8 bytes");

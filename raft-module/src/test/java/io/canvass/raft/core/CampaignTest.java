@@ -31,7 +31,7 @@ import static io.canvass.raft.core.Messages.voteGranted;
 import static io.canvass.raft.core.Messages.voteRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Transitions: the rows in which a replica campaigns. */
+/** The role transitions of a campaign. See {@code docs/design/elections.md}. */
 class CampaignTest {
     private static final LogPosition END = at(3, 2);
     private static final RoundId FIRST = new RoundId(1, 1);
@@ -39,8 +39,8 @@ class CampaignTest {
     private static final RoundId THIRD = new RoundId(1, 3);
 
     @Test
-    void unattachedWhoseTimerRunsOutCanvassesInTheSameEpochAndNothingIsPersisted() {
-        CoreFixture replica = Stands.unattachedWithHint(voters(3));
+    void unattachedWhoseTimerExpiresStartsPreVoteInTheSameEpochAndNothingIsPersisted() {
+        CoreFixture replica = RoleFixtures.unattachedWithHint(voters(3));
 
         assertThat(replica.timeReached(FULL))
                 .containsExactly(
@@ -55,8 +55,8 @@ class CampaignTest {
     }
 
     @Test
-    void unattachedKeepsItsVoteWhenItCanvasses() {
-        CoreFixture replica = Stands.votedForN2(voters(3));
+    void unattachedKeepsItsVoteWhenItStartsPreVote() {
+        CoreFixture replica = RoleFixtures.votedForN2(voters(3));
 
         assertThat(replica.timeReached(replica.deadline()))
                 .containsExactly(
@@ -68,8 +68,8 @@ class CampaignTest {
     }
 
     @Test
-    void followerWhoseTimerRunsOutCanvassesAndKeepsTheLeaderAsAHintOnly() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void followerWhoseTimerExpiresStartsPreVoteAndKeepsTheLeaderAsAHintOnly() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
         assertThat(replica.timeReached(T + FULL))
                 .containsExactly(
@@ -83,7 +83,7 @@ class CampaignTest {
 
     @Test
     void prospectiveWhoseRoundIsWonRaisesTheEpochAndItsVoteIsDurableBeforeAnyRequestLeaves() {
-        CoreFixture replica = Stands.prospectiveWithHint(voters(3));
+        CoreFixture replica = RoleFixtures.prospectiveWithHint(voters(3));
 
         assertThat(replica.response(N3, 2, preVoteGranted(5, N2, FIRST)))
                 .containsExactly(
@@ -101,8 +101,8 @@ class CampaignTest {
     }
 
     @Test
-    void aPreVoteGrantMayBearALowerEpochThanOursAndStillCounts() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void aPreVoteGrantMayCarryALowerEpochThanOursAndStillCounts() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
 
         replica.response(N3, 2, preVoteGranted(2, NONE, FIRST));
 
@@ -110,8 +110,8 @@ class CampaignTest {
     }
 
     @Test
-    void prospectiveAnsweredByAnOldPeerBecomesCandidateAtOnce() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void prospectiveAnsweredByAnOldPeerBecomesCandidateImmediately() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
 
         assertThat(replica.response(N3, 2, unsupported(5)))
                 .containsExactly(
@@ -123,8 +123,8 @@ class CampaignTest {
     }
 
     @Test
-    void anOldPeersAnswerIsNothingOnceItsRoundIsClosed() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void unsupportedVersionResponseIsIgnoredAfterTheRoundEnds() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         replica.response(N2, 1, preVoteRefused(5, NONE, FIRST));
         replica.response(N3, 2, preVoteRefused(5, NONE, FIRST));
 
@@ -136,8 +136,8 @@ class CampaignTest {
     }
 
     @Test
-    void aStreamThatBreaksIsNoAnswer() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void brokenStreamDoesNotCountAsAResponse() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         Role before = replica.role();
 
         assertThat(replica.step(new Input.PeerLost(replica.now(), N2, Lane.CONTROL))).isEmpty();
@@ -147,8 +147,8 @@ class CampaignTest {
     }
 
     @Test
-    void prospectiveWhoseTimerRunsOutAsksANewRoundWithANewIdAndAFreshTimer() {
-        CoreFixture replica = Stands.prospectiveWithHint(voters(3));
+    void prospectiveStartsANewRoundAndTimerWhenItsTimerExpires() {
+        CoreFixture replica = RoleFixtures.prospectiveWithHint(voters(3));
         replica.random.next(999);
 
         assertThat(replica.timeReached(FULL + FULL))
@@ -164,8 +164,8 @@ class CampaignTest {
     }
 
     @Test
-    void candidateWhoseRoundIsWonLeadsAndAppendsAnEntryOfItsOwnEpochAtOnce() {
-        CoreFixture replica = Stands.candidate(voters(3));
+    void candidateWhoseRoundIsWonLeadsAndAppendsAnEntryOfItsOwnEpochImmediately() {
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
         replica.at(1300);
 
         assertThat(replica.response(N3, 4, voteGranted(5, SECOND)))
@@ -182,7 +182,7 @@ class CampaignTest {
 
     @Test
     void aCandidatesOwnVoteCountsOnlyWhenItIsDurable() {
-        CoreFixture replica = Stands.prospective(voters(3).epoch(4));
+        CoreFixture replica = RoleFixtures.prospective(voters(3).epoch(4));
         replica.response(N2, 1, preVoteGranted(4, NONE, FIRST));
 
         assertThat(replica.response(N3, 4, voteGranted(5, SECOND))).isEmpty();
@@ -194,7 +194,7 @@ class CampaignTest {
 
     @Test
     void candidateWhoseRoundIsLostStaysAndWaitsForItsTimer() {
-        CoreFixture replica = Stands.candidate(voters(3));
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
         ElectionTimer timer = replica.role().electionTimer();
         assertThat(replica.response(N2, 3, voteRefused(5, NONE, SECOND))).isEmpty();
 
@@ -214,8 +214,8 @@ class CampaignTest {
     }
 
     @Test
-    void candidateWhoseTimerRunsOutCanvassesInTheSameRaisedEpochAndKeepsTheVoteForItself() {
-        CoreFixture replica = Stands.candidate(voters(3));
+    void candidateWhoseTimerExpiresStartsPreVoteInTheSameRaisedEpochAndKeepsTheVoteForItself() {
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
 
         assertThat(replica.timeReached(FULL + FULL))
                 .containsExactly(
@@ -230,8 +230,8 @@ class CampaignTest {
     }
 
     @Test
-    void resignedWhoseTimerRunsOutCanvassesInTheSameEpoch() {
-        CoreFixture replica = Stands.resigned(voters(3));
+    void resignedWhoseTimerExpiresStartsPreVoteInTheSameEpoch() {
+        CoreFixture replica = RoleFixtures.resigned(voters(3));
 
         assertThat(replica.timeReached(FULL + FULL))
                 .containsExactly(
@@ -245,8 +245,8 @@ class CampaignTest {
     }
 
     @Test
-    void aRequesterOffersOnlyWhatIsDurableOnItsOwnDisk() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void voteRequestAdvertisesOnlyTheDurableLog() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, append(5, END, 0, command(4, 5), command(5, 5)));
         assertThat(replica.end()).isEqualTo(at(5, 5));
 
@@ -257,8 +257,8 @@ class CampaignTest {
     }
 
     @Test
-    void anErrorIsARefusalOfItsRound() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void errorResponseCountsAsARefusal() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         replica.response(N2, 1, new Message.VoteResponse(
                 5, NONE, false, true, FIRST, VoteError.INVALID_VOTER_KEY, VoteRefusal.INVALID));
 

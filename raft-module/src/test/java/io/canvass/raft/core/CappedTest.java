@@ -24,14 +24,14 @@ import static io.canvass.raft.core.Messages.preVote;
 import static io.canvass.raft.core.Messages.voteGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Versions, and the row "capped": a replica held below Pre-Vote neither sends nor understands it. */
+/** A replica capped at protocol version 0 neither sends nor understands pre-votes. */
 class CappedTest {
     private static final LogPosition END = at(3, 2);
     private static final RoundId FIRST = new RoundId(1, 1);
     private static final RoundId SECOND = new RoundId(1, 2);
 
     @Test
-    void unattachedWhoseTimerRunsOutBecomesCandidateAtOnce() {
+    void unattachedWhoseTimerExpiresBecomesCandidateImmediately() {
         CoreFixture replica = voters(3).capped().start();
 
         assertThat(replica.timeReached(FULL))
@@ -43,7 +43,7 @@ class CappedTest {
     }
 
     @Test
-    void candidateWhoseTimerRunsOutBecomesCandidateOfTheNextEpoch() {
+    void candidateWhoseTimerExpiresBecomesCandidateOfTheNextEpoch() {
         CoreFixture replica = voters(3).capped().start();
         replica.timeReached(FULL);
         replica.persisted();
@@ -58,7 +58,7 @@ class CappedTest {
     }
 
     @Test
-    void followerWhoseTimerRunsOutBecomesCandidateAtOnce() {
+    void followerWhoseTimerExpiresBecomesCandidateImmediately() {
         CoreFixture replica = voters(3).capped().start().at(T);
         replica.request(N2, heartbeat(5));
         replica.persisted();
@@ -72,7 +72,7 @@ class CappedTest {
     }
 
     @Test
-    void resignedWhoseTimerRunsOutBecomesCandidateAtOnce() {
+    void resignedWhoseTimerExpiresBecomesCandidateImmediately() {
         CoreFixture replica = voters(3).capped().start();
         replica.timeReached(FULL);
         replica.persisted();
@@ -85,7 +85,7 @@ class CappedTest {
     }
 
     @Test
-    void aPreVoteIsAnsweredUnsupportedWithoutARoundIdAndTouchesNothing() {
+    void aPreVoteIsAnsweredUnsupportedWithoutARoundIdAndChangesNothing() {
         CoreFixture replica = voters(3).capped().start().at(T);
         Role before = replica.role();
 
@@ -109,7 +109,7 @@ class CappedTest {
     }
 
     @Test
-    void aPreVoteOfAForeignClusterIsAnsweredSoByACappedReplicaToo() {
+    void cappedReplicaReportsWrongClusterForAForeignPreVote() {
         CoreFixture replica = voters(3).capped().start().at(T);
         Message.VoteRequest request = new Message.VoteRequest(OTHER_CLUSTER, N1, 5, END, true, THEIR_ROUND, false);
 

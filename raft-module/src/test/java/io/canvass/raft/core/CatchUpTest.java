@@ -17,17 +17,14 @@ import static io.canvass.raft.core.Messages.follows;
 import static io.canvass.raft.core.Messages.leads;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * A leader and a peer whose log differs: the search for where they agree, by epochs, and what is read from disk
- * (HAZARDS F10, F16).
- */
+/** How a leader finds the last entry that a peer's log shares with its own, and reads older entries from disk. */
 class CatchUpTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final int ALL = 1 << 20;
 
-    /** Leads epoch 5 with entries 1@0, 2 to 4@1, 5 to 7@3 from before its start, and 8@5 its own. */
+    /** The leader of epoch 5. It started with entries 1@0, 2 to 4@1 and 5 to 7@3, and appended 8@5. */
     private static CoreFixture leader(Configs configs) {
-        return Stands.leader(voters(3).log(0, 1, 1, 1, 3, 3, 3).configured(configs));
+        return RoleFixtures.leader(voters(3).log(0, 1, 1, 1, 3, 3, 3).configured(configs));
     }
 
     private static Message.AppendResponse mismatched(long session, LogPosition hint) {
@@ -38,7 +35,7 @@ class CatchUpTest {
     void aMismatchSkipsAWholeEpochAtATime() {
         CoreFixture replica = leader(Configs.of());
 
-        // The peer has 5 and 6 of epoch 2, which this log knows nothing of: the two can only agree up to 4.
+        // The peer's entries 5 and 6 are from epoch 2, which this log lacks. The logs can match up to 4 at most.
         assertThat(replica.response(N2, mismatched(1, at(6, 2))))
                 .containsExactly(sendData(N2, 7, leads(N2, 3, at(4, 1), 0, ELECTED)));
         assertThat(replica.response(N2, mismatched(3, at(3, 0))))
@@ -46,14 +43,14 @@ class CatchUpTest {
     }
 
     @Test
-    void aPeerWithAnEmptyLogIsAskedFromTheBeginning() {
+    void peerWithAnEmptyLogIsProbedFromTheBeginning() {
         CoreFixture replica = leader(Configs.of());
         assertThat(replica.response(N2, mismatched(1, LogPosition.ZERO)))
                 .containsExactly(sendData(N2, 7, leads(N2, 3, LogPosition.ZERO, 0, ELECTED)));
     }
 
     @Test
-    void aHintThatLeadsNowhereStillTakesTheSearchBackByOne() {
+    void uselessHintStillMovesTheSearchBackByOne() {
         CoreFixture replica = leader(Configs.of());
         assertThat(replica.response(N2, mismatched(1, at(7, 3))))
                 .containsExactly(sendData(N2, 7, leads(N2, 3, at(6, 3), 0, ELECTED)));
@@ -77,7 +74,7 @@ class CatchUpTest {
     }
 
     @Test
-    void whatIsNotInMemoryIsReadFromTheStoreAndThenSent() {
+    void uncachedEntriesAreReadFromTheStoreAndSent() {
         CoreFixture replica = leader(Configs.of());
         replica.response(N2, mismatched(1, at(6, 2)));
 
@@ -95,7 +92,7 @@ class CatchUpTest {
     }
 
     @Test
-    void oneReadIsUnderWayForAPeerAtATime() {
+    void oneReadIsInFlightForAPeerAtATime() {
         CoreFixture replica = leader(Configs.of());
         replica.response(N2, mismatched(1, at(6, 2)));
         replica.response(N2, follows(3, ELECTED, 4));
@@ -105,7 +102,7 @@ class CatchUpTest {
     }
 
     @Test
-    void entriesReadForAnotherSessionOrPeerOrAnotherPlaceAreNotSent() {
+    void entriesReadForAnotherSessionPeerOrIndexAreNotSent() {
         CoreFixture replica = leader(Configs.of());
         replica.response(N2, mismatched(1, at(6, 2)));
         assertThat(replica.step(new Input.LogRead(ELECTED, N2, 3, List.of(command(5, 3))))).isEmpty();
@@ -135,7 +132,7 @@ class CatchUpTest {
     }
 
     @Test
-    void entriesThatMemoryHadToLetGoAreReadFromTheStore() {
+    void evictedEntriesAreReadFromTheStore() {
         CoreFixture replica = leader(Configs.of().tail(1));
         replica.response(N2, follows(1, ELECTED, 8));
         assertThat(replica.core.cachedEntries(8, 8)).isEmpty();

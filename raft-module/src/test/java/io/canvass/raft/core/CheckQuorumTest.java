@@ -21,14 +21,14 @@ import static io.canvass.raft.core.Effects.send;
 import static io.canvass.raft.core.Messages.follows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Check Quorum (HAZARDS B1 to B3, A28). */
+/** A leader resigns when it loses contact with a majority. See {@code docs/design/elections.md}. */
 class CheckQuorumTest {
-    /** When the leader of {@link Stands} was elected: all voters are fresh then. */
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    /** When the leader of {@link RoleFixtures} was elected. This is every voter's initial contact time. */
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
 
     @Test
-    void quorumContactIsTheKthNewestOfTheTimesAtWhichAnsweredRequestsWereSent() {
-        CoreFixture replica = Stands.leaderOfFive();
+    void quorumContactIsTheNewestSendTimeThatAMajorityHasAnswered() {
+        CoreFixture replica = RoleFixtures.leaderOfFive();
         assertThat(contact(replica)).isEqualTo(ELECTED);
 
         replica.at(1900);
@@ -43,8 +43,8 @@ class CheckQuorumTest {
     }
 
     @Test
-    void theTimeIsThatOfTheSendingNotOfTheAnswerAndNeverFallsNorLiesAhead() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void contactTimeIsTheSendTimeAndIsMonotonicAndNeverInTheFuture() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
 
         replica.at(1800).response(N2, follows(1, 1300, 4));
         assertThat(contact(replica)).isEqualTo(1300);
@@ -55,8 +55,8 @@ class CheckQuorumTest {
     }
 
     @Test
-    void anAnswerCountsMatchedOrNotAndWhateverItsSession() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void responseCountsAsContactRegardlessOfMatchAndSession() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
 
         replica.at(1800)
                 .response(N2, follows(1, 0, 1300, new Message.AppendResult.Mismatched(at(1, 0))));
@@ -66,8 +66,8 @@ class CheckQuorumTest {
     }
 
     @Test
-    void anAnswerThatIsNoneOfTheOwnEpochDoesNotCount() {
-        CoreFixture replica = Stands.leader(voters(3)).at(1800);
+    void responseFromAnotherEpochDoesNotCount() {
+        CoreFixture replica = RoleFixtures.leader(voters(3)).at(1800);
 
         replica.response(N2, new Message.AppendResponse(
                 4, N1, 1, 0, 1500, new Message.AppendResult.Matched(3)));
@@ -80,7 +80,7 @@ class CheckQuorumTest {
 
     @Test
     void anObserverDoesNotCount() {
-        CoreFixture replica = Stands.leader(voters(3).observers(N4)).at(1800);
+        CoreFixture replica = RoleFixtures.leader(voters(3).observers(N4)).at(1800);
 
         replica.response(N4, follows(3, 1500, 4));
 
@@ -89,7 +89,7 @@ class CheckQuorumTest {
 
     @Test
     void aLeaderWhoseQuorumContactIsAsOldAsTheTimeoutResignsAndSendsNothingElse() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.at(ELECTED + 100).response(N2, follows(1, ELECTED + 50, 4));
         assertThat(replica.timeReached(ELECTED + 50 + T - 1)).isNotEmpty();
         assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
@@ -105,7 +105,7 @@ class CheckQuorumTest {
     }
 
     @Test
-    void aLeaderThatSleptIsNotALeaderWhateverWakesIt() {
+    void pausedLeaderResignsOnAnyInputAfterItResumes() {
         Message.Response late = follows(1, ELECTED, 4);
         long woken = ELECTED + T;
         List<Input> inputs = List.of(
@@ -114,14 +114,14 @@ class CheckQuorumTest {
                 new Input.LogRead(woken, N2, 1, List.of()),
                 new Input.Resign(woken, ResignReason.REQUESTED));
         for (Input input : inputs) {
-            CoreFixture replica = Stands.leader(voters(3));
+            CoreFixture replica = RoleFixtures.leader(voters(3));
             assertThat(replica.step(input)).containsExactlyElementsOf(resignation());
         }
     }
 
     @Test
-    void aLeaderThatSleptConfirmsNoReadAndTakesNoProposal() {
-        CoreFixture replica = Stands.leader(voters(3)).at(ELECTED + T);
+    void pausedLeaderConfirmsNoReadAndAcceptsNoProposal() {
+        CoreFixture replica = RoleFixtures.leader(voters(3)).at(ELECTED + T);
         assertThat(replica.read(31L))
                 .containsExactly(
                         resignation().get(0),
@@ -129,7 +129,7 @@ class CheckQuorumTest {
                         notLeader(31, NONE, 5),
                         resigned(5, ResignReason.QUORUM_LOST));
 
-        replica = Stands.leader(voters(3)).at(ELECTED + T);
+        replica = RoleFixtures.leader(voters(3)).at(ELECTED + T);
         assertThat(replica.propose(32, "x"))
                 .containsExactly(
                         resignation().get(0),
@@ -139,8 +139,8 @@ class CheckQuorumTest {
     }
 
     @Test
-    void aLeaderThatSleptCommitsNothingByItsOwnDisk() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void pausedLeaderCommitsNothingWhenItsWriteCompletes() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.propose(1, "x");
         replica.at(1300).response(N2, follows(1, 1250, 5));
         long before = replica.commitIndex();
@@ -152,7 +152,7 @@ class CheckQuorumTest {
     }
 
     @Test
-    void oneVoterAloneNeverResigns() {
+    void soleVoterNeverResigns() {
         CoreFixture replica = voters(1).start();
         replica.persisted();
         replica.persisted();
@@ -162,7 +162,7 @@ class CheckQuorumTest {
     }
 
     @Test
-    void oneVoterAloneWithObserversNeverResigns() {
+    void soleVoterWithObserversNeverResigns() {
         CoreFixture replica = voters(1).observers(N2).start();
         replica.persisted();
         assertThat(replica.deadline()).isEqualTo(HEARTBEAT);

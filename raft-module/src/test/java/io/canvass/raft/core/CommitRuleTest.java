@@ -10,18 +10,18 @@ import static io.canvass.raft.core.CoreFixture.voters;
 import static io.canvass.raft.core.Messages.follows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When an entry is committed: Raft dissertation, section 3.6.2, Figure 8 (HAZARDS F1, F2, E8). */
+/** The commit rule. See section 3.6.2 of the Raft dissertation and figure 8 of the Raft paper. */
 class CommitRuleTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
 
     @Test
-    void anEntryOfAnEarlierEpochIsNotCommittedByCountingFigureEight() {
-        CoreFixture replica = Stands.leaderOfFive();
+    void entryOfAnEarlierEpochIsNotCommittedByCountingReplicas() {
+        CoreFixture replica = RoleFixtures.leaderOfFive();
         // Entry 3, of epoch 2, is on a majority: it may still be overwritten, so it is not committed.
         replica.response(N2, follows(1, ELECTED, 3));
         replica.response(N3, follows(2, ELECTED, 3));
         assertThat(replica.commitIndex()).isZero();
-        // Entry 4, of the own epoch, commits all before it.
+        // Entry 4 is from the leader's epoch, so it commits all earlier entries too.
         replica.response(N2, follows(1, ELECTED, 4));
         assertThat(replica.commitIndex()).isZero();
         assertThat(replica.response(N3, follows(2, ELECTED, 4))).contains(new Effect.Apply(1, 4));
@@ -30,7 +30,7 @@ class CommitRuleTest {
 
     @Test
     void theLeaderCountsItselfOnlyUpToWhatIsDurableOnItsOwnDisk() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.propose(1, "x");
 
@@ -42,8 +42,8 @@ class CommitRuleTest {
     }
 
     @Test
-    void aMajorityOfTheOthersCommitsWithoutTheLeadersDiskButItAppliesOnlyWhatIsDurableHere() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void followersCanCommitWithoutTheLeadersDiskButTheLeaderAppliesOnlyDurableEntries() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.response(N3, follows(2, ELECTED, 4));
         replica.propose(1, "x");
@@ -55,7 +55,7 @@ class CommitRuleTest {
     }
 
     @Test
-    void oneVoterAloneCommitsWhatIsDurableAndNothingElse() {
+    void soleVoterCommitsOnlyDurableEntries() {
         CoreFixture replica = voters(1).start();
         replica.persisted();
         replica.persisted();
@@ -67,15 +67,15 @@ class CommitRuleTest {
 
     @Test
     void anObserverCommitsNothing() {
-        CoreFixture replica = Stands.leader(voters(3).observers(N4, N5));
+        CoreFixture replica = RoleFixtures.leader(voters(3).observers(N4, N5));
         replica.response(N4, follows(3, ELECTED, 4));
         replica.response(N5, follows(4, ELECTED, 4));
         assertThat(replica.commitIndex()).isZero();
     }
 
     @Test
-    void aFollowersLateWordOfAnEarlierLeadershipCommitsNothing() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void lateResponseToAnEarlierLeadershipCommitsNothing() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, new Message.AppendResponse(
                 4, N2, 1, 0, ELECTED, new Message.AppendResult.Matched(4)));
         assertThat(replica.commitIndex()).isZero();

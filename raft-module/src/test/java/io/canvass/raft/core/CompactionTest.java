@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** A log that begins later than with its first entry: what it keeps, how it agrees with a leader's (HAZARDS F6, F14). */
+/** What a compacted log retains, and how it is matched against the leader's log. */
 class CompactionTest {
     private static final Configuration THREE = configurationOf(List.of(N1, N2, N3));
     private static final HardState FOLLOWS_N2 = hard(5, NONE, N2);
@@ -42,34 +42,34 @@ class CompactionTest {
         return new LogBase(at(index, epoch), THREE);
     }
 
-    /** Follows n2; its log 1@0 2@1 3@2 is applied, and begins after 2@1. */
+    /** A follower of n2. Its log 1@0 2@1 3@2 is applied, and compacted up to 2@1. */
     private static CoreFixture follower() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3).applied(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).applied(3));
         replica.compact(2, 0);
         replica.persisted();
         return replica;
     }
 
-    // ---- what goes
+    // ---- compacting
 
     @Test
-    void whatIsAppliedMayGoAndTheLastOfItIsRememberedWithItsEpochAndTheConfigurationThere() {
+    void compactionDropsAppliedEntriesAndRecordsTheBaseEpochAndConfiguration() {
         CoreFixture replica = voters(3).applied(3).start();
 
         assertThat(replica.compact(2, 0)).containsExactly(compacted(1, hard(5, NONE, NONE), base(2, 1)));
         assertThat(replica.end()).isEqualTo(at(3, 2));
         assertThat(replica.compact(3, 0)).containsExactly(compacted(2, hard(5, NONE, NONE), base(3, 2)));
-        assertThat(replica.end()).as("a log that is only its base ends there").isEqualTo(at(3, 2));
+        assertThat(replica.end()).as("a fully compacted log ends at its base").isEqualTo(at(3, 2));
     }
 
     @Test
-    void whatIsNotHandedToApplyStaysWhateverIsAskedFor() {
+    void unappliedEntriesAreNeverCompacted() {
         CoreFixture replica = voters(3).applied(2).start();
         assertThat(replica.compact(99, 99)).containsExactly(compacted(1, hard(5, NONE, NONE), base(2, 1)));
     }
 
     @Test
-    void aLogNeverBeginsEarlierAgain() {
+    void logBaseNeverMovesBack() {
         CoreFixture replica = voters(3).applied(3).start();
         replica.compact(2, 0);
 
@@ -79,8 +79,8 @@ class CompactionTest {
     }
 
     @Test
-    void theConfigurationRememberedIsTheOneInForceThereNotTheLatest() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3).applied(3));
+    void baseRecordsTheConfigurationAtItsIndex() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).applied(3));
         replica.request(N2, append(5, at(3, 2), 5, command(4, 5), configuration(5, 5, N1, N2)));
         replica.persisted();
 
@@ -93,7 +93,7 @@ class CompactionTest {
     }
 
     @Test
-    void whatASnapshotStandsForIsToldForAnyIndexFromTheBaseOn() {
+    void snapshotBaseIsAvailableForAnyIndexFromTheLogBaseOnwards() {
         CoreFixture replica = follower();
 
         assertThat(replica.core.baseAt(2)).isEqualTo(base(2, 1));
@@ -102,17 +102,17 @@ class CompactionTest {
     }
 
     @Test
-    void beforeTheFirstEntryThereIsOnePlaceOnlyAndNoEpochIsBelowZero() {
+    void onlyOnePositionPrecedesTheFirstEntryAndEpochsAreNotNegative() {
         assertThat(base(0, 0).position()).isEqualTo(LogPosition.ZERO);
         assertThatIllegalArgumentException().isThrownBy(() -> base(0, 1)).withMessageContaining("0@1");
         assertThatIllegalArgumentException().isThrownBy(() -> base(-1, 0)).withMessageContaining("-1@0");
         assertThatIllegalArgumentException().isThrownBy(() -> base(1, -1));
     }
 
-    // ---- agreeing with a leader
+    // ---- matching the leader's log
 
     @Test
-    void whatIsBeforeTheBaseMatchesForOfThatThereIsOneHistory() {
+    void positionsBeforeTheBaseAlwaysMatch() {
         CoreFixture replica = follower();
         assertThat(replica.request(N2, append(5, LogPosition.ZERO, 0)))
                 .containsExactly(reply(N2, matched(5, N2, 0), 0));
@@ -122,7 +122,7 @@ class CompactionTest {
     }
 
     @Test
-    void theBaseItselfMatchesByItsEpochAndWhoDeniesItIsRefused() {
+    void baseMatchesByEpochAndAConflictingAppendIsRefused() {
         CoreFixture replica = follower();
 
         assertThat(replica.request(N2, append(5, at(2, 1), 0))).containsExactly(reply(N2, matched(5, N2, 2), 0));
@@ -137,13 +137,13 @@ class CompactionTest {
     }
 
     @Test
-    void entriesAcrossTheBaseAreTakenFromWhereTheLogEnds() {
+    void appendThatSpansTheBaseAddsOnlyNewEntries() {
         assertThat(follower().request(N2, append(5, at(1, 0), 3, command(2, 1), command(3, 2), command(4, 5))))
                 .containsExactly(persist(3, FOLLOWS_N2, command(4, 5)), reply(N2, matched(5, N2, 4), 3));
     }
 
     @Test
-    void aLogThatIsOnlyItsBaseGoesOn() {
+    void fullyCompactedLogAcceptsAppends() {
         CoreFixture replica = follower();
         replica.compact(3, 0);
 
@@ -153,8 +153,8 @@ class CompactionTest {
     }
 
     @Test
-    void aLogMayBeCutBackToItsBaseAndNoFurther() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3).applied(2));
+    void logCanBeTruncatedToItsBaseButNoFurther() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).applied(2));
         replica.compact(2, 0);
 
         assertThat(replica.request(N2, append(5, at(2, 1), 2, command(3, 5))))
@@ -163,7 +163,7 @@ class CompactionTest {
     }
 
     @Test
-    void whereTheLogsMayAgreeIsInTheLogOrAtTheVeryBeginning() {
+    void mismatchHintIsInsideTheLogOrAtIndexZero() {
         CoreFixture replica = follower();
         assertThat(replica.request(N2, append(5, at(9, 5), 0)))
                 .containsExactly(reply(N2, mismatched(5, N2, at(3, 2)), 2));
@@ -173,22 +173,22 @@ class CompactionTest {
                 .containsExactly(reply(N2, mismatched(5, N2, LogPosition.ZERO), 2));
     }
 
-    // ---- starting from it
+    // ---- starting from a compacted log
 
     @Test
-    void aStartKnowsTheBaseAndWhatFollowsIt() {
+    void startRestoresTheBaseAndLaterEntries() {
         CoreFixture replica = voters(3).base(at(10, 3)).log(3, 4).applied(10).start();
 
         assertThat(replica.end()).isEqualTo(at(12, 4));
         assertThat(replica.commitIndex()).isEqualTo(10);
         assertThat(replica.core.configuration()).isEqualTo(THREE);
         replica.at(T).request(N2, append(5, at(10, 3), 12));
-        assertThat(replica.commitIndex()).as("no more than was proved").isEqualTo(10);
+        assertThat(replica.commitIndex()).as("only the matched entries").isEqualTo(10);
         assertThat(replica.request(N2, append(5, at(11, 3), 12))).contains(new Effect.Apply(11, 11));
     }
 
     @Test
-    void aLogThatIsOnlyItsBaseIsComparedByIt() {
+    void fullyCompactedLogJudgesVotesByItsBase() {
         CoreFixture replica = voters(3).base(at(10, 3)).log().applied(10).start().at(T);
 
         Message.VoteRequest even = preVote(5, at(10, 3));
@@ -202,7 +202,7 @@ class CompactionTest {
     }
 
     @Test
-    void aLogThatIsOnlyItsBaseIsOfferedByIt() {
+    void fullyCompactedLogAdvertisesItsBaseInVoteRequests() {
         assertThat(voters(3).base(at(10, 3)).log().applied(10).start().timeReached(FULL))
                 .contains(send(N2, 1, askPreVote(N2, 5, at(10, 3), new RoundId(1, 1)), 0));
     }

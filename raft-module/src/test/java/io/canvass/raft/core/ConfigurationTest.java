@@ -22,15 +22,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Who belongs to the cluster, and the bytes that say so. */
+/** The list of members and its encoding. */
 class ConfigurationTest {
     @Property
-    void whatIsEncodedIsDecodedAsItWas(@ForAll("configurations") Configuration configuration) {
+    void encodingRoundTrips(@ForAll("configurations") Configuration configuration) {
         assertThat(Configuration.decode(configuration.encode())).isEqualTo(configuration);
     }
 
     @Property
-    void bytesThatAreCutShortOrTooLongAreRefused(
+    void bytesThatAreTruncatedOrTooLongAreRefused(
             @ForAll("configurations") Configuration configuration, @ForAll @IntRange(max = 1000) int place) {
         byte[] bytes = configuration.encode().array();
         byte[] cut = Arrays.copyOf(bytes, place % bytes.length);
@@ -72,7 +72,7 @@ class ConfigurationTest {
     private static final ReplicaKey A = new ReplicaKey("a", DIRECTORY);
 
     @Test
-    void whatSaysWhoAndWhereOnlyIsWrittenAsItAlwaysWas() {
+    void membersWithOnlyIdAndAddressUseTheOriginalFormat() {
         Configuration plain = new Configuration(
                 List.of(new Configuration.Member(A, "a:1")),
                 List.of(new Configuration.Member(ReplicaKey.ofNode("b"), "b:2")));
@@ -83,7 +83,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void oneMemberThatSaysMoreOfItselfMakesItTheNextFormat() {
+    void memberMetadataRequiresTheNewerFormat() {
         Configuration full = new Configuration(
                 List.of(new Configuration.Member(A, "a:1", "u", Configuration.Promotion.MANUAL, (short) 1, (short) 2)),
                 List.of(new Configuration.Member(ReplicaKey.ofNode("b"), "b:2")));
@@ -101,7 +101,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aMemberSaysNothingThatCannotBe() {
+    void invalidMemberMetadataIsRefused() {
         String long4096 = "x".repeat(Configuration.Member.MAX_TEXT_BYTES);
         assertThat(new Configuration.Member(A, long4096).address()).isEqualTo(long4096);
         assertThatIllegalArgumentException()
@@ -115,7 +115,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aNodeIsListedOnceAndThereIsAVoter() {
+    void configurationNeedsUniqueNodesAndAtLeastOneVoter() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Configuration.ofVoters(List.of(member(N1), member(CoreFixture.otherDisk(N1)))));
         assertThatIllegalArgumentException()
@@ -124,7 +124,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aVoterIsAReplicaAndWithoutADirectoryIdAnyReplicaOfItsNode() {
+    void voterWithoutADirectoryIdMatchesAnyReplicaOfItsNode() {
         Configuration configuration = new Configuration(
                 List.of(member(N1), member(ReplicaKey.ofNode("n2"))), List.of(member(N3)));
         assertThat(configuration.isVoter(N1)).isTrue();

@@ -6,19 +6,19 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * One replica, n1, with its disk, its clock and its dice in the hands of a test. Time is in units of which an election
- * timeout has 1000. Every timer drawn without a script is 1200 long; a follower's after a resignation 700.
+ * One replica, n1, whose disk, clock and random source the test controls. The election timeout is 1000 time units.
+ * Unless scripted, a timer lasts 1200, or 700 for a follower after a resignation.
  */
 final class CoreFixture {
     static final UUID CLUSTER = new UUID(0xCA, 1);
     static final UUID OTHER_CLUSTER = new UUID(0xCA, 2);
     static final long T = 1000;
     static final long HEARTBEAT = 100;
-    /** What the dice show unless scripted. */
+    /** The default random value. */
     static final long DRAW = 199;
-    /** A timer drawn from (T, 2T] then. */
+    /** The default duration of a timer drawn from (T, 2T]. */
     static final long FULL = T + 1 + DRAW;
-    /** A timer drawn from (T/2, T] then. */
+    /** The default duration of a timer drawn from (T/2, T]. */
     static final long SHORT = T / 2 + 1 + DRAW;
 
     static final ReplicaKey N1 = replica(1);
@@ -28,7 +28,7 @@ final class CoreFixture {
     static final ReplicaKey N5 = replica(5);
     static final ReplicaKey NONE = ReplicaKey.NONE;
 
-    /** What a request received in a test bears, unless it says otherwise. */
+    /** The default correlation ID of incoming requests. */
     static final long ASKED = 77;
 
     final RaftCore core;
@@ -83,7 +83,7 @@ final class CoreFixture {
         return new Configuration.Member(key, key.nodeId() + ":7000");
     }
 
-    // ---- what happens
+    // ---- inputs
 
     /** Moves the clock without telling the core. */
     CoreFixture at(long time) {
@@ -125,7 +125,7 @@ final class CoreFixture {
         return step(new Input.Received(now, from, Lane.CONTROL, correlation, response));
     }
 
-    /** For answers that are not told by their correlation. */
+    /** For responses whose correlation ID does not matter. */
     List<Effect> response(ReplicaKey from, Message.Response response) {
         return response(from, 0, response);
     }
@@ -134,7 +134,7 @@ final class CoreFixture {
         return step(new Input.Persisted(now, new Token(sequence, generation)));
     }
 
-    /** The disk has done all it was asked for. */
+    /** Completes all pending writes. */
     List<Effect> persisted() {
         return step(new Input.Persisted(now, lastToken));
     }
@@ -179,7 +179,7 @@ final class CoreFixture {
         return step(new Input.SnapshotInstalled(now, base));
     }
 
-    // ---- what is
+    // ---- state
 
     Role role() {
         return core.role();
@@ -205,12 +205,12 @@ final class CoreFixture {
         return lastToken;
     }
 
-    /** That of the last request it sent. */
+    /** The correlation ID of the last request sent. */
     long lastCorrelation() {
         return lastCorrelation;
     }
 
-    /** The round that is asked now. */
+    /** The current round. */
     Round round() {
         Round round = ReplicaState.roundOf(core.role());
         if (round == null) {
@@ -219,7 +219,7 @@ final class CoreFixture {
         return round;
     }
 
-    /** The correlation of the request that this voter was sent in the round that is asked now. */
+    /** The correlation ID of the request sent to this voter in the current round. */
     long asked(ReplicaKey voter) {
         Long correlation = round().requests().get(voter.nodeId());
         if (correlation == null) {
@@ -234,7 +234,7 @@ final class CoreFixture {
         return new Builder(count);
     }
 
-    /** Starts a replica of n voters at epoch 5 with a log 1@0 2@1 3@2, all of it durable, unless told otherwise. */
+    /** By default, starts the replica in epoch 5 with the durable log 1@0 2@1 3@2. */
     static final class Builder {
         private List<ReplicaKey> voters = new ArrayList<>();
         private List<ReplicaKey> observers = List.of();
@@ -272,7 +272,7 @@ final class CoreFixture {
             return this;
         }
 
-        /** It came to a cluster that was there already, as one that the entry 1 or the base need not name. */
+        /** The replica joined an existing cluster, so its first configuration may not list it. */
         Builder joined() {
             joined = true;
             return this;
@@ -284,7 +284,7 @@ final class CoreFixture {
             return this;
         }
 
-        /** The log begins after this place, where the configuration is in force; its entries are those of {@link #log}. */
+        /** Compacts the log up to this position. {@link #log} sets the entries that follow. */
         Builder base(LogPosition position) {
             base = position;
             return this;
@@ -313,7 +313,7 @@ final class CoreFixture {
             return configured(Configs.of().leases());
         }
 
-        /** And how long a leader's lease lasts. */
+        /** Enables lease reads with this lease duration. */
         Builder lease(long nanos) {
             config = config.withLease(nanos);
             return this;
@@ -346,7 +346,7 @@ final class CoreFixture {
         }
     }
 
-    /** The bounds and settings of a replica under test. */
+    /** The limits and settings of the replica under test. */
     record Configs(
             int appendBytes,
             int inflightAppends,

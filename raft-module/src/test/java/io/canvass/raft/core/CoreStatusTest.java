@@ -18,7 +18,7 @@ import static io.canvass.raft.core.Messages.preVoteGranted;
 import static io.canvass.raft.core.Messages.voteGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a replica shows of itself: the numbers behind health and metrics. */
+/** The status that health checks and metrics are based on. */
 class CoreStatusTest {
     private static final LogPosition END = at(3, 2);
 
@@ -35,12 +35,12 @@ class CoreStatusTest {
         replica.timeReached(replica.deadline());
         assertThat(replica.core.status().preVoteRounds()).isEqualTo(2);
         replica.response(N2, replica.asked(N2), preVoteGranted(5, NONE, replica.round().id()));
-        assertThat(replica.core.status().preVoteRounds()).as("a vote is none").isEqualTo(2);
+        assertThat(replica.core.status().preVoteRounds()).as("a standard vote round is not counted").isEqualTo(2);
     }
 
     @Test
-    void theConfigurationIsTheOneInForce() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void statusShowsTheCurrentConfiguration() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         assertThat(replica.core.configuration()).isEqualTo(configurationOf(List.of(N1, N2, N3)));
 
         replica.request(N2, append(5, END, 0, CoreFixture.configuration(4, 5, N1, N2)));
@@ -51,35 +51,37 @@ class CoreStatusTest {
                 configurationOf(List.of(N1, N2, N3)), configurationOf(List.of(N1, N2)));
     }
 
-    // ---- what is to be applied to have caught up
+    // ---- the catch-up index
 
     @Test
-    void beforeAnyLeaderIsHeardNobodyKnowsWhenAReplicaHasCaughtUp() {
-        assertThat(target(Stands.unattachedWithHint(voters(3)))).isEqualTo(-1);
-        assertThat(target(Stands.followerThatDidNotHear(voters(3)))).isEqualTo(-1);
+    void catchUpIndexIsUnknownBeforeLeaderContact() {
+        assertThat(target(RoleFixtures.unattachedWithHint(voters(3)))).isEqualTo(-1);
+        assertThat(target(RoleFixtures.followerThatDidNotHear(voters(3)))).isEqualTo(-1);
     }
 
     @Test
-    void aReplicaHasCaughtUpWithWhatTheFirstLeaderItHeardHadCommittedByThen() {
-        CoreFixture replica = Stands.unattached(voters(3));
+    void catchUpIndexIsTheLeadersCommitIndexAtFirstContact() {
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         replica.request(N2, append(5, END, 9));
         replica.request(N2, append(5, END, 12));
         replica.request(N3, append(6, END, 15));
         assertThat(target(replica)).isEqualTo(9);
     }
 
-    /** A leader gives leave to commit no more than what the message reaches; how far the log goes it says beside. */
+    /**
+     * An append limits its commit index to the entries it covers. It carries the leader's full commit index separately.
+     */
     @Test
-    void whatIsCommittedBeyondWhatTheMessageReachesIsToBeCaughtUpWith() {
-        CoreFixture replica = Stands.unattached(voters(3));
+    void catchUpIndexIncludesCommitsBeyondTheMessage() {
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         replica.request(N2, knows(60_000, append(5, END, 3)));
         assertThat(target(replica)).isEqualTo(60_000);
         assertThat(replica.core.status().commitIndex()).isEqualTo(3);
     }
 
     @Test
-    void nothingCommittedIsAnAnswerLikeAnyOtherAndStaysForAReplicaThatThenLeads() {
-        CoreFixture replica = Stands.unattached(voters(3));
+    void catchUpIndexOfZeroIsKeptWhenTheReplicaBecomesLeader() {
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         replica.request(N2, heartbeat(5));
         replica.request(N2, append(5, END, 3));
         assertThat(target(replica)).isZero();
@@ -94,8 +96,8 @@ class CoreStatusTest {
     }
 
     @Test
-    void aReplicaThatLeadsFirstHasCaughtUpWithTheEntryThatOpenedItsEpoch() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void catchUpIndexOfALeaderWithoutEarlierContactIsItsFirstEntry() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         assertThat(target(replica)).isEqualTo(4);
         replica.propose(1, "x");
         assertThat(target(replica)).isEqualTo(4);
@@ -104,13 +106,13 @@ class CoreStatusTest {
     // ---- peers
 
     @Test
-    void howFarAPeerIsBehindIsUnknownUntilItHasAnsweredAProbe() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void peerLagIsUnknownUntilItAnswersAProbe() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.at(1300).response(N3, Messages.follows(2, 1200, 4));
         assertThat(replica.core.status().peers())
                 .containsExactly(new CoreStatus.Peer(N2, -1, -1), new CoreStatus.Peer(N3, 4, 1300));
 
-        // The answer to a heartbeat that claims nothing.
+        // The response to a heartbeat at index 0.
         replica.response(N2, Messages.follows(1, 1200, 0));
         assertThat(replica.core.status().peers()).contains(new CoreStatus.Peer(N2, -1, 1300));
     }

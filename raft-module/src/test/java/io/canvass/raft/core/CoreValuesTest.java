@@ -16,10 +16,10 @@ import static io.canvass.raft.core.CoreFixture.member;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** The small values that replicas store and send: what they refuse to be, and what is for ever. */
+/** Validation and stable encodings of the small values that replicas store and send. */
 class CoreValuesTest {
     @Test
-    void theCodesOfEntriesAreForEver() {
+    void entryKindCodesNeverChange() {
         assertThat(EntryKind.values())
                 .containsExactly(EntryKind.LEADER_CHANGE, EntryKind.CONFIGURATION, EntryKind.COMMAND);
         assertThat(EntryKind.values()).extracting(EntryKind::code).containsExactly(1, 2, 3);
@@ -50,7 +50,7 @@ class CoreValuesTest {
     }
 
     @Test
-    void aMajorityIsMoreThanHalfOfTheVotersWhateverTheObservers() {
+    void majorityIsMoreThanHalfOfTheVotersAndIgnoresObservers() {
         assertThat(configurationOf(List.of(N1)).majority()).isEqualTo(1);
         assertThat(configurationOf(List.of(N1, N2)).majority()).isEqualTo(2);
         assertThat(new Configuration(

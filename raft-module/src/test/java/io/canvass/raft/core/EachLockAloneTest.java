@@ -25,16 +25,16 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Takes one lock at a time out of a copy of the core, and runs {@link FourLocksTest} against that: the tests of the lock
- * that is gone fail (PREVOTE.md, Four locks on a stale grant).
+ * Removes one lock at a time from a copy of the core, and checks that the matching tests of {@link FourLocksTest} fail.
+ * See {@code docs/design/elections.md}.
  */
 class EachLockAloneTest {
     private static final Path CORE = Path.of("src/main/java/io/canvass/raft/core");
     private static final Path TESTS = Path.of("src/test/java/io/canvass/raft/core");
     private static final List<String> FIXTURE =
-            List.of("FourLocksTest", "CoreFixture", "Effects", "Messages", "Stands", "ScriptedRandom");
+            List.of("FourLocksTest", "CoreFixture", "Effects", "Messages", "RoleFixtures", "ScriptedRandom");
 
-    /** A place in the core's source, and what is put there instead. */
+    /** A text replacement in the core's source. */
     private record Change(String file, String old, String replacement) {}
 
     private static final Change CONTACT_ENDS_NO_ROUND = new Change(
@@ -63,40 +63,40 @@ class EachLockAloneTest {
     }
 
     @Test
-    void lockOneAlone() throws Exception {
+    void removingLockOneFailsItsTests() throws Exception {
         assertThat(failuresWithout(CONTACT_ENDS_NO_ROUND))
-                .containsExactlyInAnyOrder("lockOneLeaderContactEndsTheRound", "lockOneHoldsForARefusedLogToo");
+                .containsExactlyInAnyOrder("lockOneLeaderContactEndsTheRound", "lockOneAlsoHoldsWhenTheLogsMismatch");
     }
 
     @Test
-    void lockTwoAloneTheRoundsId() throws Exception {
+    void removingTheRoundIdCheckOfLockTwoFailsItsTest() throws Exception {
         assertThat(failuresWithout(ROUND_ID_NOT_COMPARED))
-                .containsExactly("lockTwoAnAnswerThatBearsAnotherRoundsIdIsNotCounted");
+                .containsExactly("lockTwoIgnoresAResponseWithAnotherRoundId");
     }
 
     @Test
-    void lockTwoAloneTheRequest() throws Exception {
+    void removingTheRequestCheckOfLockTwoFailsItsTest() throws Exception {
         assertThat(failuresWithout(REQUEST_NOT_COMPARED))
-                .containsExactly("lockTwoAnAnswerToAnotherRequestIsNotCounted");
+                .containsExactly("lockTwoIgnoresAResponseToAnotherRequest");
     }
 
     @Test
-    void lockThreeAloneTheClock() throws Exception {
+    void removingTheTimerCheckOfLockThreeFailsItsTests() throws Exception {
         assertThat(failuresWithout(CLOCK_NOT_ASKED))
                 .contains(
-                        "lockThreeNoPromotionOnceTheRoundsTimerHasRunOutByTheClockOfThisStep",
-                        "lockThreeHoldsForAnOldPeersAnswerToo");
+                        "lockThreePreventsPromotionAfterTheTimerExpires",
+                        "lockThreeAlsoHoldsForAnUnsupportedVersionResponse");
     }
 
     @Test
-    void lockFourAlone() throws Exception {
+    void removingLockFourFailsItsTest() throws Exception {
         assertThat(failuresWithout(LOST_ROUND_ASKED_AGAIN))
                 .containsExactly("lockFourAfterALostRoundTheNextStartsOnlyWhenTheFullTimerExpires");
     }
 
-    /** Contact does not end the round here: then the guard still sees that there was some, and only it. */
+    /** With lock 1 removed, only the guard's contact check prevents the promotion. */
     @Test
-    void lockThreeAloneTheContacts() throws Exception {
+    void contactCheckOfLockThreeWorksWithoutLockOne() throws Exception {
         assertThat(roleAfterContactAndGrant()).isEqualTo("FOLLOWER");
         assertThat(roleAfterContactAndGrant(CONTACT_ENDS_NO_ROUND)).isEqualTo("PROSPECTIVE");
         assertThat(roleAfterContactAndGrant(CONTACT_ENDS_NO_ROUND, CONTACTS_NOT_COMPARED)).isEqualTo("CANDIDATE");
@@ -141,7 +141,7 @@ class EachLockAloneTest {
         }
     }
 
-    // ---- another core
+    // ---- compiling a modified core
 
     private Changed compile(Change... changes) throws IOException {
         Path target = Files.createTempDirectory(folder, "core");
@@ -176,7 +176,7 @@ class EachLockAloneTest {
         for (Change change : changes) {
             if (file.endsWith(change.file() + ".java")) {
                 assertThat(source.split(Pattern.quote(change.old()), -1))
-                        .as("where the lock stands in " + file)
+                        .as("the lock's code in " + file)
                         .hasSize(2);
                 source = source.replace(change.old(), change.replacement());
             }
@@ -184,7 +184,7 @@ class EachLockAloneTest {
         return source;
     }
 
-    /** Has the core and its tests from there, and all else from where this test has it. */
+    /** Loads the core and its tests from the modified build, and everything else from the parent loader. */
     private static final class Changed extends URLClassLoader {
         private static final String PACKAGE = EachLockAloneTest.class.getPackageName() + ".";
 

@@ -25,7 +25,7 @@ final class Effects {
                 new Token(sequence, generation), state, new Effect.LogWrite(from, List.of(entries)));
     }
 
-    /** A write that lets the log begin later. */
+    /** A write that compacts the log. */
     static Effect.Persist compacted(long sequence, HardState state, LogBase base) {
         return new Effect.Persist(new Token(sequence, 0), state, new Effect.LogWrite(0, List.of(), base));
     }

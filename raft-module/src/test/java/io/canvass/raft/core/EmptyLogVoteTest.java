@@ -11,11 +11,11 @@ import static io.canvass.raft.core.Messages.preVote;
 import static io.canvass.raft.core.Messages.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Answering a vote request, 3: an empty log is not malformed, it is only behind. */
+/** A vote request with an empty log is not malformed; the log is just behind. */
 class EmptyLogVoteTest {
     @Test
     void aReplicaWithAnEmptyLogIsJudgedByItsLog() {
-        CoreFixture replica = Stands.unattached(voters(3));
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         Message.VoteRequest asked = preVote(5, LogPosition.ZERO);
         Message.VoteRequest wanted = vote(5, LogPosition.ZERO);
 

@@ -12,14 +12,14 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** The epochs of a log against a plain list of them. */
+/** Compares {@link EpochRuns} with a plain list of epochs. */
 class EpochRunsTest {
     private final List<Long> model = new ArrayList<>();
     private EpochRuns runs = new EpochRuns(null, List.of());
 
-    /** Each number appends one entry, of a higher epoch where it is above 6; a negative one truncates. */
+    /** Each number appends an entry, in a new epoch if the number is above 6. A negative number truncates. */
     @Property
-    void itAnswersLikeAListOfEpochs(@ForAll @Size(max = 40) List<@IntRange(min = -10, max = 9) Integer> moves) {
+    void behavesLikeAListOfEpochs(@ForAll @Size(max = 40) List<@IntRange(min = -10, max = 9) Integer> moves) {
         model.clear();
         runs = new EpochRuns(null, List.of());
         for (int move : moves) {
@@ -67,7 +67,7 @@ class EpochRunsTest {
     }
 
     @Test
-    void theEpochsOfALogNeverFall() {
+    void theEpochsOfALogNeverDecrease() {
         runs.appended(CoreFixture.command(1, 5));
         assertThatIllegalStateException().isThrownBy(() -> runs.appended(CoreFixture.command(2, 4)));
     }

@@ -22,17 +22,17 @@ import static io.canvass.raft.core.Messages.mismatched;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** A follower's log: what it appends, truncates, commits, applies and acknowledges (HAZARDS E6, E7, F3 to F5, F10). */
+/** How a follower appends, truncates, commits, applies and acknowledges entries. */
 class FollowerLogTest {
     private static final LogPosition END = at(3, 2);
     private static final HardState STATE = hard(5, NONE, N2);
 
-    private final CoreFixture replica = Stands.followerThatHeard(voters(3));
+    private final CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
     // ---- appending and acknowledging
 
     @Test
-    void newEntriesAreAcknowledgedWhenTheyAreDurableWithExactlyWhatTheRequestProved() {
+    void newEntriesAreAcknowledgedOnceDurableAndOnlyUpToTheEndOfTheRequest() {
         assertThat(replica.request(N2, append(5, END, 0, command(4, 5), command(5, 5))))
                 .containsExactly(
                         persist(2, STATE, command(4, 5), command(5, 5)), reply(N2, matched(5, N2, 5), 2));
@@ -41,10 +41,10 @@ class FollowerLogTest {
         assertThat(replica.core.status().durableIndex()).isEqualTo(5);
     }
 
-    /** It may become a voter, and what it acknowledged then counts (HAZARDS E15). */
+    /** The observer may be promoted, and its earlier acknowledgements then count. */
     @Test
-    void anObserverAcknowledgesNothingBeforeItIsDurableEither() {
-        CoreFixture observer = Stands.followerThatHeard(CoreFixture.voters(3).voters(N2, N3).observers(N1));
+    void anObserverAcknowledgesNothingBeforeItIsDurable() {
+        CoreFixture observer = RoleFixtures.followerThatHeard(CoreFixture.voters(3).voters(N2, N3).observers(N1));
 
         assertThat(observer.request(N2, append(5, END, 0, command(4, 5))))
                 .containsExactly(persist(2, STATE, command(4, 5)), reply(N2, matched(5, N2, 4), 2));
@@ -54,14 +54,14 @@ class FollowerLogTest {
     }
 
     @Test
-    void anAnswerNeverClaimsTheOwnLastIndex() {
+    void responseNeverAcknowledgesEntriesBeyondTheRequest() {
         assertThat(replica.request(N2, append(5, at(1, 0), 0))).containsExactly(reply(N2, matched(5, N2, 1), 0));
         assertThat(replica.request(N2, append(5, at(1, 0), 0, command(2, 1))))
                 .containsExactly(reply(N2, matched(5, N2, 2), 0));
     }
 
     @Test
-    void anAnswerWaitsForWritesThatAreStillUnderWay() {
+    void anAnswerWaitsForWritesThatAreStillPending() {
         replica.request(N2, append(5, END, 0, command(4, 5)));
 
         assertThat(replica.request(N2, append(5, at(4, 5), 0))).containsExactly(reply(N2, matched(5, N2, 4), 2));
@@ -78,7 +78,7 @@ class FollowerLogTest {
     }
 
     @Test
-    void ofAnOverlappingAppendOnlyTheNewEntriesAreWritten() {
+    void overlappingAppendWritesOnlyTheNewEntries() {
         replica.request(N2, append(5, END, 0, command(4, 5)));
 
         assertThat(replica.request(N2, append(5, END, 0, command(4, 5), command(5, 5))))
@@ -133,12 +133,12 @@ class FollowerLogTest {
     }
 
     @Test
-    void anEntryOfAnotherEpochAnswersWithTheLastPlaceWhereTheLogsMayAgree() {
-        CoreFixture follower = Stands.followerThatHeard(voters(3).log(0, 1, 1, 3, 3, 3, 4));
-        // 6 is of epoch 3 here: all of 3 is newer than 2, so only what is of epoch 1 may agree.
+    void epochConflictReturnsTheLastPositionWhereTheLogsMayMatch() {
+        CoreFixture follower = RoleFixtures.followerThatHeard(voters(3).log(0, 1, 1, 3, 3, 3, 4));
+        // Entry 6 is from epoch 3 here. That is newer than epoch 2, so only entries up to epoch 1 can match.
         assertThat(follower.request(N2, append(5, at(6, 2), 0)))
                 .containsExactly(reply(N2, mismatched(5, N2, at(3, 1)), 1));
-        // 7 is of epoch 4 here and of 5 there: 7 itself may not, but nothing newer than 5 stands in the way.
+        // Entry 7 is from epoch 4 here and epoch 5 on the leader. No local epoch is above 5, so none is skipped.
         assertThat(follower.request(N2, append(5, at(7, 5), 0)))
                 .containsExactly(reply(N2, mismatched(5, N2, at(7, 4)), 1));
         assertThat(follower.request(N2, append(5, at(1, 1), 0)))
@@ -148,7 +148,7 @@ class FollowerLogTest {
     // ---- committing and applying
 
     @Test
-    void theCommitIndexNeverGoesBeyondWhatTheMessageProved() {
+    void commitIndexNeverExceedsTheEntriesThatTheMessageMatched() {
         replica.request(N2, append(5, END, 0, command(4, 5), command(5, 5)));
         replica.persisted();
 
@@ -158,7 +158,7 @@ class FollowerLogTest {
     }
 
     @Test
-    void theCommitIndexNeverFalls() {
+    void theCommitIndexNeverDecreases() {
         replica.request(N2, append(5, END, 3));
         assertThat(replica.request(N2, append(5, END, 1))).containsExactly(reply(N2, matched(5, N2, 3), 0));
         assertThat(replica.commitIndex()).isEqualTo(3);
@@ -171,7 +171,7 @@ class FollowerLogTest {
     }
 
     @Test
-    void onlyWhatIsCommittedAndDurableHereIsAppliedEachIndexOnceAndInOrder() {
+    void committedDurableEntriesAreAppliedOnceAndInOrder() {
         assertThat(replica.request(N2, append(5, END, 5, command(4, 5), command(5, 5))))
                 .containsExactly(
                         persist(2, STATE, command(4, 5), command(5, 5)),
@@ -184,7 +184,7 @@ class FollowerLogTest {
     // ---- durability
 
     @Test
-    void aCompletionOfAnOverwrittenAppendNeverVouchesForWhatReplacedIt() {
+    void completingAnOverwrittenAppendDoesNotMakeItsReplacementDurable() {
         replica.request(N2, append(5, END, 0, command(4, 5), command(5, 5)));
         replica.request(N3, append(6, END, 5, command(4, 6), command(5, 6)));
 
@@ -195,7 +195,7 @@ class FollowerLogTest {
     }
 
     @Test
-    void aTruncationTakesBackWhatWasDurable() {
+    void truncationLowersTheDurableIndex() {
         replica.request(N2, append(5, END, 0, command(4, 5), command(5, 5)));
         replica.persisted();
 
@@ -221,9 +221,9 @@ class FollowerLogTest {
     }
 
     @Test
-    void aCompletionThatWasNeverAskedForThrows() {
+    void aCompletionThatWasNeverRequestedThrows() {
         for (Token token : List.of(new Token(9, 0), new Token(1, 7), new Token(0, 0))) {
-            CoreFixture fresh = Stands.followerThatHeard(voters(3));
+            CoreFixture fresh = RoleFixtures.followerThatHeard(voters(3));
             assertThatIllegalStateException().isThrownBy(() -> fresh.persisted(token.sequence(), token.generation()));
         }
     }

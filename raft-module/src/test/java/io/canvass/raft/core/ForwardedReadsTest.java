@@ -24,7 +24,7 @@ import static io.canvass.raft.core.Messages.matched;
 import static io.canvass.raft.core.Messages.resigning;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Reads on a replica that does not lead: it asks and believes its leader alone, in one epoch (HAZARDS C6, C7). */
+/** Reads on a follower. It accepts a read index only from the leader and epoch that it asked. */
 class ForwardedReadsTest {
     private static Effect readAt(long requestId, long index) {
         return complete(requestId, new Effect.Result.ReadAt(index));
@@ -34,16 +34,16 @@ class ForwardedReadsTest {
         return new Message.ReadIndexResponse(epoch, N2, readId, true, index);
     }
 
-    /** Follows n2 and has asked it for requests 11 and 12, as its read number 1. */
+    /** A follower of n2 that has forwarded requests 11 and 12 as read number 1. */
     private static CoreFixture asking() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.read(11L, 12L);
         return replica;
     }
 
     @Test
     void aFollowerAsksItsLeaderOnceForAllReadsOfAStep() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
         assertThat(replica.read(11L, 12L))
                 .containsExactly(send(N2, 1, new Message.ReadIndexRequest(CLUSTER, N2, 5, 1), 0));
@@ -53,8 +53,8 @@ class ForwardedReadsTest {
     }
 
     @Test
-    void aFollowerThatOnlyHadWordOfItsLeaderAsksItToo() {
-        assertThat(Stands.followerThatDidNotHear(voters(3)).read(11L))
+    void followerForwardsReadsToALeaderKnownOnlyFromAHint() {
+        assertThat(RoleFixtures.followerThatDidNotHear(voters(3)).read(11L))
                 .containsExactly(send(N2, 3, new Message.ReadIndexRequest(CLUSTER, N2, 5, 1), 0));
     }
 
@@ -66,7 +66,7 @@ class ForwardedReadsTest {
     }
 
     @Test
-    void anAnswerCountsOnlyFromTheLeaderAskedInTheEpochOfTheQuestion() {
+    void responseCountsOnlyFromTheLeaderAndEpochThatWereAsked() {
         CoreFixture replica = asking();
         assertThat(replica.response(N3, 1, confirmed(5, 1, 3))).isEmpty();
         assertThat(replica.response(CoreFixture.otherDisk(N2), 1, confirmed(5, 1, 3))).isEmpty();
@@ -76,7 +76,7 @@ class ForwardedReadsTest {
     }
 
     @Test
-    void anAnswerOfAHigherEpochIsNotBelievedButItsEpochIs() {
+    void responseFromAHigherEpochRaisesTheEpochButConfirmsNoRead() {
         CoreFixture replica = asking();
         assertThat(replica.response(N2, 1, confirmed(6, 1, 3)))
                 .containsExactly(
@@ -94,15 +94,15 @@ class ForwardedReadsTest {
     }
 
     @Test
-    void aReplicaThatKnowsNoLeaderFailsItsReadsAtOnce() {
-        assertThat(Stands.unattachedWithHint(voters(3)).read(11L)).containsExactly(notLeader(11, NONE, 5));
-        assertThat(Stands.prospectiveWithHint(voters(3)).read(11L)).containsExactly(notLeader(11, NONE, 5));
-        assertThat(Stands.candidate(voters(3)).read(11L)).containsExactly(notLeader(11, NONE, 5));
-        assertThat(Stands.resigned(voters(3)).read(11L)).containsExactly(notLeader(11, NONE, 5));
+    void aReplicaThatKnowsNoLeaderFailsItsReadsImmediately() {
+        assertThat(RoleFixtures.unattachedWithHint(voters(3)).read(11L)).containsExactly(notLeader(11, NONE, 5));
+        assertThat(RoleFixtures.prospectiveWithHint(voters(3)).read(11L)).containsExactly(notLeader(11, NONE, 5));
+        assertThat(RoleFixtures.candidate(voters(3)).read(11L)).containsExactly(notLeader(11, NONE, 5));
+        assertThat(RoleFixtures.resigned(voters(3)).read(11L)).containsExactly(notLeader(11, NONE, 5));
     }
 
     @Test
-    void readsAskedOfALeaderThatIsFollowedNoMoreFail() {
+    void forwardedReadsFailWhenTheLeaderChanges() {
         CoreFixture higher = asking();
         assertThat(higher.request(N3, heartbeat(6)))
                 .containsExactly(
@@ -139,8 +139,8 @@ class ForwardedReadsTest {
     }
 
     @Test
-    void moreReadsThanTheBoundAreAnsweredOverloadedAndRoomComesBack() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3).configured(Configs.of().reads(2)));
+    void readsBeyondTheLimitAreOverloadedUntilEarlierOnesFinish() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).configured(Configs.of().reads(2)));
         replica.read(11L, 12L);
         assertThat(replica.read(13L)).containsExactly(complete(13, new Effect.Result.Overloaded()));
         replica.response(N2, 1, confirmed(5, 1, 3));
@@ -152,8 +152,8 @@ class ForwardedReadsTest {
     }
 
     @Test
-    void aQuestionDoesNotWaitForEntriesThatAreStillBeingWritten() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void readIndexRequestDoesNotWaitForPendingWrites() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, append(5, CoreFixture.at(3, 2), 0, CoreFixture.command(4, 5)));
         assertThat(replica.read(11L))
                 .containsExactly(send(N2, 1, new Message.ReadIndexRequest(CLUSTER, N2, 5, 1), 0));

@@ -23,8 +23,8 @@ import static io.canvass.raft.core.Messages.unsupported;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The four locks on a stale grant, each alone: each has a test here that fails when it alone is taken out of the core
- * (PREVOTE.md, Four locks on a stale grant). {@link EachLockAloneTest} takes them out.
+ * Tests each of the four locks on a stale grant (see {@code docs/design/elections.md}). {@link EachLockAloneTest}
+ * checks that these tests fail when their lock is removed.
  */
 class FourLocksTest {
     private static final RoundId FIRST = new RoundId(1, 1);
@@ -32,9 +32,9 @@ class FourLocksTest {
     private static final LogPosition END = at(3, 2);
     private static final long EXPIRED = T + FULL;
 
-    /** Canvasses because n2, the leader, was silent for its whole timer. */
+    /** A replica that started a pre-vote because the leader, n2, went silent. */
     private static CoreFixture prospective() {
-        CoreFixture replica = Stands.followerThatHeard(CoreFixture.voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(CoreFixture.voters(3));
         replica.timeReached(EXPIRED);
         return replica;
     }
@@ -53,7 +53,7 @@ class FourLocksTest {
     }
 
     @Test
-    void lockOneHoldsForARefusedLogToo() {
+    void lockOneAlsoHoldsWhenTheLogsMismatch() {
         CoreFixture replica = prospective();
 
         assertThat(replica.at(EXPIRED + 10).request(N2, Messages.append(5, at(9, 5), 0)))
@@ -66,7 +66,7 @@ class FourLocksTest {
     }
 
     @Test
-    void lockTwoAnAnswerThatBearsAnotherRoundsIdIsNotCounted() {
+    void lockTwoIgnoresAResponseWithAnotherRoundId() {
         CoreFixture replica = prospective();
         replica.timeReached(EXPIRED + FULL);
         Role before = replica.role();
@@ -79,7 +79,7 @@ class FourLocksTest {
     }
 
     @Test
-    void lockTwoAnAnswerToAnotherRequestIsNotCounted() {
+    void lockTwoIgnoresAResponseToAnotherRequest() {
         CoreFixture replica = prospective();
         long askedFirst = replica.asked(N3);
         replica.timeReached(EXPIRED + FULL);
@@ -93,10 +93,10 @@ class FourLocksTest {
     }
 
     @Test
-    void lockThreeNoPromotionOnceTheRoundsTimerHasRunOutByTheClockOfThisStep() {
+    void lockThreePreventsPromotionAfterTheTimerExpires() {
         CoreFixture replica = prospective();
 
-        // It slept: the grant was queued before the heartbeats of a leader that lives.
+        // The replica was paused, and the grant was queued ahead of the live leader's heartbeats.
         assertThat(replica.at(EXPIRED + FULL).response(N3, replica.asked(N3), preVoteGranted(5, N2, FIRST)))
                 .containsExactly(preVoteEnded(FIRST, 5, RoundSummary.Ending.GUARD_REFUSED, 2, 2));
         assertThat(replica.role().name()).isEqualTo(RoleName.PROSPECTIVE);
@@ -104,7 +104,7 @@ class FourLocksTest {
     }
 
     @Test
-    void lockThreeHoldsForAnOldPeersAnswerToo() {
+    void lockThreeAlsoHoldsForAnUnsupportedVersionResponse() {
         CoreFixture replica = prospective();
 
         assertThat(replica.at(EXPIRED + FULL).response(N3, replica.asked(N3), unsupported(5)))
@@ -113,7 +113,7 @@ class FourLocksTest {
     }
 
     @Test
-    void lockThreeLetsAGrantPassThatArrivesJustBeforeTheTimerRunsOut() {
+    void lockThreeLetsAGrantPassThatArrivesJustBeforeTheTimerExpires() {
         CoreFixture replica = prospective();
 
         replica.at(EXPIRED + FULL - 1).response(N3, replica.asked(N3), preVoteGranted(5, N2, FIRST));
@@ -151,7 +151,7 @@ class FourLocksTest {
         CoreFixture replica = prospective();
         replica.at(EXPIRED + FULL).response(N3, replica.asked(N3), preVoteGranted(5, N2, FIRST));
 
-        // The round is closed. Its timer has run out: the next is asked when time is taken up, with a timer of its own.
+        // The round is closed and its timer has expired. The next time input starts a new round with a new timer.
         assertThat(replica.response(N2, replica.asked(N2), preVoteGranted(5, N2, FIRST))).isEmpty();
         assertThat(replica.timeReached(EXPIRED + FULL))
                 .containsExactly(
@@ -160,7 +160,7 @@ class FourLocksTest {
         assertThat(replica.deadline()).isEqualTo(EXPIRED + FULL + FULL);
     }
 
-    /** What becomes of a replica that heard its leader in the midst of a round when the grant comes that it lacked. */
+    /** The role of a replica that hears its leader during a round and then receives the deciding grant. */
     static RoleName roleAfterContactAndGrant() {
         CoreFixture replica = prospective();
         long asked = replica.asked(N3);

@@ -20,14 +20,14 @@ import static io.canvass.raft.core.Messages.voteGranted;
 import static io.canvass.raft.core.Messages.voteRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Judging a vote response: answers that a sound peer does not give, or not at that time. */
+/** Messages that a correct peer never sends, or never sends at that point. */
 class ImpossibleMessagesTest {
     private static final RoundId FIRST = new RoundId(1, 1);
     private static final RoundId SECOND = new RoundId(1, 2);
 
     @Test
-    void anAnswerThatNamesTheAskerAsLeaderOfAnEpochThatItNeverLedIsOnlyAnAnswer() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void hintNamingTheRequesterAsLeaderOfAnEpochItNeverLedIsIgnored() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
 
         assertThat(replica.response(N2, replica.asked(N2), preVoteGranted(5, N1, FIRST)))
                 .contains(preVoteEnded(FIRST, 5, RoundSummary.Ending.WON, 2, 2));
@@ -37,7 +37,7 @@ class ImpossibleMessagesTest {
 
     @Test
     void anAnswerThatNamesASecondLeaderIsRefusedThoughTheFirstHasResigned() {
-        CoreFixture replica = Stands.prospective(voters(3));
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         replica.request(N2, resigning(5, N3, N1));
         Role before = replica.role();
 
@@ -50,7 +50,7 @@ class ImpossibleMessagesTest {
 
     @Test
     void aStandardVoteOfALowerEpochDoesNotCount() {
-        CoreFixture replica = Stands.candidate(voters(3));
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
 
         assertThat(replica.response(N2, replica.asked(N2), voteGranted(4, SECOND))).isEmpty();
         assertThat(replica.role().name()).isEqualTo(RoleName.CANDIDATE);
@@ -60,8 +60,8 @@ class ImpossibleMessagesTest {
     }
 
     @Test
-    void anOldPeersAnswerToAStandardVoteIsNothing() {
-        CoreFixture replica = Stands.candidate(voters(3));
+    void unsupportedVersionResponseToAStandardVoteIsIgnored() {
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
         Role before = replica.role();
         Message.VoteResponse unsupported = new Message.VoteResponse(
                 5, NONE, false, false, RoundId.NONE, VoteError.UNSUPPORTED_VERSION, VoteRefusal.INVALID);
@@ -72,8 +72,8 @@ class ImpossibleMessagesTest {
     }
 
     @Test
-    void aRoundThatIsLostBeforeTheOwnVoteIsDurableEndsOnce() {
-        CoreFixture replica = Stands.prospective(voters(3).epoch(4));
+    void aRoundThatIsLostBeforeItsOwnVoteIsDurableEndsOnce() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3).epoch(4));
         replica.response(N2, replica.asked(N2), preVoteGranted(4, NONE, FIRST));
         replica.response(N2, replica.asked(N2), voteRefused(5, NONE, SECOND));
         assertThat(replica.response(N3, replica.asked(N3), voteRefused(5, NONE, SECOND)))
@@ -90,8 +90,8 @@ class ImpossibleMessagesTest {
     }
 
     @Test
-    void anAppendAfterAPlaceBeforeTheLogIsRefused() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void appendWithAnInvalidPreviousPositionIsRefused() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
         assertThat(replica.request(N2, append(5, at(-1, 0), 0)))
                 .containsExactly(

@@ -16,18 +16,18 @@ import static io.canvass.raft.core.Messages.follows;
 import static io.canvass.raft.core.Messages.leads;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The books that a leader keeps of each peer: bytes under way are given back, and a commit is told once. */
+/** The leader's accounting per peer: in-flight bytes are released, and each commit index is sent once. */
 class InflightBoundsTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final int ENTRY = entry(5).sizeBytes();
 
     private static Entry entry(long index) {
         return new Entry(index, 5, EntryKind.COMMAND, 0, Bytes.ofUtf8("x"));
     }
 
-    /** A leader of three whose first entry n2 has and that is committed; n3 has not answered. */
+    /** The leader of three voters. Its first entry is on n2 and committed; n3 has not answered. */
     private static CoreFixture established(Configs configs) {
-        CoreFixture replica = Stands.leader(voters(3).configured(configs));
+        CoreFixture replica = RoleFixtures.leader(voters(3).configured(configs));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.response(N2, follows(1, ELECTED, 4));
         return replica;
@@ -38,14 +38,14 @@ class InflightBoundsTest {
     }
 
     @Test
-    void asManyBytesAsTheBoundAreEnough() {
+    void sendingStopsExactlyAtTheByteLimit() {
         CoreFixture replica = established(Configs.of().inflight(64, ENTRY));
         assertThat(sentToN2(replica.propose(1, "x"))).containsExactly(leads(N2, 1, at(4, 5), 4, ELECTED, entry(5)));
         assertThat(sentToN2(replica.propose(2, "x"))).isEmpty();
     }
 
     @Test
-    void bytesThatWereAcknowledgedMakeRoomForAsManyMore() {
+    void acknowledgedBytesAreReleased() {
         CoreFixture replica = established(Configs.of().inflight(64, ENTRY + 1));
         for (long index = 5; index < 15; index += 2) {
             assertThat(sentToN2(replica.propose(index, "x")))
@@ -57,13 +57,13 @@ class InflightBoundsTest {
     }
 
     @Test
-    void aCommitThatEntriesToldIsNotToldAgain() {
+    void commitIndexSentWithEntriesIsNotSentAgain() {
         CoreFixture replica = established(Configs.of());
         replica.propose(1, "x");
         replica.persisted();
         replica.propose(2, "x");
         assertThat(replica.response(N2, follows(1, ELECTED, 5)))
-                .as("6 is still under way")
+                .as("6 is still in flight")
                 .containsExactly(new Effect.Apply(5, 5));
         assertThat(sentToN2(replica.propose(3, "x"))).containsExactly(leads(N2, 1, at(6, 5), 5, ELECTED, entry(7)));
 
@@ -71,7 +71,7 @@ class InflightBoundsTest {
     }
 
     @Test
-    void bytesOnAStreamThatBrokeAreUnderWayNoMore() {
+    void bytesOnABrokenStreamAreReleased() {
         CoreFixture replica = established(Configs.of().inflight(64, ENTRY + 1));
         replica.propose(1, "x");
         replica.propose(2, "x");
@@ -85,8 +85,8 @@ class InflightBoundsTest {
     }
 
     @Test
-    void aCommitIsToldAfterItsDelayThoughMorePeersLackIt() {
-        CoreFixture replica = Stands.leader(voters(3).configured(Configs.of().commitDelay(20)));
+    void commitNoticeIsNotPostponedWhenMorePeersNeedIt() {
+        CoreFixture replica = RoleFixtures.leader(voters(3).configured(Configs.of().commitDelay(20)));
         replica.response(N2, follows(1, ELECTED, 4));
         assertThat(replica.deadline()).isEqualTo(ELECTED + 20);
 
@@ -96,7 +96,7 @@ class InflightBoundsTest {
     }
 
     @Test
-    void theLossOfAStreamToAReplicaThatIsNoMemberIsNothing() {
+    void losingAStreamToANonMemberIsIgnored() {
         CoreFixture replica = established(Configs.of());
         assertThat(replica.step(new Input.PeerLost(ELECTED, N5, Lane.DATA))).isEmpty();
         assertThat(replica.deadline()).isNotEqualTo(Outcome.NEVER);

@@ -21,15 +21,15 @@ import static io.canvass.raft.core.Messages.transfer;
 import static io.canvass.raft.core.Messages.unsupported;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** No promotion while a snapshot is being installed, whatever the cause (PREVOTE.md, lock 3; HAZARDS A35). */
+/** A replica never becomes a candidate while it installs a snapshot (lock 3 in {@code docs/design/elections.md}). */
 class InstallingCandidateTest {
     private static final LogBase SNAPSHOT = new LogBase(at(20, 4), configurationOf(List.of(N1, N2, N3)));
     private static final RoundId FIRST = new RoundId(1, 1);
     private static final long ASKS_AT = 1000 + FULL;
 
-    /** Follows n2, and installs its snapshot. */
+    /** A follower that is installing a snapshot from n2. */
     private static CoreFixture installing(CoreFixture.Builder builder) {
-        CoreFixture replica = Stands.followerThatHeard(builder);
+        CoreFixture replica = RoleFixtures.followerThatHeard(builder);
         replica.request(N2, lastPart(5, SNAPSHOT));
         return replica;
     }
@@ -41,7 +41,7 @@ class InstallingCandidateTest {
     }
 
     @Test
-    void aRoundThatIsWonMeanwhileIsRefusedByTheGuard() {
+    void guardRefusesARoundWonDuringInstallation() {
         CoreFixture replica = canvassing();
 
         assertThat(replica.response(N3, replica.asked(N3), preVoteGranted(5, NONE, FIRST)))
@@ -61,7 +61,7 @@ class InstallingCandidateTest {
     }
 
     @Test
-    void anOldPeersAnswerDoesNotPromoteEither() {
+    void anUnsupportedVersionResponseDoesNotPromote() {
         CoreFixture replica = canvassing();
 
         assertThat(replica.response(N3, replica.asked(N3), unsupported(5)))
@@ -69,7 +69,7 @@ class InstallingCandidateTest {
     }
 
     @Test
-    void aTransferOrderIsRefusedMeanwhileAndObeyedAfterwards() {
+    void transferRequestIsRefusedDuringInstallationAndAcceptedAfterwards() {
         CoreFixture replica = installing(voters(3));
 
         assertThat(replica.request(N2, transfer(5, 3)))

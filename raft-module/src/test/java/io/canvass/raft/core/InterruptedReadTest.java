@@ -14,14 +14,14 @@ import static io.canvass.raft.core.Messages.append;
 import static io.canvass.raft.core.Messages.follows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Entries that a leader reads from its store for a peer, and does not get. */
+/** Log reads for a peer that fail or are interrupted. */
 class InterruptedReadTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final int ALL = 1 << 20;
 
-    /** Leads epoch 5 and reads entries 2 and 3, from before its start, for n2, in session 3. */
+    /** The leader of epoch 5, reading entries 2 and 3 from disk for n2, in session 3. */
     private static CoreFixture reading() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, 0, ELECTED, new Message.AppendResult.Mismatched(at(1, 0))));
         assertThat(replica.response(N2, follows(3, ELECTED, 1)))
                 .containsExactly(new Effect.ReadLog(N2, 3, 2, 3, ALL));
@@ -29,7 +29,7 @@ class InterruptedReadTest {
     }
 
     @Test
-    void aStreamThatBreaksMeanwhileIsNoReasonNeverToReadAgain() {
+    void readingResumesAfterTheStreamBreaksDuringARead() {
         CoreFixture replica = reading();
         replica.step(new Input.PeerLost(ELECTED, N2, Lane.DATA));
         replica.step(new Input.LogRead(ELECTED, N2, 3, List.of()));
@@ -40,7 +40,7 @@ class InterruptedReadTest {
     }
 
     @Test
-    void aReadThatBringsNothingIsRepeatedWithTheNextHeartbeat() {
+    void emptyReadIsRetriedAtTheNextHeartbeat() {
         CoreFixture replica = reading();
         assertThat(replica.step(new Input.LogRead(ELECTED, N2, 3, List.of()))).isEmpty();
 
@@ -48,7 +48,7 @@ class InterruptedReadTest {
     }
 
     @Test
-    void aReadThatFailsAfterLeadershipEndedIsNoFailureOfTheStore() {
+    void aReadThatFailsAfterLeadershipEndedIsNotAStorageFailure() {
         CoreFixture replica = reading();
         replica.request(N3, append(6, at(1, 0), 1, command(2, 6)));
         assertThat(replica.end()).isEqualTo(at(2, 6));
@@ -56,11 +56,11 @@ class InterruptedReadTest {
         assertThat(replica.step(failed(3))).isEmpty();
 
         assertThat(replica.role().name()).isEqualTo(RoleName.FOLLOWER);
-        assertThat(replica.request(N3, append(6, at(2, 6), 1))).as("it lives on").isNotEmpty();
+        assertThat(replica.request(N3, append(6, at(2, 6), 1))).as("the replica keeps running").isNotEmpty();
     }
 
     @Test
-    void aReadThatFailsInAnEarlierSessionIsNoFailureOfTheStore() {
+    void aReadThatFailsInAnEarlierSessionIsNotAStorageFailure() {
         CoreFixture replica = reading();
         replica.step(new Input.PeerLost(ELECTED, N2, Lane.DATA));
 
@@ -68,7 +68,7 @@ class InterruptedReadTest {
         assertThat(replica.role().name()).isEqualTo(RoleName.LEADER);
     }
 
-    /** A leader truncates nothing: what it misses is lost. */
+    /** A leader never truncates its log, so a missing entry means data loss. */
     @Test
     void aReadThatFailsWhileItsLeaderWaitsForItStopsTheReplica() {
         assertThat(reading().step(failed(3))).last().isEqualTo(new Effect.Halt("no entry 2"));

@@ -13,11 +13,14 @@ import static io.canvass.raft.core.CoreFixture.member;
 import static io.canvass.raft.core.CoreFixture.otherDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A replica that came to a cluster that was there already: it is meant where its directory is named, nowhere else (HAZARDS E2). */
+/**
+ * A replica that joined an existing cluster matches only members with its directory ID. Its node ID may also have
+ * belonged to a lost disk.
+ */
 class JoinedReplicaTest {
     private static final long T = 1_000;
     private static final Configuration TOLD = Configuration.ofVoters(List.of(member(N2)));
-    /** The cluster began with one voter of this replica's name, of which no directory was named. */
+    /** The initial configuration: one voter with this replica's node ID and no directory ID. */
     private static final Configuration BEGAN = Configuration.ofVoters(List.of(member(ReplicaKey.ofNode("n1"))));
 
     private final List<Entry> log = new ArrayList<>();
@@ -69,7 +72,7 @@ class JoinedReplicaTest {
     }
 
     @Test
-    void beforeItGotAnythingItIsNothingAndAsksForNothing() {
+    void joinedReplicaIsPassiveUntilItReceivesEntries() {
         waitLong();
         assertThat(core.role().name()).isEqualTo(RoleName.UNATTACHED);
         assertThat(core.status().voter()).isFalse();
@@ -79,7 +82,7 @@ class JoinedReplicaTest {
     }
 
     @Test
-    void anEntryThatMakesAnyDirectoryOfItsNodeTheOnlyVoterDoesNotMeanIt() {
+    void soleVoterWithoutADirectoryIdDoesNotMatchAJoinedReplica() {
         configure(BEGAN, 0);
         assertThat(core.configuration()).isEqualTo(BEGAN);
         waitLong();
@@ -89,7 +92,7 @@ class JoinedReplicaTest {
     }
 
     @Test
-    void oneThatWasThereFromTheBeginningIsMeantByTheSame() {
+    void soleVoterWithoutADirectoryIdMatchesAnInitialReplica() {
         core = core(new StoredState(
                 1,
                 HardState.INITIAL,
@@ -102,7 +105,7 @@ class JoinedReplicaTest {
     }
 
     @Test
-    void whereItsDirectoryIsNamedItIsAVoterAndWhereItsOldOneIsItIsNot() {
+    void joinedReplicaVotesOnlyIfItsNewDirectoryIsListed() {
         configure(BEGAN, 1);
         configure(voters(N2, otherDisk(N1)), 2);
         assertThat(core.status().voter()).isFalse();
@@ -113,7 +116,7 @@ class JoinedReplicaTest {
     }
 
     @Test
-    void itIsRemovedOnceThatIsCommittedAndNotBecauseTheOldOneWas() {
+    void onlyItsOwnCommittedRemovalRemovesAJoinedReplica() {
         configure(BEGAN, 1);
         configure(voters(N2), 2);
         assertThat(core.isRemoved()).isFalse();
@@ -126,7 +129,7 @@ class JoinedReplicaTest {
     }
 
     @Test
-    void whatWasNeverCommittedMadeItNoMember() {
+    void uncommittedConfigurationDoesNotCountAsPastMembership() {
         configure(BEGAN, 1);
         configure(voters(N2, N1), 1);
         LogPosition first = new LogPosition(0, 1);

@@ -20,15 +20,15 @@ import static io.canvass.raft.core.Messages.unsupported;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A configuration that a leader sent before it resigned, and that arrives in the middle of a pre-vote round. The voters of the
- * latest configuration elect, so only a round that asked those can promote.
+ * A resigned leader's configuration arrives during a pre-vote round. Only a round that asked the voters of the latest
+ * configuration may promote.
  */
 class LateConfigurationTest {
     private CoreFixture replica;
 
     @BeforeEach
     void aRoundOfThreeVotersIsOpenWhenAFourthIsAdded() {
-        replica = Stands.followerThatHeard(voters(3));
+        replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, resigning(5, N3, N1));
         replica.timeReached(replica.deadline());
         replica.request(N2, append(5, at(3, 2), 0, configuration(4, 5, N1, N2, N3, N4)));
@@ -36,7 +36,7 @@ class LateConfigurationTest {
     }
 
     @Test
-    void theVotersOfBeforePromoteNobody() {
+    void grantsFromThePreviousVoterSetDoNotPromote() {
         replica.response(N3, replica.asked(N3), preVoteGranted(5, NONE, replica.round().id()));
 
         assertThat(replica.role().name()).isEqualTo(RoleName.PROSPECTIVE);
@@ -44,14 +44,14 @@ class LateConfigurationTest {
     }
 
     @Test
-    void anOldPeerOfThemPromotesNobodyEither() {
+    void unsupportedVersionResponseFromThePreviousVoterSetDoesNotPromote() {
         replica.response(N3, replica.asked(N3), unsupported(5));
 
         assertThat(replica.role().name()).isEqualTo(RoleName.PROSPECTIVE);
     }
 
     @Test
-    void theNextRoundAsksAllFour() {
+    void nextRoundUsesAllFourVoters() {
         replica.timeReached(T + FULL + FULL);
 
         assertThat(replica.round().voters()).containsExactly(N1, N2, N3, N4);

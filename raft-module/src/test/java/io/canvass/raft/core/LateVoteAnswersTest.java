@@ -19,12 +19,12 @@ import static io.canvass.raft.core.Messages.voteGranted;
 import static io.canvass.raft.core.Messages.voteRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Answers that would have won a round, and come when its asker has left it: for a vote it gave, or for a leader. */
+/** Deciding grants that arrive after the replica has ended its round by voting or by following a leader. */
 class LateVoteAnswersTest {
-    /** It may not win an epoch in which it has just voted for another. */
+    /** A replica must not compete with the candidate that it has just voted for. */
     @Test
     void aProspectiveThatGaveAVoteIsNotPromotedByTheGrantsOfTheRoundItLeft() {
-        CoreFixture replica = Stands.prospective(voters(5));
+        CoreFixture replica = RoleFixtures.prospective(voters(5));
         Round left = replica.round();
         replica.response(N3, replica.asked(N3), preVoteGranted(5, NONE, left.id()));
         replica.request(N2, vote(5, at(3, 2)));
@@ -40,10 +40,9 @@ class LateVoteAnswersTest {
         assertThat(replica.hardState()).isEqualTo(hard(5, N2, NONE));
     }
 
-    /** Nor by an old peer's answer to the round it left. */
     @Test
-    void aProspectiveThatGaveAVoteIsNotPromotedByAnOldPeersAnswer() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void aProspectiveThatGaveAVoteIsNotPromotedByAnUnsupportedVersionResponse() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         Round left = replica.round();
         replica.request(N2, vote(5, at(3, 2)));
         replica.persisted();
@@ -54,7 +53,7 @@ class LateVoteAnswersTest {
 
     @Test
     void aCandidateThatFollowsTheLeaderItHeardIsNotElectedByVotesThatComeLater() {
-        CoreFixture replica = Stands.candidate(voters(3));
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
         Round left = replica.round();
         replica.request(N3, heartbeat(5));
         replica.persisted();
@@ -68,8 +67,8 @@ class LateVoteAnswersTest {
     }
 
     @Test
-    void aCandidateThatHasWordOfALeaderIsNotElectedByVotesThatComeLater() {
-        CoreFixture replica = Stands.candidate(voters(5).epoch(4));
+    void candidateThatFollowsALeaderHintIsNotElectedByLateVotes() {
+        CoreFixture replica = RoleFixtures.candidate(voters(5).epoch(4));
         assertThat(replica.role().name()).isEqualTo(RoleName.PROSPECTIVE);
         replica.response(N3, replica.asked(N3), preVoteGranted(4, NONE, replica.round().id()));
         replica.persisted();
@@ -87,7 +86,7 @@ class LateVoteAnswersTest {
 
     @Test
     void answersThatComeAfterTheElectionWasWonChangeNothing() {
-        CoreFixture replica = Stands.candidate(voters(3));
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
         Round won = replica.round();
         replica.response(N2, replica.asked(N2), voteGranted(5, won.id()));
         replica.persisted();
@@ -100,7 +99,7 @@ class LateVoteAnswersTest {
         assertThat(replica.role()).isSameAs(leader);
     }
 
-    /** The number of the request that this voter was sent in that round. */
+    /** The correlation ID of the request sent to this voter in that round. */
     private static long requestTo(ReplicaKey voter, Round round) {
         Long correlation = round.requests().get(voter.nodeId());
         if (correlation == null) {

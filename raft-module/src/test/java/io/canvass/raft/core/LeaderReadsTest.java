@@ -30,13 +30,13 @@ import static io.canvass.raft.core.Messages.leads;
 import static io.canvass.raft.core.Messages.matched;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** ReadIndex on a leader: Raft dissertation, section 6.4 (HAZARDS C1 to C6). */
+/** ReadIndex on the leader (Raft dissertation, section 6.4). */
 class LeaderReadsTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
 
     /** Entry 4, the first of its own epoch, is committed; n2 has it. */
     private static CoreFixture established(Configs configs) {
-        CoreFixture replica = Stands.leader(voters(3).configured(configs));
+        CoreFixture replica = RoleFixtures.leader(voters(3).configured(configs));
         replica.response(N2, follows(1, ELECTED, 4));
         return replica;
     }
@@ -89,8 +89,8 @@ class LeaderReadsTest {
     }
 
     @Test
-    void aReadWaitsForTheFirstCommitOfTheOwnEpochAndThenForAConfirmationOfItsOwn() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void aReadWaitsForTheFirstCommitOfItsOwnEpochAndThenForAConfirmationOfItsOwn() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         assertThat(replica.read(11L)).isEmpty();
 
         assertThat(replica.response(N2, follows(1, ELECTED, 4)))
@@ -102,7 +102,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void readsThatComeDuringARoundShareTheNextOne() {
+    void readsThatArriveDuringARoundShareTheNextOne() {
         CoreFixture replica = established();
         replica.read(11L);
         assertThat(replica.read(12L)).isEmpty();
@@ -118,7 +118,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void aRoundThatGotLostIsAskedAgainWithTheNextHeartbeatAndTakesAllThatWaitAlong() {
+    void lostRoundIsRetriedAtTheNextHeartbeatForAllWaitingReads() {
         CoreFixture replica = established();
         replica.read(11L);
         replica.read(12L);
@@ -130,7 +130,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void aNumberThatWasNeverSentConfirmsNoLaterRead() {
+    void sequenceNumberThatWasNeverSentConfirmsNoLaterRead() {
         CoreFixture replica = established();
         replica.read(11L);
         assertThat(replica.response(N2, confirms(1, 99, 4))).containsExactly(readAt(11, 4));
@@ -141,7 +141,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void theIndexIsTheCommitIndexAtTheRegistration() {
+    void readIndexIsTheCommitIndexAtRegistration() {
         CoreFixture replica = established();
         replica.read(11L);
         replica.propose(1, "x");
@@ -156,7 +156,7 @@ class LeaderReadsTest {
 
     @Test
     void onlyVotersConfirm() {
-        CoreFixture replica = Stands.leader(voters(3).observers(N4));
+        CoreFixture replica = RoleFixtures.leader(voters(3).observers(N4));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.read(11L);
         assertThat(replica.response(N4, confirms(3, 1, 0))).isEmpty();
@@ -198,7 +198,7 @@ class LeaderReadsTest {
 
     @Test
     void readsThatWaitFailWhenAHigherEpochEndsTheLeadership() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.read(11L);
 
         assertThat(replica.request(N3, heartbeat(6)))
@@ -210,7 +210,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void moreReadsThanTheBoundAreAnsweredOverloaded() {
+    void readsBeyondTheLimitAreRefusedAsOverloaded() {
         CoreFixture replica = established(Configs.of().reads(2));
         replica.read(11L);
         assertThat(replica.read(12L, 13L))
@@ -222,10 +222,10 @@ class LeaderReadsTest {
         assertThat(replica.read(16L)).isEmpty();
     }
 
-    // ---- asked by followers
+    // ---- reads forwarded by followers
 
     @Test
-    void aFollowersReadIsConfirmedLikeAnOwnOne() {
+    void forwardedReadIsConfirmedLikeALocalRead() {
         CoreFixture replica = established();
 
         assertThat(replica.request(N3, new Message.ReadIndexRequest(CLUSTER, N1, 5, 70))).hasSize(2);
@@ -234,7 +234,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void aFollowersReadBeyondTheBoundIsNotConfirmed() {
+    void aFollowersReadBeyondTheLimitIsNotConfirmed() {
         CoreFixture replica = established(Configs.of().reads(1));
         replica.read(11L);
         assertThat(replica.request(N3, new Message.ReadIndexRequest(CLUSTER, N1, 5, 70)))
@@ -242,7 +242,7 @@ class LeaderReadsTest {
     }
 
     @Test
-    void aFollowersReadIsConfirmedOnlyByTheLeaderOfItsEpochThatItMeans() {
+    void forwardedReadIsConfirmedOnlyByTheAddressedLeaderInTheSameEpoch() {
         CoreFixture replica = established();
         Effect no = reply(N3, new Message.ReadIndexResponse(5, N1, 70, false, 0), 1);
         assertThat(replica.request(N3, new Message.ReadIndexRequest(OTHER_CLUSTER, N1, 5, 70))).containsExactly(no);
@@ -251,9 +251,9 @@ class LeaderReadsTest {
         assertThat(replica.request(N3, new Message.ReadIndexRequest(CLUSTER, N1, 4, 70))).containsExactly(no);
         assertThat(replica.request(N3, new Message.ReadIndexRequest(CLUSTER, N1, 6, 70))).containsExactly(no);
 
-        assertThat(Stands.resigned(voters(3)).request(N3, new Message.ReadIndexRequest(CLUSTER, N1, 5, 70)))
+        assertThat(RoleFixtures.resigned(voters(3)).request(N3, new Message.ReadIndexRequest(CLUSTER, N1, 5, 70)))
                 .containsExactly(reply(N3, new Message.ReadIndexResponse(5, NONE, 70, false, 0), 1));
-        assertThat(Stands.followerThatHeard(voters(3)).request(N3, new Message.ReadIndexRequest(CLUSTER, N1, 5, 70)))
+        assertThat(RoleFixtures.followerThatHeard(voters(3)).request(N3, new Message.ReadIndexRequest(CLUSTER, N1, 5, 70)))
                 .containsExactly(reply(N3, new Message.ReadIndexResponse(5, N2, 70, false, 0), 0));
     }
 

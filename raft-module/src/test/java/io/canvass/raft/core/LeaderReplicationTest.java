@@ -26,11 +26,11 @@ import static io.canvass.raft.core.Messages.knows;
 import static io.canvass.raft.core.Messages.leads;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A leader's appends: what is sent when, how much at once, and which answers count (HAZARDS E8, F7, F11, F12). */
+/** When a leader sends appends, how large they are, and which responses count. */
 class LeaderReplicationTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final HardState STATE = hard(5, N1, N1);
-    /** What an entry of {@link #entry} counts for in bounds. */
+    /** The size that one {@link #entry} counts against the limits. */
     private static final int ENTRY = entry(5).sizeBytes();
 
     private static Entry entry(long index) {
@@ -41,9 +41,9 @@ class LeaderReplicationTest {
         return complete(requestId, new Effect.Result.Appended(index, 5));
     }
 
-    /** A leader of three whose first entry n2 has and that is committed; n3 has not answered. */
+    /** The leader of three voters. Its first entry is on n2 and committed; n3 has not answered. */
     private static CoreFixture established(Configs configs) {
-        CoreFixture replica = Stands.leader(voters(3).configured(configs));
+        CoreFixture replica = RoleFixtures.leader(voters(3).configured(configs));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.response(N2, follows(1, ELECTED, 4));
         return replica;
@@ -52,15 +52,15 @@ class LeaderReplicationTest {
     // ---- proposals
 
     @Test
-    void aPeerOfWhichNothingIsKnownIsAskedOneAppendAtATime() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void newPeerIsProbedWithOneAppendAtATime() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
 
         assertThat(replica.propose(1, "x")).containsExactly(persist(3, STATE, entry(5)), appended(1, 5));
     }
 
     @Test
-    void theAnswerToTheFirstAppendCommitsItAndTellsThePeerAtOnce() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void theAnswerToTheFirstAppendCommitsItAndTellsThePeerImmediately() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
 
         assertThat(replica.response(N2, follows(1, ELECTED, 4)))
                 .containsExactly(
@@ -68,15 +68,15 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void withACommitDelayAPeerIsToldSoonUnlessMoreEntriesTellItBefore() {
+    void commitNoticeIsSentAfterTheDelayUnlessAnAppendCarriesItFirst() {
         long delay = HEARTBEAT / 5;
-        CoreFixture replica = Stands.leader(voters(3).configured(Configs.of().commitDelay(delay)));
+        CoreFixture replica = RoleFixtures.leader(voters(3).configured(Configs.of().commitDelay(delay)));
 
         assertThat(replica.response(N2, follows(1, ELECTED, 4))).containsExactly(new Effect.Apply(1, 4));
         assertThat(replica.deadline()).isEqualTo(ELECTED + delay);
         assertThat(replica.timeReached(ELECTED + delay))
                 .containsExactly(send(N2, 7, leads(N2, 1, at(4, 5), 4, ELECTED + delay), 0));
-        assertThat(replica.deadline()).as("a follower that knows it is not told again").isEqualTo(ELECTED + HEARTBEAT);
+        assertThat(replica.deadline()).as("the commit index is not sent twice").isEqualTo(ELECTED + HEARTBEAT);
 
         replica.propose(1, "x");
         replica.persisted();
@@ -84,12 +84,12 @@ class LeaderReplicationTest {
         assertThat(replica.deadline()).isEqualTo(ELECTED + 2 * delay);
         assertThat(sentTo(N2, Message.AppendRequest.class, replica.propose(2, "x")))
                 .containsExactly(leads(N2, 1, at(5, 5), 5, ELECTED + delay, entry(6)));
-        assertThat(replica.timeReached(ELECTED + 2 * delay)).as("the entries told it").isEmpty();
+        assertThat(replica.timeReached(ELECTED + 2 * delay)).as("the append carried the commit index").isEmpty();
         assertThat(replica.deadline()).isEqualTo(ELECTED + HEARTBEAT);
     }
 
     @Test
-    void aPeerThatAgreesGetsEachProposalAtOnceWithoutWaitingForTheOwnDisk() {
+    void matchingPeerGetsEachProposalWithoutWaitingForTheLeadersDisk() {
         CoreFixture replica = established(Configs.of());
 
         assertThat(replica.propose(1, "x"))
@@ -106,15 +106,15 @@ class LeaderReplicationTest {
 
     @Test
     void onlyALeaderTakesProposals() {
-        assertThat(Stands.followerThatHeard(voters(3)).propose(1, "x")).containsExactly(notLeader(1, N2, 5));
-        assertThat(Stands.prospectiveWithHint(voters(3)).propose(1, "x")).containsExactly(notLeader(1, NONE, 5));
-        assertThat(Stands.candidate(voters(3)).propose(1, "x")).containsExactly(notLeader(1, NONE, 5));
+        assertThat(RoleFixtures.followerThatHeard(voters(3)).propose(1, "x")).containsExactly(notLeader(1, N2, 5));
+        assertThat(RoleFixtures.prospectiveWithHint(voters(3)).propose(1, "x")).containsExactly(notLeader(1, NONE, 5));
+        assertThat(RoleFixtures.candidate(voters(3)).propose(1, "x")).containsExactly(notLeader(1, NONE, 5));
     }
 
-    // ---- bounds
+    // ---- limits
 
     @Test
-    void appendsUnderWayAreBoundedInNumber() {
+    void appendsInFlightAreLimitedInNumber() {
         CoreFixture replica = established(Configs.of().inflight(2, 1 << 20));
         for (long request = 1; request <= 5; request++) {
             replica.propose(request, "x");
@@ -128,7 +128,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void appendsUnderWayAreBoundedInBytesByAtMostOneAppendMore() {
+    void inFlightBytesExceedTheLimitByAtMostOneAppend() {
         CoreFixture replica = established(Configs.of().inflight(64, ENTRY + 1));
         replica.propose(1, "x");
         replica.propose(2, "x");
@@ -142,7 +142,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void oneEntryLargerThanTheBoundIsStillSentAlone() {
+    void oneEntryLargerThanTheLimitIsStillSentAlone() {
         CoreFixture replica = established(Configs.of().append(1).inflight(64, 1));
         assertThat(sentTo(N2, Message.AppendRequest.class, replica.propose(1, "x")))
                 .containsExactly(leads(N2, 1, at(4, 5), 4, ELECTED, entry(5)));
@@ -150,7 +150,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void oneAppendIsBoundedInBytes() {
+    void oneAppendIsLimitedInBytes() {
         CoreFixture replica = established(Configs.of().append(2 * ENTRY));
         List<Input.Proposal> proposals = List.of(
                 new Input.Proposal(1, Bytes.ofUtf8("x")),
@@ -168,7 +168,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void whatIsNotCommittedIsBoundedInBytesAndTheBoundIsGivenBackByTheCommit() {
+    void uncommittedBytesAreLimitedAndReleasedOnCommit() {
         CoreFixture replica = established(Configs.of().uncommitted(2 * ENTRY));
         replica.propose(1, "x");
         replica.propose(2, "x");
@@ -181,7 +181,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void theBoundDoesNotLeakWhenLeadershipIsLostAndRegained() {
+    void theLimitDoesNotLeakWhenLeadershipIsLostAndRegained() {
         CoreFixture replica = voters(1).configured(Configs.of().uncommitted(ENTRY)).start();
         replica.persisted();
         replica.propose(1, "x");
@@ -199,7 +199,7 @@ class LeaderReplicationTest {
     // ---- heartbeats
 
     @Test
-    void aHeartbeatClaimsNothingThatThePeerMightNotHave() {
+    void heartbeatRefersOnlyToAcknowledgedEntries() {
         CoreFixture replica = established(Configs.of());
         replica.propose(1, "x");
         long beat = ELECTED + HEARTBEAT;
@@ -215,7 +215,7 @@ class LeaderReplicationTest {
 
     @Test
     void theAnswerToAHeartbeatDoesNotEndTheProbing() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.timeReached(ELECTED + HEARTBEAT);
 
         assertThat(replica.response(N2, follows(1, ELECTED + HEARTBEAT, 0))).isEmpty();
@@ -223,19 +223,19 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void aProbeThatIsRepeatedAsksAgainButBearsNoEntriesAgain() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void repeatedProbeCarriesNoEntries() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         long beat = ELECTED + HEARTBEAT;
         assertThat(sentTo(N2, Message.AppendRequest.class, replica.timeReached(beat)))
                 .containsExactly(leads(N2, 1, LogPosition.ZERO, 0, beat), leads(N2, 1, at(3, 2), 0, beat));
 
-        // The first was lost: the answer to the second says where the logs agree, and then the entries come.
+        // The first probe was lost. The response to the second shows where the logs match, and the entries follow.
         assertThat(sentTo(N2, Message.AppendRequest.class, replica.response(N2, follows(1, beat, 3))))
                 .containsExactly(leads(N2, 1, at(3, 2), 0, beat, leaderChange(4, 5)));
     }
 
     @Test
-    void aProbeInANewSessionBearsEntriesAgain() {
+    void aProbeInANewSessionCarriesEntriesAgain() {
         CoreFixture replica = established(Configs.of());
         replica.propose(1, "x");
         for (long session = 3; session <= 4; session++) {
@@ -248,7 +248,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void theAnswerToAHeartbeatSendsNothingThatAProbeUnderWayBears() {
+    void heartbeatResponseDoesNotResendTheEntriesOfAnInFlightProbe() {
         CoreFixture replica = established(Configs.of());
         replica.propose(1, "x");
         replica.step(new Input.PeerLost(ELECTED, N2, Lane.DATA));
@@ -273,7 +273,7 @@ class LeaderReplicationTest {
                         leads(N2, 1, at(4, 5), 4, stuck), leads(N2, 3, at(4, 5), 4, stuck, entry(5)));
     }
 
-    /** Its disk is slow: the answer to the append comes late, and counts. */
+    /** The peer's disk is slow, so its response is late but must still count. */
     @Test
     void aPeerThatAnswersHeartbeatsKeepsItsSessionHoweverLongAnAppendWaits() {
         CoreFixture replica = established(Configs.of());
@@ -285,7 +285,7 @@ class LeaderReplicationTest {
 
         long stuck = later + HEARTBEAT;
         assertThat(sentTo(N2, Message.AppendRequest.class, replica.timeReached(stuck)))
-                .as("it is asked whether the append came, and not sent it again")
+                .as("the peer is probed without resending the append")
                 .containsExactly(leads(N2, 1, at(4, 5), 4, stuck), leads(N2, 1, at(5, 5), 4, stuck));
 
         replica.persisted();
@@ -294,7 +294,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void anAppendThatWasLostIsFoundBySuchAQuestion() {
+    void emptyAppendDetectsALostAppend() {
         CoreFixture replica = established(Configs.of());
         replica.propose(1, "x");
         long later = ELECTED + T - 1;
@@ -309,10 +309,10 @@ class LeaderReplicationTest {
                 .containsExactly(leads(N2, 3, at(4, 5), 4, later + HEARTBEAT, entry(5)));
     }
 
-    // ---- answers
+    // ---- responses
 
     @Test
-    void anAnswerOfAnotherSessionMovesNothing() {
+    void anAnswerOfAnotherSessionIsIgnored() {
         CoreFixture replica = established(Configs.of());
         replica.propose(1, "x");
         replica.persisted();
@@ -341,7 +341,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void aStreamThatBrokeIsAskedAfterInANewSessionWithTheNextHeartbeat() {
+    void brokenStreamIsProbedInANewSessionAtTheNextHeartbeat() {
         CoreFixture replica = established(Configs.of());
         replica.propose(1, "x");
 
@@ -367,7 +367,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void anAnswerThatOnlyABrokenPeerGivesIsRefusedAndShown() {
+    void invalidResponseIsRefusedAndReported() {
         CoreFixture replica = established(Configs.of());
         assertThat(replica.response(N2, follows(1, ELECTED, 9)))
                 .containsExactly(new Effect.Refused(N2, "claims entry 9 of a log that ends at 4"));
@@ -380,7 +380,7 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void aFencedRequestOfAnEpochThatItLedBeforeMovesNothing() {
+    void fencedResponseToARequestFromAnEarlierLeadershipIsIgnored() {
         CoreFixture replica = established(Configs.of());
         List<CoreStatus.Peer> before = replica.core.status().peers();
         assertThat(replica.response(N2, follows(1, 0, ELECTED + 1, new Message.AppendResult.Fenced()))).isEmpty();
@@ -389,8 +389,8 @@ class LeaderReplicationTest {
     }
 
     @Test
-    void aNodeThatComesBackWithAnotherDiskIsAReplicaThatKnowsNothing() {
-        CoreFixture replica = Stands.leader(voters(3).voters(N1, ReplicaKey.ofNode("n2"), N3));
+    void replicationStartsOverForANodeWithANewDisk() {
+        CoreFixture replica = RoleFixtures.leader(voters(3).voters(N1, ReplicaKey.ofNode("n2"), N3));
         replica.response(N2, follows(1, ELECTED, 4));
         assertThat(replica.core.status().peers().getFirst())
                 .isEqualTo(new CoreStatus.Peer(N2, 4, ELECTED));

@@ -16,17 +16,17 @@ import static io.canvass.raft.core.Messages.promises;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Reads that a leader answers by its lease, without a round (HAZARDS B4 to B6, B12; PREVOTE.md, Answering a vote request). */
+/** Reads that the leader serves from its lease, without a heartbeat round. See {@code docs/design/elections.md}. */
 class LeaseReadsTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final long LEASE = T - 300;
 
-    /** Elected, and nobody has answered yet. */
+    /** A new leader that no peer has answered yet. */
     private static CoreFixture elected() {
-        return Stands.leader(voters(3).lease(LEASE));
+        return RoleFixtures.leader(voters(3).lease(LEASE));
     }
 
-    /** Entry 4, the first of its own epoch, is committed; n2 has it, and answered what was sent at the election. */
+    /** A leader whose first entry, 4, is committed. n2 has acknowledged the append sent at the election. */
     private static CoreFixture leader() {
         CoreFixture replica = elected();
         replica.response(N2, promises(1, ELECTED, 4));
@@ -41,7 +41,7 @@ class LeaseReadsTest {
         return complete(11, new Effect.Result.ReadAt(index, true));
     }
 
-    /** It asks the peers, as for any other read. */
+    /** Asserts that the read falls back to a heartbeat round. */
     private static void confirmsByARound(CoreFixture replica) {
         List<Effect> effects = byLease(replica);
         assertThat(effects).noneMatch(effect -> effect instanceof Effect.Complete);
@@ -50,12 +50,12 @@ class LeaseReadsTest {
     }
 
     @Test
-    void aLeaderWhoseMajorityAnsweredServesAtOnceAndAsksNobody() {
+    void leaderWithALeaseServesReadsWithoutContactingPeers() {
         assertThat(byLease(leader())).containsExactly(served(4));
     }
 
     @Test
-    void theLeaseCountsFromWhenTheAnsweredRequestWasSentAndEndsBeforeAnyVotersPromise() {
+    void leaseStartsAtTheSendTimeAndEndsBeforeAnyVotersPromise() {
         CoreFixture replica = leader();
         replica.at(replica.now() + LEASE - 1);
         assertThat(byLease(replica)).containsExactly(served(4));
@@ -66,7 +66,7 @@ class LeaseReadsTest {
     }
 
     @Test
-    void anAnswerThatCameLateSupportsNoLongerLease() {
+    void lateResponseDoesNotExtendTheLease() {
         CoreFixture replica = elected();
         replica.at(replica.now() + LEASE);
         replica.response(N2, promises(1, ELECTED, 4));
@@ -74,7 +74,7 @@ class LeaseReadsTest {
     }
 
     @Test
-    void beforeTheFirstCommitOfItsEpochItServesNothingByLease() {
+    void leaseIsNotUsedBeforeTheFirstCommitOfTheEpoch() {
         CoreFixture replica = elected();
         // n2 follows, but does not have the entry yet.
         replica.response(N2, promises(1, ELECTED, 0));
@@ -82,13 +82,13 @@ class LeaseReadsTest {
     }
 
     @Test
-    void whoStartsAsFreshSupportsNoLease() {
-        CoreFixture replica = Stands.leader(voters(2).observers(N3).lease(LEASE));
+    void initialContactTimeOfANewVoterGivesNoLease() {
+        CoreFixture replica = RoleFixtures.leader(voters(2).observers(N3).lease(LEASE));
         replica.response(N2, promises(1, ELECTED, 4));
         replica.response(N3, promises(2, ELECTED, 4));
         replica.at(replica.now() + LEASE - 1);
         replica.response(N3, promises(2, ELECTED, 4));
-        // A voter from its append on, and for Check Quorum one that has just been heard.
+        // n3 is a voter as soon as this is appended, and Check Quorum treats it as just heard.
         replica.change(9, new MemberChange.Promote(N3, 1000));
         replica.persisted();
         assertThat(byLease(replica)).containsExactly(served(4));
@@ -98,7 +98,7 @@ class LeaseReadsTest {
     }
 
     @Test
-    void onceSomebodyWasOrderedToTakeOverThereIsNoLeaseForTheRestOfTheEpoch() {
+    void transferRequestDisablesTheLeaseForTheRestOfTheEpoch() {
         CoreFixture replica = leader();
         replica.handOver(9, N2, 50);
         confirmsByARound(replica);
@@ -110,28 +110,28 @@ class LeaseReadsTest {
     }
 
     @Test
-    void aReadThatDoesNotAskForItIsConfirmedByARound() {
+    void readWithoutTheLeaseOptionIsConfirmedByARound() {
         CoreFixture replica = leader();
         assertThat(replica.read(11L)).noneMatch(effect -> effect instanceof Effect.Complete);
     }
 
     @Test
-    void whereLeasesAreOffItIsARoundToo() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void readIsConfirmedByARoundWhenLeasesAreOff() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, promises(1, ELECTED, 4));
         confirmsByARound(replica);
     }
 
     @Test
     void aFollowerAsksItsLeader() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3).lease(LEASE));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).lease(LEASE));
         assertThat(byLease(replica)).anyMatch(effect -> effect instanceof Effect.Send send
                 && send.message() instanceof Message.ReadIndexRequest);
     }
 
     @Test
     void anObserversAnswersSupportNoLease() {
-        CoreFixture replica = Stands.leader(
+        CoreFixture replica = RoleFixtures.leader(
                 voters(3).observers(N4).lease(LEASE));
         replica.response(N2, promises(1, ELECTED, 4));
         replica.at(replica.now() + LEASE);
@@ -147,7 +147,7 @@ class LeaseReadsTest {
     }
 
     @Test
-    void aMajorityOfPromisesIsEnoughWhateverTheOthersHaveSet() {
+    void promisesFromAMajorityAreEnough() {
         CoreFixture replica = elected();
         replica.response(N2, Messages.follows(1, ELECTED, 4));
         replica.response(N3, Messages.follows(2, ELECTED, 4));
@@ -158,7 +158,7 @@ class LeaseReadsTest {
     }
 
     @Test
-    void aShorterPromiseSupportsALeaseThatEndsAsMuchEarlier() {
+    void shorterPromiseShortensTheLease() {
         CoreFixture replica = elected();
         replica.response(N2, promises(1, ELECTED, 4, T - 100));
         replica.at(ELECTED + LEASE - 100 - 1);
@@ -171,7 +171,7 @@ class LeaseReadsTest {
     }
 
     @Test
-    void aLongerPromiseSupportsNoLongerLease() {
+    void longerPromiseDoesNotExtendTheLease() {
         CoreFixture replica = elected();
         replica.response(N2, promises(1, ELECTED, 4, 5 * T));
         replica.at(ELECTED + LEASE);
@@ -179,13 +179,13 @@ class LeaseReadsTest {
     }
 
     @Test
-    void aFollowerPromisesWhatItsSettingsKeep() {
+    void followersPromiseDependsOnItsSettings() {
         assertThat(promiseOf(voters(3).lease(LEASE))).isEqualTo(T);
         assertThat(promiseOf(voters(3))).isZero();
     }
 
     private static long promiseOf(CoreFixture.Builder settings) {
-        CoreFixture replica = Stands.followerThatHeard(settings);
+        CoreFixture replica = RoleFixtures.followerThatHeard(settings);
         List<Effect> effects = replica.request(N2, Messages.heartbeat(5));
         return effects.stream()
                 .filter(Effect.Send.class::isInstance)

@@ -25,7 +25,9 @@ import static io.canvass.raft.core.Messages.vote;
 import static io.canvass.raft.core.Messages.yes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Answering a vote request, "With lease reads enabled": who refuses a higher epoch without adopting it. */
+/**
+ * With lease reads on, some replicas refuse a higher epoch without adopting it. See {@code docs/design/elections.md}.
+ */
 class LeaseVotesTest {
     private static final LogPosition LONG = at(99, 5);
     private static final RoundId FIRST = new RoundId(1, 1);
@@ -36,56 +38,56 @@ class LeaseVotesTest {
 
     @Test
     void aFollowerThatHasHeardWithinTheTimeoutRefusesAStandardVoteOfAHigherEpoch() {
-        CoreFixture replica = Stands.followerThatHeard(leases());
+        CoreFixture replica = RoleFixtures.followerThatHeard(leases());
         assertRefuses(replica.at(T + T - 1), N2, VoteRefusal.LEADER_ALIVE);
     }
 
     @Test
-    void aFollowerWhoseLastContactIsAsOldAsTheTimeoutAdoptsIt() {
-        assertGrants(Stands.followerThatHeard(leases()).at(T + T));
+    void followerAdoptsAHigherEpochOneTimeoutAfterItsLastContact() {
+        assertGrants(RoleFixtures.followerThatHeard(leases()).at(T + T));
     }
 
     @Test
-    void aFollowerThatOnlyHadWordOfItsLeaderAdoptsIt() {
-        assertGrants(Stands.followerThatDidNotHear(leases()));
+    void followerOfAHintedLeaderAdoptsAHigherEpoch() {
+        assertGrants(RoleFixtures.followerThatDidNotHear(leases()));
     }
 
     @Test
-    void aFollowerWhoseLeaderResignedAdoptsIt() {
-        CoreFixture replica = Stands.followerThatHeard(leases());
+    void followerOfAResignedLeaderAdoptsAHigherEpoch() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(leases());
         replica.request(N2, resigning(5, N3, N1));
         assertGrants(replica);
     }
 
     @Test
-    void aLeaderWithQuorumContactRefuses() {
-        assertRefuses(Stands.leader(leases()), N1, VoteRefusal.LEADER_ALIVE);
+    void leaderWithQuorumContactRefusesAHigherEpoch() {
+        assertRefuses(RoleFixtures.leader(leases()), N1, VoteRefusal.LEADER_ALIVE);
     }
 
     @Test
-    void aLeaderWhoseQuorumContactIsTooOldResignsFirstAndThenAdoptsIt() {
-        CoreFixture replica = Stands.leader(leases());
+    void leaderWithoutQuorumContactResignsAndAdoptsAHigherEpoch() {
+        CoreFixture replica = RoleFixtures.leader(leases());
         replica.at(replica.now() + T);
         assertGrants(replica);
     }
 
     @Test
-    void aReplicaWithinTheTimeoutOfItsStartRefuses() {
+    void recentlyStartedReplicaRefusesAHigherEpoch() {
         assertRefuses(leases().start().at(T - 1), NONE, VoteRefusal.JUST_STARTED);
         assertGrants(leases().start().at(T));
     }
 
     @Test
-    void aProspectiveAndACandidateAdoptIt() {
-        assertGrants(Stands.prospectiveWithHint(leases()));
-        assertGrants(Stands.candidate(leases()));
-        assertGrants(Stands.resigned(leases()));
+    void prospectiveAndCandidateAdoptAHigherEpoch() {
+        assertGrants(RoleFixtures.prospectiveWithHint(leases()));
+        assertGrants(RoleFixtures.candidate(leases()));
+        assertGrants(RoleFixtures.resigned(leases()));
     }
 
     @Test
-    void aFlaggedTransferMovesThemAll() {
+    void everyRoleAdoptsTheEpochOfATransferVote() {
         for (CoreFixture replica : new CoreFixture[] {
-            Stands.followerThatHeard(leases()), Stands.leader(leases()), leases().start().at(1)
+            RoleFixtures.followerThatHeard(leases()), RoleFixtures.leader(leases()), leases().start().at(1)
         }) {
             Message.VoteRequest request = transferVote(6, LONG);
             assertThat(replica.request(N3, request))
@@ -96,7 +98,7 @@ class LeaseVotesTest {
 
     @Test
     void aFollowerThatHasHeardWithinTheTimeoutUsesNoHigherEpochFromAResponse() {
-        CoreFixture replica = Stands.followerThatHeard(leases()).at(T + T - 1);
+        CoreFixture replica = RoleFixtures.followerThatHeard(leases()).at(T + T - 1);
         Role before = replica.role();
 
         assertThat(replica.response(N3, 1, fenced(9, NONE, FIRST))).isEmpty();
@@ -109,8 +111,8 @@ class LeaseVotesTest {
     }
 
     @Test
-    void aResignationNoticeOfAHigherEpochIsNoContactAndMovesItNeither() {
-        CoreFixture replica = Stands.followerThatHeard(leases());
+    void resignationNoticeFromAHigherEpochDoesNotOverrideThePromise() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(leases());
         Role before = replica.role();
 
         assertThat(replica.request(N3, resigning(9, N1)))
@@ -121,8 +123,8 @@ class LeaseVotesTest {
     }
 
     @Test
-    void contactFromALeaderOfAHigherEpochMovesIt() {
-        CoreFixture replica = Stands.followerThatHeard(leases());
+    void leaderContactFromAHigherEpochOverridesThePromise() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(leases());
 
         assertThat(replica.request(N3, heartbeat(9)))
                 .containsExactly(
@@ -132,7 +134,7 @@ class LeaseVotesTest {
     }
 
     @Test
-    void aStandardVoteOfTheOwnEpochIsJudgedByTheTable() {
+    void standardVoteInTheSameEpochFollowsTheUsualRules() {
         CoreFixture replica = leases().start().at(1);
         Message.VoteRequest request = vote(5, at(3, 2));
 
@@ -141,9 +143,9 @@ class LeaseVotesTest {
     }
 
     @Test
-    void withoutLeaseReadsAFollowerThatHearsItsLeaderAdoptsIt() {
-        assertGrants(Stands.followerThatHeard(voters(3)));
-        assertGrants(Stands.leader(voters(3)));
+    void withoutLeaseReadsAFollowerWithLeaderContactAdoptsAHigherEpoch() {
+        assertGrants(RoleFixtures.followerThatHeard(voters(3)));
+        assertGrants(RoleFixtures.leader(voters(3)));
         assertGrants(voters(3).start().at(1));
     }
 

@@ -13,13 +13,13 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** The newest entries in memory, against a sorted map of them. */
+/** Compares {@link LogTail} with a sorted map of entries. */
 class LogTailTest {
     private static final int ENTRY = CoreFixture.command(1, 1).sizeBytes();
 
-    /** Each move appends its number of entries; a negative one truncates that many where it is odd, and else evicts. */
+    /** A positive move appends that many entries. A negative move truncates if it is odd, and evicts if it is even. */
     @Property
-    void itHoldsWhatASortedMapHolds(@ForAll @Size(max = 40) List<@IntRange(min = -30, max = 60) Integer> moves) {
+    void behavesLikeASortedMap(@ForAll @Size(max = 40) List<@IntRange(min = -30, max = 60) Integer> moves) {
         int most = 20 * ENTRY;
         LogTail tail = new LogTail(most, 5);
         TreeMap<Long, Entry> model = new TreeMap<>();
@@ -80,7 +80,7 @@ class LogTailTest {
     }
 
     @Test
-    void itGrowsBeyondItsFirstRingAndKeepsTheOrder() {
+    void growsBeyondItsInitialCapacityAndKeepsTheOrder() {
         LogTail tail = new LogTail(1, 1000);
         for (long index = 1000; index < 1800; index++) {
             tail.append(CoreFixture.command(index, 1));
@@ -96,7 +96,7 @@ class LogTailTest {
     }
 
     @Test
-    void whatIsNotInMemoryIsNotHandedOut() {
+    void uncachedEntriesAreNotReturned() {
         LogTail tail = new LogTail(1, 4);
         assertThatIllegalStateException().isThrownBy(() -> tail.get(4));
         assertThatIllegalStateException().isThrownBy(() -> tail.append(CoreFixture.command(5, 1)));

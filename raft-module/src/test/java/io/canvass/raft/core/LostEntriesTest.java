@@ -14,16 +14,16 @@ import static io.canvass.raft.core.Messages.follows;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A replica that denies entries that it acknowledged: its disk lost them, or the answer comes from a process that uses a copy
- * of its data directory.
+ * A peer no longer has entries that it acknowledged. Either its disk lost them, or the response comes from a process
+ * that runs on a copy of its data directory.
  */
 class LostEntriesTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final long LATER = ELECTED + HEARTBEAT;
 
-    /** Leads epoch 5 with entries up to 6, of which n2 acknowledged all and n3 none. */
+    /** The leader of epoch 5 with entries up to 6. n2 has acknowledged all of them, and n3 none. */
     private static CoreFixture leader() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.propose(1, "x");
         replica.propose(2, "y");
         replica.response(N2, follows(1, ELECTED, 6));
@@ -40,7 +40,7 @@ class LostEntriesTest {
     }
 
     @Test
-    void whatItAcknowledgedNoLongerCountsAndIsReported() {
+    void lostEntriesStopCountingAndAreReported() {
         CoreFixture replica = leader();
 
         List<Effect> effects = replica.at(LATER).response(N2, mismatched(1, LATER, at(4, 5)));
@@ -54,7 +54,7 @@ class LostEntriesTest {
     }
 
     @Test
-    void itIsSentTheEntriesAgainAndCountsOnceItHasThem() {
+    void lostEntriesAreResentAndThenCountAgain() {
         CoreFixture replica = leader();
         replica.persisted();
         assertThat(replica.commitIndex()).isEqualTo(6);
@@ -71,7 +71,7 @@ class LostEntriesTest {
     }
 
     @Test
-    void anAnswerToAnEarlierSessionDoesNotBringItsClaimBack() {
+    void responseFromAnEarlierSessionDoesNotRestoreTheMatchIndex() {
         CoreFixture replica = leader();
         replica.at(LATER).response(N2, mismatched(1, LATER, at(4, 5)));
 
@@ -80,9 +80,9 @@ class LostEntriesTest {
         assertThat(matchOf(replica, 0)).isEqualTo(-1);
     }
 
-    /** It was asked before it had the entries, and its answer was overtaken. */
+    /** The peer sent the mismatch before it had the entries, and a later response overtook it. */
     @Test
-    void aLateMismatchIsNoLoss() {
+    void aLateMismatchIsNotALoss() {
         CoreFixture replica = leader();
 
         List<Effect> effects = replica.at(LATER).response(N2, mismatched(1, ELECTED, at(4, 5)));
@@ -92,7 +92,7 @@ class LostEntriesTest {
     }
 
     @Test
-    void whoLacksWhatItNeverAcknowledgedIsOnlyBehind() {
+    void peerThatLacksUnacknowledgedEntriesIsOnlyBehind() {
         CoreFixture replica = leader();
 
         List<Effect> effects = replica.at(LATER).response(N3, mismatched(2, LATER, at(2, 1)));

@@ -9,11 +9,14 @@ import static io.canvass.raft.core.Messages.preVoteGranted;
 import static io.canvass.raft.core.Messages.voteGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A pre-vote grant may bear a lower epoch and counts; a vote may not, since who gives one has taken over its epoch. */
+/**
+ * A pre-vote grant from a lower epoch counts. A standard vote does not, because a voter adopts the epoch before it
+ * votes.
+ */
 class LowerEpochGrantTest {
     @Test
-    void aVoteThatBearsALowerEpochIsNotCounted() {
-        CoreFixture candidate = Stands.candidate(voters(3));
+    void aVoteThatCarriesALowerEpochIsNotCounted() {
+        CoreFixture candidate = RoleFixtures.candidate(voters(3));
         Round round = candidate.round();
 
         candidate.response(N3, candidate.asked(N3), voteGranted(round.epoch() - 1, round.id()));
@@ -23,8 +26,8 @@ class LowerEpochGrantTest {
     }
 
     @Test
-    void aPreVoteGrantThatBearsALowerEpochCounts() {
-        CoreFixture prospective = Stands.prospective(voters(5));
+    void aPreVoteGrantThatCarriesALowerEpochCounts() {
+        CoreFixture prospective = RoleFixtures.prospective(voters(5));
         Round round = prospective.round();
 
         prospective.response(N3, prospective.asked(N3), preVoteGranted(round.epoch() - 1, NONE, round.id()));

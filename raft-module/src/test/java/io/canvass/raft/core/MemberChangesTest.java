@@ -25,9 +25,9 @@ import static io.canvass.raft.core.Messages.leads;
 import static io.canvass.raft.core.Messages.takes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A leader's judgement of changes of the members, and what one changes from its append on (HAZARDS B1, C5, D1, D5). */
+/** When a leader allows a membership change, and how the change takes effect once it is appended. */
 class MemberChangesTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final HardState STATE = hard(5, N1, N1);
     private static final MemberChange ADD_N4 = new MemberChange.Add(member(N4));
 
@@ -46,9 +46,9 @@ class MemberChangesTest {
         return new Entry(index, 5, EntryKind.CONFIGURATION, 0, configuration.encode());
     }
 
-    /** Leads n2 and n3, both of which hold and know the first entry of its epoch, 4@5, committed. */
+    /** The leader of n2 and n3. Both have its first entry, 4@5, and know that it is committed. */
     private static CoreFixture leader(CoreFixture.Builder builder) {
-        CoreFixture replica = Stands.leader(builder);
+        CoreFixture replica = RoleFixtures.leader(builder);
         for (int i = 0; i < 2; i++) {
             replica.response(N2, follows(1, ELECTED, 4));
             replica.response(N3, follows(2, ELECTED, 4));
@@ -63,17 +63,17 @@ class MemberChangesTest {
         return replica;
     }
 
-    // ---- who may, and when
+    // ---- preconditions
 
     @Test
     void onlyALeaderChangesTheMembers() {
-        assertThat(Stands.followerThatHeard(voters(3)).change(1, ADD_N4)).containsExactly(notLeader(1, N2, 5));
-        assertThat(Stands.prospectiveWithHint(voters(3)).change(1, ADD_N4)).containsExactly(notLeader(1, NONE, 5));
-        assertThat(Stands.resigned(voters(3)).forceChange(1, ADD_N4)).containsExactly(notLeader(1, NONE, 5));
+        assertThat(RoleFixtures.followerThatHeard(voters(3)).change(1, ADD_N4)).containsExactly(notLeader(1, N2, 5));
+        assertThat(RoleFixtures.prospectiveWithHint(voters(3)).change(1, ADD_N4)).containsExactly(notLeader(1, NONE, 5));
+        assertThat(RoleFixtures.resigned(voters(3)).forceChange(1, ADD_N4)).containsExactly(notLeader(1, NONE, 5));
     }
 
     @Test
-    void aDryRunIsJudgedAsIfItWereMeantAndChangesNothing() {
+    void dryRunIsValidatedButChangesNothing() {
         CoreFixture replica = leader(voters(3));
         assertThat(replica.check(1, ADD_N4)).containsExactly(complete(1, new Effect.Result.ChangeAllowed()));
         assertThat(replica.check(2, new MemberChange.Remove(N4)))
@@ -82,11 +82,11 @@ class MemberChangesTest {
         replica.change(3, ADD_N4);
         assertThat(replica.check(4, new MemberChange.Remove(N3)))
                 .containsExactly(refused(4, MemberChange.Refusal.CHANGE_PENDING));
-        assertThat(Stands.followerThatHeard(voters(3)).check(1, ADD_N4)).containsExactly(notLeader(1, N2, 5));
+        assertThat(RoleFixtures.followerThatHeard(voters(3)).check(1, ADD_N4)).containsExactly(notLeader(1, N2, 5));
     }
 
     @Test
-    void whatIsNotKnownToBeReadIsNotWrittenUnlessItIsThereAlready() {
+    void newerFormatIsRefusedUnlessAllMembersReadItOrItIsAlreadyInUse() {
         CoreFixture replica = leader(voters(3));
         Configuration.Member full = new Configuration.Member(
                 N4, "n4:1", "http://n4", Configuration.Promotion.AUTO, (short) 0, (short) 2);
@@ -100,7 +100,7 @@ class MemberChangesTest {
     }
 
     @Test
-    void whoLacksTheConfigurationInForceIsNotPromotedHoweverShortTheLog() {
+    void observerWithoutTheCurrentConfigurationIsNotPromotedEvenInAShortLog() {
         CoreFixture replica = leader(voters(3));
         replica.change(1, ADD_N4);
         replica.persisted();
@@ -113,8 +113,8 @@ class MemberChangesTest {
     }
 
     @Test
-    void nothingChangesBeforeAnEntryOfTheOwnEpochIsCommittedNotEvenByForce() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void evenAForcedChangeIsRefusedBeforeTheFirstCommitOfTheEpoch() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
 
         assertThat(replica.change(1, ADD_N4)).containsExactly(refused(1, MemberChange.Refusal.NO_COMMIT_IN_EPOCH));
         assertThat(replica.forceChange(2, ADD_N4)).containsExactly(refused(2, MemberChange.Refusal.NO_COMMIT_IN_EPOCH));
@@ -123,7 +123,7 @@ class MemberChangesTest {
     }
 
     @Test
-    void oneChangeIsUnderWayAtATimeByForceToo() {
+    void evenAForcedChangeIsRefusedWhileAnotherIsPending() {
         CoreFixture replica = leader(voters(3));
         replica.change(1, ADD_N4);
         replica.persisted();
@@ -136,8 +136,8 @@ class MemberChangesTest {
     }
 
     @Test
-    void aConfigurationOfAnEarlierEpochThatIsNotCommittedCountsAsUnderWay() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void uncommittedConfigurationFromAnEarlierEpochCountsAsPending() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, Messages.append(5, at(3, 2), 3, CoreFixture.configuration(4, 5, N1, N2, N3)));
         replica.persisted();
         replica.request(N2, Messages.resigning(5, N1, N3));
@@ -164,7 +164,7 @@ class MemberChangesTest {
     }
 
     @Test
-    void aChangeThatMakesNoSenseIsRefusedAsTheTableSays() {
+    void invalidChangeIsRefusedWithItsReason() {
         CoreFixture replica = leader(voters(3));
 
         assertThat(replica.change(1, new MemberChange.Add(member(N2))))
@@ -179,7 +179,7 @@ class MemberChangesTest {
     // ---- promotion
 
     @Test
-    void anObserverThatIsTooFarBehindIsNotPromotedNotEvenByForce() {
+    void laggingObserverIsNotPromotedEvenByForce() {
         CoreFixture replica = withObserver();
         replica.propose(1, "a");
         replica.propose(2, "b");
@@ -192,7 +192,7 @@ class MemberChangesTest {
     }
 
     @Test
-    void aPromotionNeedsTheMajorityOfOneVoterMoreFromItsAppendOn() {
+    void promotionEnlargesTheQuorumAsSoonAsItIsAppended() {
         CoreFixture replica = withObserver();
 
         assertThat(replica.change(1, new MemberChange.Promote(N4, 0)))
@@ -205,8 +205,8 @@ class MemberChangesTest {
     }
 
     @Test
-    void whoIsPromotedByForceStartsAsFresh() {
-        CoreFixture replica = Stands.leader(voters(3).observers(N4));
+    void voterPromotedByForceCountsAsJustHeard() {
+        CoreFixture replica = RoleFixtures.leader(voters(3).observers(N4));
         replica.response(N2, follows(1, ELECTED, 4));
         for (long time = ELECTED + HEARTBEAT; time <= ELECTED + 2 * T; time += HEARTBEAT) {
             replica.timeReached(time);
@@ -215,7 +215,7 @@ class MemberChangesTest {
         replica.forceChange(1, new MemberChange.Demote(N3));
         replica.persisted();
         replica.response(N2, follows(1, ELECTED + 2 * T, 5));
-        // n4 was never heard: without a fresh mark no majority of three was heard within T but n1 and n2.
+        // n4 never answered. Without its initial contact time, only n1 and n2 would count as heard within T.
         replica.forceChange(2, new MemberChange.Demote(N2));
         replica.persisted();
         assertThat(replica.commitIndex()).as("n1 alone").isEqualTo(6);
@@ -229,7 +229,7 @@ class MemberChangesTest {
     }
 
     @Test
-    void aMemberThatIsNewIsAskedFromTheEndOfTheLogOnInASessionOfItsOwn() {
+    void newMemberIsProbedFromTheEndOfTheLogInANewSession() {
         CoreFixture replica = leader(voters(3));
         Entry five = entry(5, List.of(N1, N2, N3), N4);
 
@@ -243,7 +243,7 @@ class MemberChangesTest {
     }
 
     @Test
-    void anObserverCountsForNothing() {
+    void observerDoesNotCountTowardsAMajority() {
         CoreFixture replica = withObserver();
         replica.propose(1, "x");
         replica.persisted();
@@ -256,7 +256,7 @@ class MemberChangesTest {
 
     @Test
     void aChangeThatLeavesNoLiveMajorityIsRefusedUnlessForced() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, ELECTED, 4));
 
         MemberChange withoutN2 = new MemberChange.Remove(N2);
@@ -267,15 +267,15 @@ class MemberChangesTest {
     }
 
     @Test
-    void aVoterThatIsSilentMayGoWhileTheOthersAnswer() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void silentVoterCanBeRemovedWhileTheOthersAnswer() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, ELECTED, 4));
 
         assertThat(replica.change(1, new MemberChange.Remove(N3))).contains(appended(1, 5));
     }
 
     @Test
-    void onlyWhatWasSentWithinTheTimeoutMakesAVoterLive() {
+    void voterIsLiveOnlyIfItAnsweredARequestSentWithinTheTimeout() {
         CoreFixture replica = leader(voters(3));
         replica.at(ELECTED + T - 1).response(N3, follows(2, ELECTED + T - 1, 4));
         assertThat(replica.change(1, new MemberChange.Remove(N3))).as("n2 answered T - 1 ago").contains(appended(1, 5));
@@ -287,8 +287,8 @@ class MemberChangesTest {
     }
 
     @Test
-    void aPartOfASnapshotThatIsTakenMakesAVoterLiveAFreshMarkDoesNot() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void acknowledgedSnapshotChunkMakesAVoterLiveButTheInitialContactTimeDoesNot() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, ELECTED, 4));
         assertThat(replica.change(1, new MemberChange.Remove(N2)))
                 .containsExactly(refused(1, MemberChange.Refusal.WOULD_LOSE_QUORUM));
@@ -297,25 +297,25 @@ class MemberChangesTest {
         assertThat(replica.change(2, new MemberChange.Remove(N2))).contains(appended(2, 5));
     }
 
-    // ---- what it changes at once
+    // ---- immediate effects
 
     @Test
-    void aCommitThatFewerAreEnoughForComesWithTheChange() {
-        CoreFixture replica = Stands.leader(voters(2));
+    void smallerQuorumCommitsPendingEntriesImmediately() {
+        CoreFixture replica = RoleFixtures.leader(voters(2));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.propose(1, "x");
         replica.persisted();
         assertThat(replica.commitIndex()).isEqualTo(4);
 
         replica.change(2, new MemberChange.Remove(N2));
-        assertThat(replica.commitIndex()).as("alone, what its disk has").isEqualTo(5);
+        assertThat(replica.commitIndex()).as("a sole voter commits its durable entries").isEqualTo(5);
         replica.persisted();
         assertThat(replica.commitIndex()).isEqualTo(6);
     }
 
     @Test
-    void readsThatWaitAreConfirmedWhenFewerAreEnough() {
-        CoreFixture replica = Stands.leader(voters(2));
+    void smallerQuorumConfirmsPendingReads() {
+        CoreFixture replica = RoleFixtures.leader(voters(2));
         replica.response(N2, follows(1, ELECTED, 4));
         assertThat(replica.read(1L)).noneMatch(Effect.Complete.class::isInstance);
 
@@ -324,7 +324,7 @@ class MemberChangesTest {
     }
 
     @Test
-    void readsThatWaitNeedOneMoreWhenThereIsOneVoterMore() {
+    void largerQuorumAppliesToPendingReads() {
         CoreFixture replica = withObserver();
         replica.read(1L);
         replica.change(2, new MemberChange.Promote(N4, 0));
@@ -336,7 +336,7 @@ class MemberChangesTest {
     }
 
     @Test
-    void anAddressChangesAndNothingElse() {
+    void addressChangeAffectsOnlyTheAddress() {
         CoreFixture replica = leader(voters(3));
         Configuration.Member moved = new Configuration.Member(N2, "elsewhere:1");
 
@@ -344,12 +344,12 @@ class MemberChangesTest {
         assertThat(replica.core.configuration().voters()).containsExactly(member(N1), moved, member(N3));
         replica.persisted();
         replica.response(N2, follows(1, ELECTED, 5));
-        assertThat(replica.commitIndex()).as("the session goes on").isEqualTo(5);
+        assertThat(replica.commitIndex()).as("the session continues").isEqualTo(5);
     }
 
     @Test
-    void anotherDiskOfAVoterWhoseDirectoryWasNamedBeforeItAnsweredConfirmsNothing() {
-        CoreFixture replica = Stands.leader(voters(3).voters(N1, ReplicaKey.ofNode("n2"), N3));
+    void responseFromAnotherDiskOfAPinnedVoterConfirmsNothing() {
+        CoreFixture replica = RoleFixtures.leader(voters(3).voters(N1, ReplicaKey.ofNode("n2"), N3));
         replica.response(N3, follows(2, ELECTED, 4));
         replica.change(1, new MemberChange.Update(member(N2)));
         replica.persisted();

@@ -25,18 +25,18 @@ import static io.canvass.raft.core.Messages.resigning;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * PREVOTE.md, Words and Roles: voter is who stands in the latest configuration of the own log, from the moment it is
- * appended, and an observer is only ever Unattached or Follower, with no timer (HAZARDS A33, D2, H4).
+ * A replica is a voter as soon as the latest configuration in its log says so. An observer has no election timer and is
+ * always Unattached or Follower.
  */
 class MembershipTimerTest {
     private static final LogPosition END = at(3, 2);
 
     private static CoreFixture observer() {
-        return Stands.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
+        return RoleFixtures.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
     }
 
     @Test
-    void anObserverThatBecomesVoterHasATimerFromTheEntryOnThatMakesItOne() {
+    void promotedObserverGetsATimerWhenTheEntryIsAppended() {
         CoreFixture replica = observer().at(1100);
         Entry promotion = configuration(4, 5, N1, N2, N3);
 
@@ -49,8 +49,8 @@ class MembershipTimerTest {
     }
 
     @Test
-    void aVoterThatIsRemovedHasATimerUntilThatIsCommitted() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1100);
+    void removedVoterKeepsItsTimerUntilTheRemovalIsCommitted() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1100);
 
         replica.request(N2, append(5, END, 0, configuration(4, 5, N2, N3)));
         assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1100 + FULL)));
@@ -62,8 +62,8 @@ class MembershipTimerTest {
     }
 
     @Test
-    void whoIsRemovedAsksForVotesUntilThatIsCommittedAndDoesNotCountItself() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1100);
+    void removedVoterCampaignsWithoutCountingItselfUntilTheRemovalIsCommitted() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1100);
         replica.request(N2, append(5, END, 0, configuration(4, 5, N2, N3)));
         replica.persisted();
         replica.timeReached(1100 + FULL);
@@ -76,8 +76,8 @@ class MembershipTimerTest {
     }
 
     @Test
-    void aTruncationBringsBackTheConfigurationBeforeAndItsTimer() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1100);
+    void truncationRestoresThePreviousConfigurationAndTheTimer() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1100);
         replica.request(N2, append(5, END, 0, configuration(4, 5, N2, N3)));
 
         replica.at(1200).request(N3, append(6, END, 0, command(4, 6)));
@@ -87,13 +87,13 @@ class MembershipTimerTest {
     }
 
     @Test
-    void aProspectiveThatIsNoVoterAnyMoreEndsItsRoundAndHasNoTimer() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void removedProspectiveEndsItsRoundAndHasNoTimer() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, resigning(5, N1, N3));
         replica.timeReached(replica.now());
         Entry removal = configuration(4, 5, N2, N3);
 
-        // The leader resigned, so this is no contact; but the entry counts, and that it is committed.
+        // The leader has resigned, so this is not contact. The entry and the commit index still apply.
         assertThat(replica.request(N2, append(5, END, 4, removal)))
                 .containsExactly(
                         persist(2, hard(5, NONE, N2), removal),

@@ -6,18 +6,18 @@ import static io.canvass.raft.core.CoreFixture.CLUSTER;
 import static io.canvass.raft.core.CoreFixture.N1;
 import static io.canvass.raft.core.CoreFixture.NONE;
 
-/** The messages of the tests: those n1 receives from others, and those it is expected to send. */
+/** Factories for the messages that n1 receives or is expected to send. */
 final class Messages {
-    /** The round in which others ask n1. */
+    /** The round ID of vote requests sent to n1. */
     static final RoundId THEIR_ROUND = new RoundId(9, 9);
-    /** The session in which another leader speaks to n1. */
+    /** The session ID of appends sent to n1. */
     static final long THEIR_SESSION = 40;
 
     static final long THEIR_CLOCK = 123_456;
 
     private Messages() {}
 
-    // ---- votes asked of n1
+    // ---- vote requests to n1
 
     static Message.VoteRequest preVote(long epoch, LogPosition last) {
         return new Message.VoteRequest(CLUSTER, N1, epoch, last, true, THEIR_ROUND, false);
@@ -31,7 +31,7 @@ final class Messages {
         return new Message.VoteRequest(CLUSTER, N1, epoch, last, false, THEIR_ROUND, true);
     }
 
-    // ---- n1's answers
+    // ---- vote responses from n1
 
     static Message.VoteResponse yes(Message.VoteRequest request, long epoch, ReplicaKey leader) {
         return new Message.VoteResponse(
@@ -47,7 +47,7 @@ final class Messages {
         return new Message.VoteResponse(epoch, leader, false, request.preVote(), request.round(), error, why);
     }
 
-    // ---- what n1 asks
+    // ---- vote requests from n1
 
     static Message.VoteRequest askPreVote(ReplicaKey to, long epoch, LogPosition last, RoundId round) {
         return new Message.VoteRequest(CLUSTER, to, epoch, last, true, round, false);
@@ -61,7 +61,7 @@ final class Messages {
         return new Message.VoteRequest(CLUSTER, to, epoch, last, false, round, true);
     }
 
-    // ---- answers to n1
+    // ---- vote responses to n1
 
     static Message.VoteResponse preVoteGranted(long epoch, ReplicaKey leader, RoundId round) {
         return new Message.VoteResponse(epoch, leader, true, true, round, VoteError.NONE, VoteRefusal.NONE);
@@ -89,7 +89,7 @@ final class Messages {
                 epoch, NONE, false, true, RoundId.NONE, VoteError.UNSUPPORTED_VERSION, VoteRefusal.INVALID);
     }
 
-    // ---- a leader's word to n1
+    // ---- messages from a leader to n1
 
     static Message.AppendRequest append(long epoch, LogPosition prev, long commit, Entry... entries) {
         return new Message.AppendRequest(
@@ -104,7 +104,7 @@ final class Messages {
         return answer(epoch, leader, new Message.AppendResult.Matched(index));
     }
 
-    /** The same of one that gives nobody else its vote for T. */
+    /** Adds a promise not to vote for another replica for T. */
     static Message.AppendResponse promising(Message.AppendResponse answer) {
         return new Message.AppendResponse(
                 answer.epoch(), answer.leader(), answer.session(), answer.readSequence(), answer.sentAtNanos(),
@@ -127,7 +127,7 @@ final class Messages {
         return new Message.TransferRequest(CLUSTER, N1, epoch, lastIndex);
     }
 
-    // ---- snapshots sent to n1, and what it says to them
+    // ---- snapshots sent to n1, and its responses
 
     static Message.SnapshotRequest part(long epoch, LogBase base) {
         return new Message.SnapshotRequest(
@@ -143,12 +143,12 @@ final class Messages {
         return new Message.SnapshotResponse(epoch, leader, THEIR_SESSION, THEIR_CLOCK, result);
     }
 
-    /** A follower's answer to a part of a snapshot that n1, the leader of epoch 5, sent. */
+    /** A follower's response to a snapshot chunk from n1, the leader of epoch 5. */
     static Message.SnapshotResponse takes(long session, long sentAt, Message.SnapshotResult result) {
         return new Message.SnapshotResponse(5, N1, session, sentAt, result);
     }
 
-    // ---- n1's word as a leader
+    // ---- messages from n1 as leader
 
     /** An append, heartbeat or probe of n1 while it leads epoch 5, before any read. */
     static Message.AppendRequest leads(
@@ -168,7 +168,7 @@ final class Messages {
                 CLUSTER, to, 5, session, prev, entries, commit, readSequence, sentAt);
     }
 
-    /** The same of a leader that has committed more than the receiver is told to commit. */
+    /** Sets the leader's own commit index, which may be higher than the one the receiver may use. */
     static Message.AppendRequest knows(long committed, Message.AppendRequest word) {
         return new Message.AppendRequest(
                 word.clusterId(), word.to(), word.epoch(), word.session(), word.prev(), word.entries(), word.commitIndex(),
@@ -180,7 +180,7 @@ final class Messages {
         return follows(session, 0, sentAt, new Message.AppendResult.Matched(matched));
     }
 
-    /** The same of one that gives nobody else its vote for T. */
+    /** Like {@link #follows}, with a promise not to vote for another replica for T. */
     static Message.AppendResponse promises(long session, long sentAt, long matched) {
         return promises(session, sentAt, matched, CoreFixture.T);
     }

@@ -10,10 +10,10 @@ import static io.canvass.raft.core.CoreFixture.NONE;
 import static io.canvass.raft.core.CoreFixture.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Transitions, start: a sole voter is one that votes itself. */
+/** A sole voter elects itself at startup, but its observer must not. */
 class ObserverOfOneVoterTest {
     @Test
-    void theObserverOfASoleVoterIsNotThatVoter() {
+    void observerOfASoleVoterDoesNotElectItself() {
         CoreFixture replica = voters(1).voters(N2).observers(N1).start();
 
         assertThat(replica.started).isEqualTo(new Outcome(List.of(), Outcome.NEVER));

@@ -21,50 +21,52 @@ import static io.canvass.raft.core.Messages.preVoteRefused;
 import static io.canvass.raft.core.Messages.yes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, the grant table, column "pre-vote": each receiver in epoch 5, which is the same after the answer. */
+/**
+ * How each role answers a pre-vote. The receiver is in epoch 5 and stays there. See {@code docs/design/elections.md}.
+ */
 class PreVoteGrantTableTest {
-    /** The end of the receiver's own log, but for a leader. */
+    /** The end of the receiver's log, unless it is a leader. */
     private static final LogPosition SAME = at(3, 2);
 
     @Test
     void unattachedWithoutAVoteGrantsIfTheLogIsUpToDate() {
-        assertGrants(Stands.unattached(voters(3)), N3, SAME, NONE);
-        assertGrants(Stands.unattached(voters(3)), N3, at(1, 3), NONE);
-        assertRefuses(Stands.unattached(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
-        assertRefuses(Stands.unattached(voters(3)), N3, at(99, 1), NONE, VoteRefusal.LOG_BEHIND);
+        assertGrants(RoleFixtures.unattached(voters(3)), N3, SAME, NONE);
+        assertGrants(RoleFixtures.unattached(voters(3)), N3, at(1, 3), NONE);
+        assertRefuses(RoleFixtures.unattached(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
+        assertRefuses(RoleFixtures.unattached(voters(3)), N3, at(99, 1), NONE, VoteRefusal.LOG_BEHIND);
     }
 
     @Test
     void unattachedThatRemembersALeaderGrantsAndNamesIt() {
-        assertGrants(Stands.unattachedWithHint(voters(3)), N3, SAME, N2);
-        assertGrants(Stands.unattachedWithHint(voters(3)), N2, SAME, N2);
-        assertRefuses(Stands.unattachedWithHint(voters(3)), N3, at(2, 2), N2, VoteRefusal.LOG_BEHIND);
+        assertGrants(RoleFixtures.unattachedWithHint(voters(3)), N3, SAME, N2);
+        assertGrants(RoleFixtures.unattachedWithHint(voters(3)), N2, SAME, N2);
+        assertRefuses(RoleFixtures.unattachedWithHint(voters(3)), N3, at(2, 2), N2, VoteRefusal.LOG_BEHIND);
     }
 
     @Test
-    void unattachedWithAVoteGrantsToWhomItVotedForAndToOthers() {
-        assertGrants(Stands.votedForN2(voters(3)), N2, SAME, NONE);
-        assertGrants(Stands.votedForN2(voters(3)), N3, SAME, NONE);
-        assertRefuses(Stands.votedForN2(voters(3)), N2, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
-        assertRefuses(Stands.votedForN2(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
+    void unattachedThatHasVotedGrantsToAnyRequester() {
+        assertGrants(RoleFixtures.votedForN2(voters(3)), N2, SAME, NONE);
+        assertGrants(RoleFixtures.votedForN2(voters(3)), N3, SAME, NONE);
+        assertRefuses(RoleFixtures.votedForN2(voters(3)), N2, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
+        assertRefuses(RoleFixtures.votedForN2(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
     }
 
     @Test
     void prospectiveGrantsIfTheLogIsUpToDate() {
-        assertGrants(Stands.prospective(voters(3)), N3, SAME, NONE);
-        assertGrants(Stands.prospectiveWithHint(voters(3)), N3, SAME, N2);
-        assertRefuses(Stands.prospective(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
+        assertGrants(RoleFixtures.prospective(voters(3)), N3, SAME, NONE);
+        assertGrants(RoleFixtures.prospectiveWithHint(voters(3)), N3, SAME, N2);
+        assertRefuses(RoleFixtures.prospective(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
     }
 
     @Test
-    void prospectiveWithAVoteGrantsToWhomItVotedForAndToOthers() {
+    void prospectiveThatHasVotedGrantsToAnyRequester() {
         assertGrants(prospectiveThatVotedForN2(), N2, SAME, NONE);
         assertGrants(prospectiveThatVotedForN2(), N3, SAME, NONE);
         assertRefuses(prospectiveThatVotedForN2(), N2, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
     }
 
     private static CoreFixture prospectiveThatVotedForN2() {
-        CoreFixture replica = Stands.votedForN2(voters(3));
+        CoreFixture replica = RoleFixtures.votedForN2(voters(3));
         replica.timeReached(replica.deadline());
         assertThat(replica.role().name()).isEqualTo(RoleName.PROSPECTIVE);
         assertThat(replica.hardState().vote()).isEqualTo(N2);
@@ -73,38 +75,38 @@ class PreVoteGrantTableTest {
 
     @Test
     void candidateGrantsIfTheLogIsUpToDate() {
-        assertGrants(Stands.candidate(voters(3)), N3, SAME, NONE);
-        assertRefuses(Stands.candidate(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
+        assertGrants(RoleFixtures.candidate(voters(3)), N3, SAME, NONE);
+        assertRefuses(RoleFixtures.candidate(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
     }
 
     @Test
-    void followerThatHeardRefusesAllButItsLeader() {
-        assertRefuses(Stands.followerThatHeard(voters(3)), N3, SAME, N2, VoteRefusal.LEADER_ALIVE);
-        assertRefuses(Stands.followerThatHeard(voters(3)), N3, at(99, 5), N2, VoteRefusal.LEADER_ALIVE);
-        assertGrants(Stands.followerThatHeard(voters(3)), N2, SAME, N2);
-        assertRefuses(Stands.followerThatHeard(voters(3)), N2, at(2, 2), N2, VoteRefusal.LOG_BEHIND);
+    void followerWithContactRefusesAllButItsLeader() {
+        assertRefuses(RoleFixtures.followerThatHeard(voters(3)), N3, SAME, N2, VoteRefusal.LEADER_ALIVE);
+        assertRefuses(RoleFixtures.followerThatHeard(voters(3)), N3, at(99, 5), N2, VoteRefusal.LEADER_ALIVE);
+        assertGrants(RoleFixtures.followerThatHeard(voters(3)), N2, SAME, N2);
+        assertRefuses(RoleFixtures.followerThatHeard(voters(3)), N2, at(2, 2), N2, VoteRefusal.LOG_BEHIND);
     }
 
     @Test
     void followerRefusesItsLeadersNodeWithAnotherDisk() {
         assertRefuses(
-                Stands.followerThatHeard(voters(3)), CoreFixture.otherDisk(N2), SAME, N2, VoteRefusal.LEADER_ALIVE);
+                RoleFixtures.followerThatHeard(voters(3)), CoreFixture.otherDisk(N2), SAME, N2, VoteRefusal.LEADER_ALIVE);
     }
 
     @Test
     void followerRefusesForAsLongAsItsTimerHasNotBeenHandled() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(T + FULL + T);
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(T + FULL + T);
         assertRefuses(replica, N3, SAME, N2, VoteRefusal.LEADER_ALIVE);
     }
 
     @Test
-    void followerThatDidNotHearGrantsIfTheLogIsUpToDateAndNamesTheLeader() {
-        assertGrants(Stands.followerThatDidNotHear(voters(3)), N3, SAME, N2);
-        assertGrants(Stands.followerThatDidNotHear(voters(3)), N2, SAME, N2);
-        assertRefuses(Stands.followerThatDidNotHear(voters(3)), N3, at(2, 2), N2, VoteRefusal.LOG_BEHIND);
+    void followerWithoutContactGrantsToAnUpToDateLogAndNamesTheLeader() {
+        assertGrants(RoleFixtures.followerThatDidNotHear(voters(3)), N3, SAME, N2);
+        assertGrants(RoleFixtures.followerThatDidNotHear(voters(3)), N2, SAME, N2);
+        assertRefuses(RoleFixtures.followerThatDidNotHear(voters(3)), N3, at(2, 2), N2, VoteRefusal.LOG_BEHIND);
     }
 
-    /** Whether it voted for this leader or for another. */
+    /** It does not matter which candidate the follower voted for. */
     @Test
     void followerThatVotedGrantsBeforeItHearsItsLeaderAndRefusesAfter() {
         for (ReplicaKey leader : new ReplicaKey[] {N2, N3}) {
@@ -128,42 +130,42 @@ class PreVoteGrantTableTest {
 
     @Test
     void leaderRefuses() {
-        assertRefuses(Stands.leader(voters(3)), N3, at(4, 5), N1, VoteRefusal.LEADER_ALIVE);
-        assertRefuses(Stands.leader(voters(3)), N3, at(2, 2), N1, VoteRefusal.LEADER_ALIVE);
+        assertRefuses(RoleFixtures.leader(voters(3)), N3, at(4, 5), N1, VoteRefusal.LEADER_ALIVE);
+        assertRefuses(RoleFixtures.leader(voters(3)), N3, at(2, 2), N1, VoteRefusal.LEADER_ALIVE);
     }
 
     @Test
-    void leaderRefusesOneThatIsNoVoterLikeAnyOther() {
-        assertRefuses(Stands.leader(voters(3)), N4, at(4, 5), N1, VoteRefusal.LEADER_ALIVE);
-        assertRefuses(Stands.leader(voters(3)), CoreFixture.otherDisk(N3), at(4, 5), N1, VoteRefusal.LEADER_ALIVE);
+    void leaderAlsoRefusesANonVoter() {
+        assertRefuses(RoleFixtures.leader(voters(3)), N4, at(4, 5), N1, VoteRefusal.LEADER_ALIVE);
+        assertRefuses(RoleFixtures.leader(voters(3)), CoreFixture.otherDisk(N3), at(4, 5), N1, VoteRefusal.LEADER_ALIVE);
         Message.VoteRequest older = preVote(4, at(4, 4));
-        assertAnswers(Stands.leader(voters(3)), N4, older, error(older, 5, N1, VoteError.FENCED_EPOCH));
+        assertAnswers(RoleFixtures.leader(voters(3)), N4, older, error(older, 5, N1, VoteError.FENCED_EPOCH));
     }
 
     @Test
     void resignedGrantsIfTheLogIsUpToDateAndNamesNobody() {
-        assertGrants(Stands.resigned(voters(3)), N3, at(4, 5), NONE);
-        assertRefuses(Stands.resigned(voters(3)), N3, SAME, NONE, VoteRefusal.LOG_BEHIND);
+        assertGrants(RoleFixtures.resigned(voters(3)), N3, at(4, 5), NONE);
+        assertRefuses(RoleFixtures.resigned(voters(3)), N3, SAME, NONE, VoteRefusal.LOG_BEHIND);
     }
 
     @Test
-    void membershipOfTheRequesterIsNotAsked() {
-        assertGrants(Stands.unattached(voters(3)), N4, SAME, NONE);
-        assertGrants(Stands.followerThatDidNotHear(voters(3)), CoreFixture.otherDisk(N3), SAME, N2);
+    void requestersMembershipIsNotChecked() {
+        assertGrants(RoleFixtures.unattached(voters(3)), N4, SAME, NONE);
+        assertGrants(RoleFixtures.followerThatDidNotHear(voters(3)), CoreFixture.otherDisk(N3), SAME, N2);
     }
 
     @Test
-    void anObserverIsJudgedByTheSameTable() {
-        CoreFixture unattached = Stands.unattached(voters(3).voters(N2, N3).observers(N1));
+    void observerFollowsTheSameRules() {
+        CoreFixture unattached = RoleFixtures.unattached(voters(3).voters(N2, N3).observers(N1));
         assertGrants(unattached, N3, SAME, NONE);
         assertGrants(unattached, N2, SAME, NONE);
         assertGrants(unattached, N4, SAME, NONE);
-        CoreFixture following = Stands.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
+        CoreFixture following = RoleFixtures.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
         assertRefuses(following, N3, SAME, N2, VoteRefusal.LEADER_ALIVE);
         assertGrants(following, N2, SAME, N2);
     }
 
-    /** It has word of its leader only: of a higher epoch, by an answer of the leader of before. */
+    /** The observer knows the new leader only from a hint in the previous leader's response. */
     @Test
     void anObserverThatDidNotHearItsLeaderGrants() {
         CoreFixture replica = voters(3).voters(N2, N3).observers(N1).epoch(4).start().at(T);
@@ -178,17 +180,17 @@ class PreVoteGrantTableTest {
         assertRefuses(replica, N3, SAME, N2, VoteRefusal.LEADER_ALIVE);
     }
 
-    /** It may be a voter by an entry that it does not have yet, and has no timer that would end its trust. */
+    /** The observer may have been promoted by an entry that it lacks, and it has no timer to expire its leader. */
     @Test
-    void anObserverThatHasNotHeardItsLeaderForTGrants() {
-        CoreFixture following = Stands.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
+    void observerGrantsOneTimeoutAfterItsLastLeaderContact() {
+        CoreFixture following = RoleFixtures.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
         following.at(following.now() + T - 1);
         assertRefuses(following, N3, SAME, N2, VoteRefusal.LEADER_ALIVE);
         following.at(following.now() + 1);
         assertGrants(following, N3, SAME, N2);
     }
 
-    /** In the own epoch and in a higher one: a pre-vote is judged alike, and is a pure query. */
+    /** Checks the same epoch and a higher one. Both must get the same answer and change no state. */
     private static void assertGrants(CoreFixture replica, ReplicaKey from, LogPosition log, ReplicaKey leader) {
         for (long epoch : new long[] {5, 6, 50}) {
             Message.VoteRequest request = preVote(epoch, log);

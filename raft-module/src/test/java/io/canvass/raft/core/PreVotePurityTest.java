@@ -15,10 +15,10 @@ import net.jqwik.api.Tuple;
 import static io.canvass.raft.core.CoreFixture.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Answering a vote request, 5: a pre-vote is a pure query, whatever its epoch (HAZARDS A13, A16, A38). */
+/** A pre-vote request never changes the receiver, whatever its epoch. */
 class PreVotePurityTest {
     @Property
-    void afterAnyPreVoteStateTimersAndDiskAreTheSameAndOneAnswerLeft(
+    void preVoteSendsOneResponseAndChangesNoStateTimerOrDisk(
             @ForAll("stands") Function<CoreFixture.Builder, CoreFixture> stand,
             @ForAll boolean leases,
             @ForAll("askers") ReplicaKey from,
@@ -50,16 +50,16 @@ class PreVotePurityTest {
     @Provide
     Arbitrary<Function<CoreFixture.Builder, CoreFixture>> stands() {
         return Arbitraries.of(List.of(
-                Stands::unattached,
-                Stands::unattachedWithHint,
-                Stands::votedForN2,
-                Stands::prospective,
-                Stands::prospectiveWithHint,
-                Stands::candidate,
-                Stands::followerThatHeard,
-                Stands::followerThatDidNotHear,
-                Stands::leader,
-                Stands::resigned,
+                RoleFixtures::unattached,
+                RoleFixtures::unattachedWithHint,
+                RoleFixtures::votedForN2,
+                RoleFixtures::prospective,
+                RoleFixtures::prospectiveWithHint,
+                RoleFixtures::candidate,
+                RoleFixtures::followerThatHeard,
+                RoleFixtures::followerThatDidNotHear,
+                RoleFixtures::leader,
+                RoleFixtures::resigned,
                 builder -> builder.stored(5, CoreFixture.N1, CoreFixture.N1).start(),
                 builder -> builder.capped().start().at(CoreFixture.T)));
     }

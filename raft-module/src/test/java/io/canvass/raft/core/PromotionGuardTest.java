@@ -16,8 +16,8 @@ import static io.canvass.raft.core.Messages.unsupported;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * PREVOTE.md, Four locks, 3: what the guard asks at the moment of promotion although the other locks have ended the
- * round by then. So it is shown on a state that they were kept away from.
+ * The promotion guard (lock 3 in {@code docs/design/elections.md}). The other locks normally end the round first, so
+ * these tests set up the state directly.
  */
 class PromotionGuardTest {
     private static final RoundId FIRST = new RoundId(1, 1);
@@ -63,14 +63,14 @@ class PromotionGuardTest {
     }
 
     @Test
-    void noPromotionByAnOldPeersAnswerEitherIfALeaderWasHeardSinceTheRoundBegan() {
+    void noPromotionByAnUnsupportedVersionResponseIfALeaderWasHeardSinceTheRoundBegan() {
         state.heardLeader();
         elections.onVoteResponse(N2, asked(N2), unsupported(5));
         assertRefused(1);
     }
 
     @Test
-    void noPromotionOfAReplicaThatIsNoVoterAnyMore() {
+    void removedVoterIsNotPromoted() {
         state.log.append(CoreFixture.configuration(2, 5, N2, N3));
         state.log.commitUpTo(2);
         elections.onVoteResponse(N2, asked(N2), preVoteGranted(5, NONE, FIRST));

@@ -8,14 +8,14 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The one place where majorities are counted, against brute force (HAZARDS F2). */
+/** Compares {@link Quorum} with a brute-force count. */
 class QuorumTest {
     private static final int MOST_VOTERS = 7;
-    /** Each voter is at one of so many places: enough for every order of values that matters. */
+    /** The number of distinct values per voter, enough to cover every relevant ordering. */
     private static final int PLACES = 4;
 
     @Test
-    void whatAMajorityReachedIsTheLargestValueThatMoreThanHalfHaveForEveryVectorUpToSevenVoters() {
+    void majorityValueMatchesBruteForceForAllCombinationsUpToSevenVoters() {
         for (int voters = 1; voters <= MOST_VOTERS; voters++) {
             long vectors = Math.round(Math.pow(PLACES, voters));
             for (long number = 0; number < vectors; number++) {
@@ -26,12 +26,12 @@ class QuorumTest {
     }
 
     @Property
-    void soItIsForAnyValues(@ForAll @Size(min = 1, max = MOST_VOTERS) @LongRange(min = 0) long[] values) {
+    void majorityValueMatchesBruteForceForRandomValues(@ForAll @Size(min = 1, max = MOST_VOTERS) @LongRange(min = 0) long[] values) {
         assertThat(Quorum.reachedByMajority(values.clone())).isEqualTo(byBruteForce(values));
     }
 
     @Test
-    void aMajorityIsMoreThanHalfAndTwoOfThemShareAVoter() {
+    void majorityIsMoreThanHalfAndAnyTwoMajoritiesOverlap() {
         for (int voters = 1; voters <= 100; voters++) {
             int majority = Quorum.majority(voters);
             assertThat(2 * majority).isGreaterThan(voters);

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** What a core is built with: the bounds of its settings, and the settings of a production replica. */
+/** Validation and production defaults of the core's settings. */
 class RaftConfigTest {
     private static RaftConfig timed(long electionTimeout, long heartbeat, long commitDelay) {
         return new RaftConfig(CLUSTER, N1, electionTimeout, heartbeat, commitDelay, 1, 1, 1, 1, 1, 1, 1, false);
@@ -40,7 +40,7 @@ class RaftConfigTest {
     }
 
     @Test
-    void aCommitIsToldAtOnceOrLaterButNotBefore() {
+    void commitDelayMustNotBeNegative() {
         assertThatCode(() -> timed(1000, 100, 0)).doesNotThrowAnyException();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> timed(1000, 100, -1))
@@ -48,7 +48,7 @@ class RaftConfigTest {
     }
 
     @Test
-    void everyBoundIsAboveZero() {
+    void everyLimitIsAboveZero() {
         assertThatCode(() -> bounded(1, 1, 1, 1, 1, 1)).doesNotThrowAnyException();
         for (int which = 0; which < 6; which++) {
             int[] bounds = {1, 1, 1, 1, 1, 1};
@@ -61,7 +61,7 @@ class RaftConfigTest {
     }
 
     @Test
-    void aReplicaHasANodeADirectoryAndAProtocolVersionThatExists() {
+    void replicaNeedsANodeIdADirectoryIdAndAKnownProtocolVersion() {
         assertThat(of(N1, RaftConfig.NEWEST_VERSION).capped()).isFalse();
         assertThat(of(N1, 4).capped()).isFalse();
         assertThat(of(N1, 3).capped()).isFalse();
@@ -77,7 +77,7 @@ class RaftConfigTest {
     }
 
     @Test
-    void aProductionReplicaSaysItLivesTenTimesPerElectionTimeoutAndTellsOfACommitFiftyTimesSooner() {
+    void productionHeartbeatIsATenthOfTheTimeoutAndCommitDelayAFiftiethOfTheHeartbeat() {
         assertThat(RaftConfig.of(CLUSTER, N1, 1_000_000_000))
                 .isEqualTo(new RaftConfig(
                         CLUSTER, N1, 1_000_000_000, 100_000_000, 2_000_000, 1 << 20, 64, 16 << 20, 64 << 20, 10_000,

@@ -8,10 +8,10 @@ import static io.canvass.raft.core.CoreFixture.voters;
 import static io.canvass.raft.core.Messages.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Words (T): all replicas have one timeout, and no two need have one timer. */
+/** All replicas share one election timeout, but each timer has a random duration. */
 class RandomTimersTest {
     @Test
-    void replicasDrawDifferentTimersAndOneDrawsAnotherEachTime() {
+    void timersDifferBetweenReplicasAndBetweenRounds() {
         CoreFixture one = voters(3).draws(0, T - 1).start();
         CoreFixture other = voters(3).draws(T / 2, 0).start();
         assertThat(one.deadline()).isEqualTo(T + 1);

@@ -20,11 +20,11 @@ import static io.canvass.raft.core.Messages.heartbeat;
 import static io.canvass.raft.core.Messages.matched;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Each read is answered once, and no answer names an epoch that a crash could take back (HAZARDS C6, C7). */
+/** Each read is answered once, and no response contains an epoch that is not yet durable. */
 class ReadAnswersTest {
     @Test
-    void readsThatFailedWithTheStreamToTheirLeaderDoNotFailAgainInTime() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void readsFailedByABrokenStreamDoNotFailAgainOnTimeout() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.read(11L, 12L);
         assertThat(replica.step(new Input.PeerLost(T, N2, Lane.CONTROL)))
                 .containsExactly(notLeader(11, N2, 5), notLeader(12, N2, 5));
@@ -34,7 +34,7 @@ class ReadAnswersTest {
 
     @Test
     void theRefusalOfAFollowersReadWaitsUntilTheEpochThatItNamesIsDurable() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.request(N2, new Message.ReadIndexRequest(CLUSTER, N1, 5, 70));
 
         assertThat(replica.request(N3, heartbeat(6)))
@@ -46,8 +46,8 @@ class ReadAnswersTest {
     }
 
     @Test
-    void eachQuestionHasANumberOfItsOwnAndItsAnswerIsOfNoOther() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void eachReadIndexRequestHasItsOwnIdAndResponse() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         assertThat(replica.read(11L))
                 .containsExactly(send(N2, 1, new Message.ReadIndexRequest(CLUSTER, N2, 5, 1), 0));
         assertThat(replica.read(12L))

@@ -27,13 +27,13 @@ import static io.canvass.raft.core.Messages.heartbeat;
 import static io.canvass.raft.core.Messages.leads;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A leader that removes itself or others, and another disk in the place of a lost one (HAZARDS D3, D4, D8, D9, E1). */
+/** Removing the leader, removing a peer, and replacing a lost disk. */
 class RemovalTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
 
-    /** Leads n2 and n3; both hold and know 4@5. */
+    /** The leader of n2 and n3. Both have 4@5 and know that it is committed. */
     private static CoreFixture leader(CoreFixture.Builder builder) {
-        CoreFixture replica = Stands.leader(builder);
+        CoreFixture replica = RoleFixtures.leader(builder);
         for (int i = 0; i < 2; i++) {
             replica.response(N2, follows(1, ELECTED, 4));
             replica.response(N3, follows(2, ELECTED, 4));
@@ -52,7 +52,7 @@ class RemovalTest {
         return replica.core.status().peers().stream().map(CoreStatus.Peer::key).toList();
     }
 
-    // ---- the leader itself
+    // ---- removing the leader
 
     @Test
     void aLeaderThatRemovesItselfLeadsUntilThatIsCommittedAndThenResigns() {
@@ -74,7 +74,7 @@ class RemovalTest {
     }
 
     @Test
-    void itCampaignsNeverAgain() {
+    void removedLeaderNeverCampaignsAgain() {
         CoreFixture replica = removing(N1);
         replica.response(N2, follows(1, ELECTED, 5));
         replica.response(N3, follows(2, ELECTED, 5));
@@ -86,7 +86,7 @@ class RemovalTest {
     }
 
     @Test
-    void itRemindsWhoDoesNotConfirmForAsLongAsATimerMayRunAndNoLonger() {
+    void removedLeaderRepeatsItsNoticeForAtMostOneTimerPeriod() {
         CoreFixture replica = removing(N1);
         replica.response(N2, follows(1, ELECTED, 5));
         replica.response(N3, follows(2, ELECTED, 5));
@@ -103,7 +103,7 @@ class RemovalTest {
     }
 
     @Test
-    void aLeaderThatBecomesAnObserverGoesTheSameWay() {
+    void demotedLeaderAlsoResignsAfterTheCommit() {
         CoreFixture replica = leader(voters(3));
         replica.change(1, new MemberChange.Demote(N1));
         replica.response(N2, follows(1, ELECTED, 5));
@@ -113,8 +113,8 @@ class RemovalTest {
     }
 
     @Test
-    void ofTwoVotersTheOneThatStaysDecidesAlone() {
-        CoreFixture replica = Stands.leader(voters(2));
+    void remainingVoterOfTwoCommitsAlone() {
+        CoreFixture replica = RoleFixtures.leader(voters(2));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.change(1, new MemberChange.Remove(N1));
         replica.persisted();
@@ -124,7 +124,7 @@ class RemovalTest {
     }
 
     @Test
-    void aRemovalOfItselfThatIsNeverCommittedLeavesItAVoter() {
+    void leaderStaysAVoterIfItsRemovalIsNeverCommitted() {
         CoreFixture replica = removing(N1);
         replica.request(N2, heartbeat(6));
         assertThat(replica.core.status().voter()).isFalse();
@@ -138,10 +138,10 @@ class RemovalTest {
         assertThat(replica.role().electionTimer()).isEqualTo(new ElectionTimer.At(ELECTED + CoreFixture.FULL));
     }
 
-    // ---- a peer
+    // ---- removing a peer
 
     @Test
-    void aPeerThatIsRemovedCountsNoMoreIsToldAndThenForgotten() {
+    void removedPeerStopsCountingAndIsNotifiedAndThenForgotten() {
         CoreFixture replica = removing(N3);
         replica.response(N3, follows(2, ELECTED, 5));
         assertThat(replica.commitIndex()).as("n3 does not count").isEqualTo(4);
@@ -179,7 +179,7 @@ class RemovalTest {
     }
 
     @Test
-    void lateAnswersOfOneThatIsForgottenAreNothing() {
+    void lateResponsesFromAForgottenPeerAreIgnored() {
         CoreFixture replica = removing(N3);
         replica.response(N3, follows(2, ELECTED, 5));
         replica.response(N2, follows(1, ELECTED, 5));
@@ -191,7 +191,7 @@ class RemovalTest {
     }
 
     @Test
-    void whoIsAddedAgainBeforeItIsForgottenIsAMemberLikeAnyOther() {
+    void peerAddedBackBeforeItIsForgottenIsANormalMember() {
         CoreFixture replica = removing(N3);
         replica.response(N3, follows(2, ELECTED, 5));
         replica.response(N2, follows(1, ELECTED, 5));
@@ -207,7 +207,7 @@ class RemovalTest {
     }
 
     @Test
-    void whoIsAddedAgainWithAnotherDiskKnowsNothingAndLateAnswersOfTheFirstAreRefused() {
+    void peerAddedBackWithANewDiskStartsOverAndItsOldResponsesAreRefused() {
         CoreFixture replica = removing(N3);
         replica.response(N2, follows(1, ELECTED, 5));
         ReplicaKey again = otherDisk(N3);
@@ -223,10 +223,10 @@ class RemovalTest {
                         new Effect.Refused(N3, "answers for " + again + ", which is another replica"));
     }
 
-    // ---- another disk
+    // ---- replacing a disk
 
     @Test
-    void aLostDiskIsReplacedByOneThatKnowsNothing() {
+    void replacementDiskStartsWithNoProgress() {
         CoreFixture replica = leader(voters(3));
         ReplicaKey fresh = otherDisk(N3);
         List<Effect> effects = replica.change(1, new MemberChange.Replace(N3, member(fresh)));
@@ -236,7 +236,7 @@ class RemovalTest {
         assertThat(sentTo(N3, Message.AppendRequest.class, effects)).isEmpty();
         replica.persisted();
         replica.response(N3, follows(2, ELECTED, 5));
-        assertThat(replica.commitIndex()).as("the lost disk counts no more").isEqualTo(4);
+        assertThat(replica.commitIndex()).as("the lost disk no longer counts").isEqualTo(4);
         replica.response(fresh, follows(3, ELECTED, 5));
         assertThat(replica.commitIndex()).as("nor does the new one, before it is promoted").isEqualTo(4);
         replica.response(N2, follows(1, ELECTED, 5));
@@ -244,8 +244,8 @@ class RemovalTest {
     }
 
     @Test
-    void itIsNoLiveVoterBeforeItAnswers() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void replacementIsNotLiveUntilItAnswers() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N3, follows(2, ELECTED, 4));
 
         assertThat(replica.change(1, new MemberChange.Replace(N3, member(otherDisk(N3)))))
@@ -266,7 +266,7 @@ class RemovalTest {
     }
 
     @Test
-    void anObserverThatIsRemovedIsToldToo() {
+    void removedObserverIsAlsoNotified() {
         CoreFixture replica = leader(voters(3).observers(N4));
         replica.response(N4, follows(3, ELECTED, 4));
         replica.change(1, new MemberChange.Remove(N4));

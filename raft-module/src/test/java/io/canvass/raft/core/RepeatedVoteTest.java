@@ -15,11 +15,11 @@ import static io.canvass.raft.core.Messages.vote;
 import static io.canvass.raft.core.Messages.yes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Answering a vote request: X again. */
+/** A voter repeats its grant when the same candidate asks again. */
 class RepeatedVoteTest {
     @Test
-    void aVoteThatIsGivenAgainForgetsNotWhoLeadsTheEpoch() {
-        CoreFixture replica = Stands.votedForN2(voters(3));
+    void repeatingAVoteKeepsTheKnownLeader() {
+        CoreFixture replica = RoleFixtures.votedForN2(voters(3));
         replica.request(N2, heartbeat(5));
         replica.persisted();
         replica.timeReached(replica.deadline());

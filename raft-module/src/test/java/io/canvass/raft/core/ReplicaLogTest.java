@@ -15,15 +15,12 @@ import static io.canvass.raft.core.CoreFixture.at;
 import static io.canvass.raft.core.CoreFixture.configurationOf;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/**
- * A log that is appended to, cut back, committed, let begin later and replaced by snapshots, against the list of all its
- * entries from the first on (HAZARDS F6, F14, G1).
- */
+/** Compares {@link ReplicaLog} with a plain list under appends, truncations, commits, compactions and snapshots. */
 class ReplicaLogTest {
     private static final List<Configuration> CONFIGURATIONS = List.of(
             configurationOf(List.of(N1, N2, N3)), configurationOf(List.of(N1, N2)), configurationOf(List.of(N2, N3)));
 
-    /** Entry i + 1 stands at i; what the log dropped too. */
+    /** All entries, including compacted ones. Position i holds entry i + 1. */
     private final List<Entry> all = new ArrayList<>();
     private long base;
     private long commit;
@@ -46,7 +43,7 @@ class ReplicaLogTest {
     }
 
     @Property
-    void itAnswersLikeTheListOfAllItsEntries(@ForAll @Size(max = 60) List<@IntRange(max = 999) Integer> moves) {
+    void behavesLikeAListOfAllItsEntries(@ForAll @Size(max = 60) List<@IntRange(max = 999) Integer> moves) {
         log = fresh();
         for (int move : moves) {
             int amount = move / 10;
@@ -84,7 +81,7 @@ class ReplicaLogTest {
         }
     }
 
-    /** Everything is written and durable at once. */
+    /** Makes all pending changes durable. */
     private void write() {
         List<Effect> effects = new ArrayList<>();
         log.flush(HardState.INITIAL, effects);
@@ -103,7 +100,7 @@ class ReplicaLogTest {
         write();
     }
 
-    /** Of this very history, or of one that differs from what is not committed here. */
+    /** Installs a snapshot that either matches this log or conflicts with its uncommitted entries. */
     private void install(int amount) {
         long kept = Math.max(commit, 1);
         long index = kept + 1 + amount % 4;

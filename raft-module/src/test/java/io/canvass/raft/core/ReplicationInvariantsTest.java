@@ -16,15 +16,15 @@ import static io.canvass.raft.core.CoreFixture.voters;
 import static io.canvass.raft.core.Messages.follows;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What holds of a leader's progress whatever is answered, however often and in whatever order (HAZARDS F7). */
+/** Invariants of the leader's progress tracking under arbitrary, repeated and reordered responses. */
 class ReplicationInvariantsTest {
     private final List<Long> sessions = new ArrayList<>();
     private long commit;
 
     @Property
-    void whateverIsAnsweredNextStaysAboveMatchAndTheCommitIndexNeverFalls(
+    void nextStaysAboveMatchAndTheCommitIndexNeverDecreases(
             @ForAll @Size(max = 60) List<@IntRange(max = 999) Integer> moves) {
-        CoreFixture replica = Stands.leader(voters(3).log(0, 1, 1, 3, 3)
+        CoreFixture replica = RoleFixtures.leader(voters(3).log(0, 1, 1, 3, 3)
                 .configured(Configs.of().inflight(3, 120).append(70).tail(200)));
         sessions.clear();
         sessions.addAll(List.of(1L, 2L));

@@ -36,7 +36,7 @@ import static io.canvass.raft.core.Messages.preVoteGranted;
 import static io.canvass.raft.core.Messages.resigning;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Transitions: a leader that resigns, and what its followers make of it. */
+/** How a leader resigns and how its followers react. See {@code docs/design/elections.md}. */
 class ResignationTest {
     private static final LogPosition END = at(3, 2);
     private static final RoundId FIRST = new RoundId(1, 1);
@@ -44,8 +44,8 @@ class ResignationTest {
     // ---- the leader
 
     @Test
-    void aLeaderThatResignsTellsTheVotersBestSuccessorFirst() {
-        CoreFixture replica = Stands.leader(voters(3).observers(N4)).at(1250);
+    void resignationNoticeListsTheBestSuccessorFirst() {
+        CoreFixture replica = RoleFixtures.leader(voters(3).observers(N4)).at(1250);
         replica.response(N3, follows(2, 1200, 4));
         List<ReplicaKey> successors = List.of(N3, N2);
 
@@ -66,8 +66,8 @@ class ResignationTest {
     }
 
     @Test
-    void whoIsNotThereIsTheLastAmongTheSuccessors() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void unreachableVoterIsTheLastSuccessor() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, replica.now(), 4));
         replica.step(new Input.PeerLost(replica.now(), N2, Lane.DATA));
         replica.response(N3, follows(2, replica.now(), 3));
@@ -77,8 +77,8 @@ class ResignationTest {
     }
 
     @Test
-    void itRemindsThoseThatHaveNotConfirmedUntilItsTimerRunsOut() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void unacknowledgedNoticesAreRepeatedUntilTheTimerExpires() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.resign();
         long resignedAt = replica.now();
         List<ReplicaKey> successors = List.of(N2, N3);
@@ -95,7 +95,7 @@ class ResignationTest {
 
     @Test
     void aResignedLeaderSendsNothingThatWouldRefreshAFollower() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.resign();
 
         assertThat(replica.propose(7, "x")).containsExactly(notLeader(7, NONE, 5));
@@ -109,11 +109,11 @@ class ResignationTest {
     @Test
     void onlyALeaderResigns() {
         for (CoreFixture replica : List.of(
-                Stands.unattached(voters(3)),
-                Stands.prospective(voters(3)),
-                Stands.candidate(voters(3)),
-                Stands.followerThatHeard(voters(3)),
-                Stands.resigned(voters(3)))) {
+                RoleFixtures.unattached(voters(3)),
+                RoleFixtures.prospective(voters(3)),
+                RoleFixtures.candidate(voters(3)),
+                RoleFixtures.followerThatHeard(voters(3)),
+                RoleFixtures.resigned(voters(3)))) {
             Role before = replica.role();
             assertThat(replica.resign()).isEmpty();
             assertThat(replica.role()).isEqualTo(before);
@@ -121,7 +121,7 @@ class ResignationTest {
     }
 
     @Test
-    void aSoleVoterThatResignedWinsItsOwnRoundWhenItsTimerRunsOut() {
+    void aSoleVoterThatResignedWinsItsOwnRoundWhenItsTimerExpires() {
         CoreFixture replica = voters(1).start();
         replica.persisted();
         replica.persisted();
@@ -136,7 +136,7 @@ class ResignationTest {
 
     @Test
     void aFailedWriteMakesALeaderResignAndHaltsTheReplica() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
 
         assertThat(replica.step(new Input.StorageFailed(replica.now(), "the disk is gone")))
                 .endsWith(resigned(5, ResignReason.STORAGE_FAILED), new Effect.Halt("the disk is gone"))
@@ -149,8 +149,8 @@ class ResignationTest {
     // ---- the followers
 
     @Test
-    void theFirstSuccessorCanvassesAtOnce() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1100);
+    void theFirstSuccessorStartsPreVoteImmediately() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1100);
 
         assertThat(replica.request(N2, resigning(5, N1, N3)))
                 .containsExactly(
@@ -166,12 +166,12 @@ class ResignationTest {
 
     @Test
     void theOtherSuccessorsWaitBetweenHalfAndAWholeTimeout() {
-        CoreFixture usual = Stands.followerThatHeard(voters(3)).at(1100);
+        CoreFixture usual = RoleFixtures.followerThatHeard(voters(3)).at(1100);
         usual.request(N2, resigning(5, N3, N1));
         assertThat(usual.role()).isEqualTo(new Role.Follower(N2, false, new ElectionTimer.At(1100 + SHORT)));
 
         for (long draw : new long[] {0, T / 2 - 1}) {
-            CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1100);
+            CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1100);
             replica.random.next(draw);
             replica.request(N2, resigning(5, N3, N1));
             assertThat(replica.deadline()).isEqualTo(1100 + T / 2 + 1 + draw);
@@ -180,21 +180,21 @@ class ResignationTest {
 
     @Test
     void aVoterThatIsNotAmongTheSuccessorsWaitsLikeTheOthers() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1100);
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1100);
         replica.request(N2, resigning(5));
         assertThat(replica.deadline()).isEqualTo(1100 + SHORT);
     }
 
     @Test
     void anObserverGetsNoTimer() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
         replica.request(N2, resigning(5, N1));
         assertThat(replica.role()).isEqualTo(new Role.Follower(N2, false, new ElectionTimer.Never()));
     }
 
     @Test
     void aFollowerWhoseLeaderResignedGrantsPreVotesAndNamesNobody() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, resigning(5, N3, N1));
         Message.VoteRequest request = Messages.preVote(5, END);
 
@@ -202,8 +202,8 @@ class ResignationTest {
     }
 
     @Test
-    void lateHeartbeatsOfALeaderThatResignedAreNoContact() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1100);
+    void lateHeartbeatsOfALeaderThatResignedAreNotContact() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1100);
         replica.request(N2, resigning(5, N3, N1));
         Role before = replica.role();
 
@@ -216,7 +216,7 @@ class ResignationTest {
 
     @Test
     void lateEntriesOfALeaderThatResignedAreStillAppendedButEndNoRound() {
-        CoreFixture replica = Stands.followerThatHeard(voters(5));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(5));
         replica.request(N2, resigning(5, N1, N3, N4, N5));
         replica.timeReached(replica.now());
         replica.response(N3, 2, preVoteGranted(5, NONE, FIRST));
@@ -232,7 +232,7 @@ class ResignationTest {
 
     @Test
     void everyRoleRemembersTheResignationForAsLongAsItStaysInTheEpoch() {
-        CoreFixture unattached = Stands.unattached(voters(3));
+        CoreFixture unattached = RoleFixtures.unattached(voters(3));
         ElectionTimer timer = unattached.role().electionTimer();
         assertThat(unattached.request(N2, resigning(5, N1, N3)))
                 .containsExactly(
@@ -240,14 +240,14 @@ class ResignationTest {
         assertThat(unattached.request(N2, heartbeat(5))).containsExactly(reply(N2, matched(5, NONE, 0), 0));
         assertThat(unattached.role()).isEqualTo(new Role.Unattached(N2, timer));
 
-        CoreFixture prospective = Stands.prospective(voters(3));
+        CoreFixture prospective = RoleFixtures.prospective(voters(3));
         Round round = prospective.round();
         prospective.request(N2, resigning(5, N1, N3));
         prospective.request(N2, heartbeat(5));
         assertThat(prospective.role())
                 .isEqualTo(new Role.Prospective(N2, round, new ElectionTimer.At(FULL + FULL)));
 
-        CoreFixture candidate = Stands.candidate(voters(3));
+        CoreFixture candidate = RoleFixtures.candidate(voters(3));
         Role before = candidate.role();
         candidate.request(N2, resigning(5, N1, N3));
         candidate.request(N2, heartbeat(5));
@@ -255,8 +255,8 @@ class ResignationTest {
     }
 
     @Test
-    void anAnswerThatNamesALeaderThatResignedIsOnlyAnAnswer() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void hintNamingAResignedLeaderIsIgnored() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         replica.request(N2, resigning(5, N1, N3));
 
         assertThat(replica.response(N3, 2, preVoteGranted(5, N2, FIRST)))
@@ -265,7 +265,7 @@ class ResignationTest {
 
     @Test
     void aHigherEpochForgetsTheResignation() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, resigning(5, N3, N1));
 
         assertThat(replica.request(N2, heartbeat(6)))
@@ -276,8 +276,8 @@ class ResignationTest {
     }
 
     @Test
-    void aResignationOfAHigherEpochIsAdoptedAndTheRunningTimerGoesOn() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void resignationFromAHigherEpochIsAdoptedWithoutResettingTheTimer() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         ElectionTimer timer = replica.role().electionTimer();
 
         assertThat(replica.request(N3, resigning(6, N1, N2)))
@@ -291,7 +291,7 @@ class ResignationTest {
 
     @Test
     void aRepeatedNoticeIsConfirmedAgainAndDrawsNoNewTimer() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, resigning(5, N3, N1));
         Role before = replica.role();
 

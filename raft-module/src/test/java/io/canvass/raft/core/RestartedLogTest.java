@@ -8,10 +8,10 @@ import static io.canvass.raft.core.CoreFixture.FULL;
 import static io.canvass.raft.core.CoreFixture.voters;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a log knows when it is opened again. */
+/** The state of the log after a restart. */
 class RestartedLogTest {
     @Test
-    void whatWasAppliedIsCommittedAndDurableAndNotHandedOutByTheStart() {
+    void appliedEntriesCountAsCommittedAndDurableAndAreNotAppliedAgain() {
         CoreFixture replica = voters(3).applied(2).start();
 
         assertThat(replica.started).isEqualTo(new Outcome(List.of(), FULL));

@@ -23,12 +23,12 @@ import static io.canvass.raft.core.Messages.mismatched;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** What a truncation takes along, and what it leaves: epochs, writes under way, configurations (HAZARDS D2, E6). */
+/** How truncation affects epochs, pending writes and configurations. */
 class RewrittenLogTest {
     @Test
     void entriesMayBeReplacedByThoseOfALowerEpoch() {
-        // n1 led epoch 4 in a minority; the leader of 6 has an entry of 2 there, that a later majority kept.
-        CoreFixture replica = Stands.followerThatHeard(voters(3).log(0, 1, 2, 4, 4));
+        // n1 led a minority in epoch 4. At that index, the leader of epoch 6 has an entry from epoch 2.
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).log(0, 1, 2, 4, 4));
 
         assertThat(replica.request(N3, append(6, at(3, 2), 0, command(4, 2), command(5, 6))))
                 .containsExactly(
@@ -41,8 +41,8 @@ class RewrittenLogTest {
     }
 
     @Test
-    void aTruncationIsOfOneWriteOnly() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3).log(0, 1, 2, 4, 4));
+    void truncationIsNotRepeatedInLaterWrites() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).log(0, 1, 2, 4, 4));
         replica.request(N3, append(6, at(3, 2), 0, command(4, 6)));
 
         assertThat(replica.request(N3, append(6, at(4, 6), 0, command(5, 6))))
@@ -88,8 +88,8 @@ class RewrittenLogTest {
     }
 
     @Test
-    void aWriteUnderWayStillVouchesForWhatTheTruncationLeftOfIt() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void pendingWriteStillMakesTheUntruncatedEntriesDurable() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, append(5, at(3, 2), 0, command(4, 5), command(5, 5)));
         replica.request(N2, append(5, at(5, 5), 0, command(6, 5)));
         assertThat(replica.request(N3, append(6, at(5, 5), 5, command(6, 6)))).endsWith(new Effect.Apply(1, 3));
@@ -97,7 +97,7 @@ class RewrittenLogTest {
         assertThat(replica.persisted(2, 0)).containsExactly(new Effect.Apply(4, 5));
         assertThat(replica.core.status().durableIndex()).isEqualTo(5);
         assertThat(replica.persisted(3, 0)).isEmpty();
-        assertThat(replica.core.status().durableIndex()).as("6 is another now").isEqualTo(5);
+        assertThat(replica.core.status().durableIndex()).as("entry 6 was replaced").isEqualTo(5);
         replica.persisted(4, 1);
         assertThat(replica.core.status().durableIndex()).isEqualTo(6);
     }

@@ -8,10 +8,10 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When a round is won and when it is lost (PREVOTE.md, Roles), for every count of voters and every set of answers. */
+/** When a round is won or lost, for every number of voters and every combination of responses. */
 class RoundTest {
     private static final int MOST_VOTERS = 7;
-    /** None, yes, no. */
+    /** No response, granted or refused. */
     private static final int ANSWERS = 3;
 
     @Test
@@ -54,7 +54,7 @@ class RoundTest {
         assertThat(round.tally()).isEqualTo(Round.Tally.OPEN);
     }
 
-    /** One that changes its mind is not asked again: its first answer stands. */
+    /** Only a voter's first response counts. */
     @Test
     void onlyAVoterThatWasAskedAndHasNotAnsweredIsAwaited() {
         Round round = begin(3).grantedBy("n1").refusedBy("n2", VoteRefusal.LOG_BEHIND);

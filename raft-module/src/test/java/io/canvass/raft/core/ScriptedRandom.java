@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.random.RandomGenerator;
 
-/** Draws what a test says, and else always the same: so every timer of a test is known. Counts its draws. */
+/** Returns scripted values, then a constant, so that tests know every timer. Counts its calls. */
 final class ScriptedRandom implements RandomGenerator {
     private final long usual;
     private final Deque<Long> script = new ArrayDeque<>();
@@ -29,7 +29,7 @@ final class ScriptedRandom implements RandomGenerator {
         draws++;
         long value = script.isEmpty() ? usual : script.removeFirst();
         if (value < 0 || value >= bound) {
-            throw new IllegalStateException("A script draws " + value + " of " + bound);
+            throw new IllegalStateException("Scripted value " + value + " is not below " + bound);
         }
         return value;
     }

@@ -18,13 +18,13 @@ import static io.canvass.raft.core.Messages.heartbeat;
 import static io.canvass.raft.core.Messages.matched;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a follower answers while its disk is busy: whatever claims nothing that is not durable yet. */
+/** While its disk is busy, a follower still sends the responses that do not depend on pending writes. */
 class SlowDisksTest {
     private static final LogPosition END = at(3, 2);
 
-    /** Heard n2, the leader of epoch 5, and syncs entry 4 by token 2. */
+    /** A follower of n2 in epoch 5 that is syncing entry 4 with token 2. */
     private static CoreFixture syncing() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, append(5, END, 0, command(4, 5)));
         return replica;
     }
@@ -45,7 +45,7 @@ class SlowDisksTest {
 
     @Test
     void anEntryThatIsReplacedIsNotDurableUntilItsReplacementIs() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.at(2 * T).request(N3, append(6, at(2, 1), 0, command(3, 6)));
 
         assertThat(replica.request(N3, append(6, at(2, 1), 0))).containsExactly(reply(N3, matched(6, N3, 2), 2));
@@ -54,7 +54,7 @@ class SlowDisksTest {
 
     /** A replica that forgot the epoch in a crash could vote in an older one. */
     @Test
-    void nothingIsAnsweredInAnEpochBeforeThatIsDurable() {
+    void noResponseIsSentBeforeItsEpochIsDurable() {
         CoreFixture replica = syncing();
 
         assertThat(replica.request(N3, heartbeat(6)))
@@ -63,10 +63,10 @@ class SlowDisksTest {
         assertThat(replica.request(N3, heartbeat(6))).containsExactly(reply(N3, matched(6, N3, 0), 3));
     }
 
-    /** A new leader would lose its quorum while the disks of those that elected it store who it is. */
+    /** Otherwise a new leader could lose its quorum while its followers' disks store its identity. */
     @Test
-    void whoLeadsTheEpochNeedNotBeDurable() {
-        CoreFixture voter = Stands.votedForN2(voters(3));
+    void responsesDoNotWaitForTheLeadersIdentityToBeDurable() {
+        CoreFixture voter = RoleFixtures.votedForN2(voters(3));
 
         assertThat(voter.request(N2, heartbeat(5)))
                 .containsExactly(

@@ -25,9 +25,9 @@ import static io.canvass.raft.core.Messages.leads;
 import static io.canvass.raft.core.Messages.takes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A leader and a peer that needs what the log no longer holds (HAZARDS F6, G3, G4, G7). */
+/** How a leader handles a peer that needs compacted entries. */
 class SnapshotSendingTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final HardState STATE = hard(5, N1, N1);
 
     private static LogBase base(long index, long epoch) {
@@ -38,9 +38,9 @@ class SnapshotSendingTest {
         return follows(session, 0, ELECTED, new Message.AppendResult.Mismatched(hint));
     }
 
-    /** Leads n2, which has all, and n3, which has not answered; its log 1@0 2@1 3@2 4@5 begins after 3@2. */
+    /** A leader whose log 1@0 2@1 3@2 4@5 is compacted up to 3@2. n2 is up to date, and n3 has not answered. */
     private static CoreFixture compactedLeader() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.compact(3, 0);
@@ -48,7 +48,7 @@ class SnapshotSendingTest {
         return replica;
     }
 
-    /** The same, and a snapshot for n3 is under way, in session 4. */
+    /** Like {@link #compactedLeader}, while sending n3 a snapshot in session 4. */
     private static CoreFixture sending() {
         CoreFixture replica = compactedLeader();
         replica.response(N3, mismatched(2, LogPosition.ZERO));
@@ -59,7 +59,7 @@ class SnapshotSendingTest {
         return new Effect.SendSnapshot(peer, 5, session);
     }
 
-    // ---- when
+    // ---- starting a transfer
 
     @Test
     void aPeerThatAgreesOnlyBeforeTheBaseIsSentASnapshot() {
@@ -69,7 +69,7 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void aPeerThatMayAgreeAtTheBaseIsAskedThere() {
+    void peerThatMayMatchAtTheBaseIsProbedThere() {
         assertThat(compactedLeader().response(N3, mismatched(2, at(3, 2))))
                 .as("the search goes back at least by one")
                 .containsExactly(snapshotTo(N3, 4));
@@ -81,8 +81,8 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void theFirstProbeMayStandRightBehindTheBase() {
-        CoreFixture replica = Stands.leader(voters(3).base(at(10, 3)).log().applied(10));
+    void firstProbeCanStartRightAfterTheBase() {
+        CoreFixture replica = RoleFixtures.leader(voters(3).base(at(10, 3)).log().applied(10));
 
         assertThat(replica.response(N2, follows(1, ELECTED, 11)))
                 .contains(send(N2, 7, leads(N2, 1, at(11, 5), 11, ELECTED), 0), new Effect.Apply(11, 11));
@@ -92,8 +92,8 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void aLogReadThatComesAfterTheLogWentIsNotSentASnapshotIs() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void snapshotIsSentIfTheLogIsCompactedDuringARead() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.response(N3, mismatched(2, at(1, 0)));
         assertThat(replica.response(N3, follows(3, ELECTED, 1)))
@@ -105,8 +105,8 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void aPeerWhoseMatchIsBelowTheBaseIsSentHeartbeatsThatClaimNothing() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void peerBehindTheBaseGetsHeartbeatsAtIndexZero() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.response(N3, mismatched(2, at(1, 0)));
         replica.response(N3, follows(3, ELECTED, 1));
@@ -120,10 +120,10 @@ class SnapshotSendingTest {
         assertThat(effects).contains(snapshotTo(N3, 4));
     }
 
-    // ---- while it is under way
+    // ---- during a transfer
 
     @Test
-    void nothingButHeartbeatsIsSentBesideIt() {
+    void onlyHeartbeatsAreSentDuringATransfer() {
         CoreFixture replica = sending();
 
         assertThat(sentTo(N3, Message.class, replica.propose(1, "x"))).isEmpty();
@@ -135,7 +135,7 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void eachPartThatIsTakenIsQuorumContact() {
+    void eachAcknowledgedChunkCountsAsQuorumContact() {
         CoreFixture replica = sending();
         replica.response(N3, takes(4, ELECTED + 900, Message.SnapshotResult.TAKEN));
         replica.at(ELECTED + 950).response(N3, takes(4, ELECTED + 900, Message.SnapshotResult.TAKEN));
@@ -144,12 +144,12 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void aMismatchMeanwhileMovesNothing() {
+    void mismatchDuringATransferIsIgnored() {
         assertThat(sending().response(N3, mismatched(4, at(2, 1)))).isEmpty();
     }
 
     @Test
-    void aBrokenStreamOfEntriesDoesNotEndIt() {
+    void brokenDataStreamDoesNotEndTheTransfer() {
         CoreFixture replica = sending();
         replica.step(new Input.PeerLost(ELECTED, N3, Lane.DATA));
 
@@ -157,10 +157,10 @@ class SnapshotSendingTest {
                 .containsExactly(sendData(N3, 8, leads(N3, 5, at(4, 5), 4, ELECTED)));
     }
 
-    // ---- its end
+    // ---- ending a transfer
 
     @Test
-    void whenItIsInstalledWhereTheLogsAgreeIsAskedAsEver() {
+    void peerIsProbedAfterItInstallsTheSnapshot() {
         CoreFixture replica = sending();
 
         assertThat(replica.response(N3, takes(4, ELECTED, Message.SnapshotResult.INSTALLED)))
@@ -170,7 +170,7 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void whoLostOneIsAskedWithTheNextHeartbeatWhetherItStillNeedsOne() {
+    void peerIsProbedAtTheNextHeartbeatAfterALostTransfer() {
         CoreFixture replica = sending();
 
         assertThat(replica.step(new Input.PeerLost(ELECTED, N3, Lane.SNAPSHOT))).isEmpty();
@@ -185,7 +185,7 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void whoIsBackWithWhatItInstalledNeedsNoSnapshotMore() {
+    void peerThatReturnsWithTheSnapshotInstalledNeedsNoOther() {
         CoreFixture replica = sending();
         replica.step(new Input.PeerLost(ELECTED, N3, Lane.SNAPSHOT));
         replica.timeReached(ELECTED + HEARTBEAT);
@@ -195,7 +195,7 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void aPeerThatWasOnlyNeverReachedIsAskedBeforeItIsSentASnapshot() {
+    void unreachedPeerIsProbedBeforeItIsSentASnapshot() {
         CoreFixture replica = compactedLeader();
         replica.step(new Input.PeerLost(ELECTED, N3, Lane.DATA));
 
@@ -218,7 +218,7 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void aLostStreamOfAPeerThatTakesNoneIsNothing() {
+    void lostSnapshotStreamIsIgnoredWithoutATransfer() {
         CoreFixture replica = compactedLeader();
 
         assertThat(replica.step(new Input.PeerLost(ELECTED, N2, Lane.SNAPSHOT))).isEmpty();
@@ -228,7 +228,7 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void whatAnotherReplicaOrSessionOrEpochAnswersMovesNothing() {
+    void responseFromAnotherReplicaSessionOrEpochIsIgnored() {
         CoreFixture replica = sending();
 
         assertThat(replica.response(N3, takes(3, ELECTED, Message.SnapshotResult.INSTALLED))).isEmpty();
@@ -240,12 +240,12 @@ class SnapshotSendingTest {
                 .isEmpty();
         assertThat(replica.response(N3, takes(4, ELECTED, Message.SnapshotResult.FENCED))).isEmpty();
         assertThat(replica.response(N2, takes(1, ELECTED, Message.SnapshotResult.INSTALLED)))
-                .as("asked for none")
+                .as("no snapshot was requested")
                 .isEmpty();
     }
 
     @Test
-    void aRefusalIsCountedAndIsNoContact() {
+    void aRefusalIsCountedAndIsNotContact() {
         CoreFixture replica = sending();
 
         assertThat(replica.at(ELECTED + 500).response(N3, takes(4, ELECTED + 400, Message.SnapshotResult.REFUSED)))
@@ -254,7 +254,7 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void whoLeadsNoMoreTakesNoAnswer() {
+    void formerLeaderIgnoresSnapshotResponses() {
         CoreFixture replica = sending();
         replica.resign();
 
@@ -262,36 +262,36 @@ class SnapshotSendingTest {
         assertThat(replica.step(new Input.PeerLost(ELECTED, N3, Lane.SNAPSHOT))).isEmpty();
     }
 
-    // ---- what has to follow it
+    // ---- retaining the entries after a snapshot
 
     @Test
-    void whatHasToFollowASnapshotUnderWayStaysInTheLogWithinBounds() {
+    void entriesAfterAnInFlightSnapshotAreRetainedUpToALimit() {
         CoreFixture replica = sending();
 
-        assertThat(replica.compact(4, 3)).as("the base it was asked for with").isEmpty();
-        assertThat(replica.compact(4, 4)).as("it costs n3 its place").containsExactly(compacted(4, STATE, base(4, 5)));
+        assertThat(replica.compact(4, 3)).as("the base at the start of the transfer").isEmpty();
+        assertThat(replica.compact(4, 4)).as("entries that n3 needs are compacted").containsExactly(compacted(4, STATE, base(4, 5)));
     }
 
     @Test
-    void whoTookASnapshotHoldsTheLogBackUntilItHasCaughtUp() {
+    void snapshotReceiverDelaysCompactionUntilItCatchesUp() {
         CoreFixture replica = sending();
         replica.response(N3, takes(4, ELECTED, Message.SnapshotResult.INSTALLED));
 
         assertThat(replica.compact(4, 3)).as("the snapshot is in place and ends before 4").isEmpty();
         replica.response(N3, follows(5, ELECTED, 4));
-        assertThat(replica.compact(4, 3)).as("it has all").containsExactly(compacted(4, STATE, base(4, 5)));
+        assertThat(replica.compact(4, 3)).as("the peer has caught up").containsExactly(compacted(4, STATE, base(4, 5)));
     }
 
     @Test
-    void whatFollowsASnapshotStaysWithinBounds() {
+    void retentionAfterASnapshotIsLimited() {
         CoreFixture replica = sending();
         replica.response(N3, takes(4, ELECTED, Message.SnapshotResult.INSTALLED));
 
-        assertThat(replica.compact(4, 4)).as("it costs n3 its place").containsExactly(compacted(4, STATE, base(4, 5)));
+        assertThat(replica.compact(4, 4)).as("entries that n3 needs are compacted").containsExactly(compacted(4, STATE, base(4, 5)));
     }
 
     @Test
-    void whoIsGoneAfterItsSnapshotDoesNotHoldTheLogBackForEver() {
+    void silentSnapshotReceiverStopsDelayingCompaction() {
         CoreFixture replica = sending();
         replica.response(N3, takes(4, ELECTED, Message.SnapshotResult.INSTALLED));
         for (long time = ELECTED + HEARTBEAT; time <= ELECTED + T; time += HEARTBEAT) {
@@ -303,12 +303,12 @@ class SnapshotSendingTest {
     }
 
     @Test
-    void onlyAPeerThatTakesASnapshotHoldsTheLogBack() {
+    void onlyASnapshotReceiverDelaysCompaction() {
         assertThat(compactedLeader().compact(4, 3)).containsExactly(compacted(4, STATE, base(4, 5)));
     }
 
     @Test
-    void aLeaderThatHearsOnlyThatPartsAreTakenKeepsItsOffice() {
+    void chunkAcknowledgementsAlonePreserveLeadership() {
         CoreFixture replica = sending();
         for (long time = ELECTED + HEARTBEAT; time <= ELECTED + 3 * T; time += HEARTBEAT) {
             replica.timeReached(time);

@@ -27,22 +27,22 @@ import static io.canvass.raft.core.Messages.preVoteGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The stale grant: a pre-vote round of five voters, one grant short of a majority, and the word of a leader that lives
- * after all. The five steps, their twin in which the leader is really gone, and both orders of heartbeat and grant.
+ * A pre-vote round among five voters is one grant short of a majority when the leader turns out to be alive. Tests both
+ * orders of heartbeat and grant, and the case in which the leader has really failed.
  */
 class StaleGrantTest {
     private static final RoundId FIRST = new RoundId(1, 1);
     private static final RoundId SECOND = new RoundId(1, 2);
     private static final LogPosition END = at(3, 2);
     private static final HardState FOLLOWS_N2 = hard(5, NONE, N2);
-    /** When the follower's patience with n2, last heard at T, ends. */
+    /** When the follower's timer expires. It last heard n2 at T. */
     private static final long EXPIRED = T + FULL;
 
-    private final CoreFixture replica = Stands.followerThatHeard(CoreFixture.voters(5));
+    private final CoreFixture replica = RoleFixtures.followerThatHeard(CoreFixture.voters(5));
 
     @Test
     void aGrantThatArrivesAfterTheSameLeadersHeartbeatStartsNoElectionUntilTheNextTimeout() {
-        // 1 and 2: the lease has expired, a round is asked, and one grant is short of the majority.
+        // 1 and 2: the timer expires, and the round gets one grant less than a majority.
         assertThat(replica.timeReached(EXPIRED))
                 .containsExactly(
                         became(RoleName.PROSPECTIVE, 5, NONE),
@@ -60,7 +60,7 @@ class StaleGrantTest {
                         reply(N2, matched(5, N2, 0), 0));
         // 4: the delayed grant that would have completed the majority.
         assertThat(replica.at(EXPIRED + 30).response(N4, 3, preVoteGranted(5, N2, FIRST))).isEmpty();
-        // 5: no vote was saved, none asked, and it is a follower until the next timeout.
+        // 5: no vote was stored or requested, and the replica stays a follower until the next timeout.
         assertFollowsUntil(EXPIRED + 20 + FULL);
     }
 
@@ -79,7 +79,7 @@ class StaleGrantTest {
     }
 
     @Test
-    void theTwinWhenTheLeaseHasReallyExpiredTheSameGrantPromotes() {
+    void sameGrantPromotesWhenTheLeaderStaysSilent() {
         replica.timeReached(EXPIRED);
         replica.at(EXPIRED + 10).response(N3, 2, preVoteGranted(5, N2, FIRST));
 
@@ -129,7 +129,7 @@ class StaleGrantTest {
     }
 
     @Test
-    void aGrantOfBeforeARestartIsNotCounted() {
+    void grantFromBeforeARestartIsNotCounted() {
         CoreFixture restarted = CoreFixture.voters(3).boot(2).stored(5, NONE, N2).start();
         restarted.timeReached(FULL);
         assertThat(restarted.round().id()).isEqualTo(new RoundId(2, 1));
@@ -156,7 +156,7 @@ class StaleGrantTest {
     }
 
     @Test
-    void anAnswerThatDoesNotBearTheCorrelationOfItsRequestIsNotCounted() {
+    void responseWithTheWrongCorrelationIdIsNotCounted() {
         replica.timeReached(EXPIRED);
         Role before = replica.role();
 
@@ -189,8 +189,8 @@ class StaleGrantTest {
     }
 
     @Test
-    void aPreVoteGrantIsNothingToACandidate() {
-        CoreFixture candidate = Stands.candidate(CoreFixture.voters(3));
+    void candidateIgnoresAPreVoteGrant() {
+        CoreFixture candidate = RoleFixtures.candidate(CoreFixture.voters(3));
         RoundId election = candidate.round().id();
         Role before = candidate.role();
 
@@ -201,8 +201,8 @@ class StaleGrantTest {
     }
 
     @Test
-    void aStandardGrantIsNothingToAProspective() {
-        CoreFixture candidate = Stands.candidate(CoreFixture.voters(3));
+    void prospectiveIgnoresAStandardGrant() {
+        CoreFixture candidate = RoleFixtures.candidate(CoreFixture.voters(3));
         RoundId election = candidate.round().id();
         long asked = candidate.asked(N3);
         candidate.timeReached(candidate.deadline());

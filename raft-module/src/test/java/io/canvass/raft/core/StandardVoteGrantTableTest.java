@@ -20,14 +20,14 @@ import static io.canvass.raft.core.Messages.vote;
 import static io.canvass.raft.core.Messages.yes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, the grant table, column "standard vote, same epoch": each receiver in epoch 5. */
+/** How each role answers a standard vote in its own epoch, 5. See {@code docs/design/elections.md}. */
 class StandardVoteGrantTableTest {
     private static final LogPosition SAME = at(3, 2);
     private static final RoundId FIRST = new RoundId(1, 1);
 
     @Test
     void unattachedWithoutAVoteGrantsIfTheLogIsUpToDateAndNoLeaderIsKnown() {
-        CoreFixture replica = Stands.unattached(voters(3));
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         Message.VoteRequest request = vote(5, SAME);
 
         assertThat(replica.request(N3, request))
@@ -39,19 +39,19 @@ class StandardVoteGrantTableTest {
 
     @Test
     void unattachedWithoutAVoteRefusesALogThatIsBehind() {
-        assertRefuses(Stands.unattached(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
-        assertRefuses(Stands.unattached(voters(3)), N3, at(99, 1), NONE, VoteRefusal.LOG_BEHIND);
+        assertRefuses(RoleFixtures.unattached(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
+        assertRefuses(RoleFixtures.unattached(voters(3)), N3, at(99, 1), NONE, VoteRefusal.LOG_BEHIND);
     }
 
     @Test
     void unattachedThatKnowsALeaderOfThisEpochRefusesEvenThatLeader() {
-        assertRefuses(Stands.unattachedWithHint(voters(3)), N3, SAME, N2, VoteRefusal.LEADER_KNOWN);
-        assertRefuses(Stands.unattachedWithHint(voters(3)), N2, SAME, N2, VoteRefusal.LEADER_KNOWN);
+        assertRefuses(RoleFixtures.unattachedWithHint(voters(3)), N3, SAME, N2, VoteRefusal.LEADER_KNOWN);
+        assertRefuses(RoleFixtures.unattachedWithHint(voters(3)), N2, SAME, N2, VoteRefusal.LEADER_KNOWN);
     }
 
     @Test
-    void unattachedWithAVoteForXGrantsToXAgainWhateverItsLog() {
-        CoreFixture replica = Stands.votedForN2(voters(3));
+    void unattachedRepeatsItsVoteRegardlessOfTheLog() {
+        CoreFixture replica = RoleFixtures.votedForN2(voters(3));
         long token = replica.lastToken().sequence();
         for (LogPosition log : new LogPosition[] {SAME, at(1, 0)}) {
             replica.at(replica.now() + 10);
@@ -66,15 +66,15 @@ class StandardVoteGrantTableTest {
     }
 
     @Test
-    void unattachedWithAVoteForXGrantsToNobodyElse() {
-        assertRefuses(Stands.votedForN2(voters(3)), N3, at(99, 4), NONE, VoteRefusal.ALREADY_VOTED);
+    void unattachedThatHasVotedRefusesOtherCandidates() {
+        assertRefuses(RoleFixtures.votedForN2(voters(3)), N3, at(99, 4), NONE, VoteRefusal.ALREADY_VOTED);
         assertRefuses(
-                Stands.votedForN2(voters(3)), CoreFixture.otherDisk(N2), at(99, 4), NONE, VoteRefusal.ALREADY_VOTED);
+                RoleFixtures.votedForN2(voters(3)), CoreFixture.otherDisk(N2), at(99, 4), NONE, VoteRefusal.ALREADY_VOTED);
     }
 
     @Test
     void prospectiveWithoutAVoteGrantsAndItsRoundEnds() {
-        CoreFixture replica = Stands.prospective(voters(3));
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         Message.VoteRequest request = vote(5, SAME);
 
         assertThat(replica.request(N3, request))
@@ -88,18 +88,18 @@ class StandardVoteGrantTableTest {
     }
 
     @Test
-    void prospectiveRefusesALogThatIsBehindAndCanvassesOn() {
-        assertRefuses(Stands.prospective(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
+    void prospectiveRefusesAnOutdatedLogAndContinuesItsRound() {
+        assertRefuses(RoleFixtures.prospective(voters(3)), N3, at(2, 2), NONE, VoteRefusal.LOG_BEHIND);
     }
 
     @Test
     void prospectiveThatKnowsALeaderOfThisEpochRefuses() {
-        assertRefuses(Stands.prospectiveWithHint(voters(3)), N3, SAME, N2, VoteRefusal.LEADER_KNOWN);
-        assertRefuses(Stands.prospectiveWithHint(voters(3)), N2, SAME, N2, VoteRefusal.LEADER_KNOWN);
+        assertRefuses(RoleFixtures.prospectiveWithHint(voters(3)), N3, SAME, N2, VoteRefusal.LEADER_KNOWN);
+        assertRefuses(RoleFixtures.prospectiveWithHint(voters(3)), N2, SAME, N2, VoteRefusal.LEADER_KNOWN);
     }
 
     @Test
-    void prospectiveWithAVoteForXGrantsToXAgainAndItsRoundEnds() {
+    void prospectiveRepeatsItsVoteAndEndsItsRound() {
         CoreFixture replica = prospectiveThatVotedForN2();
         Message.VoteRequest request = vote(5, SAME);
 
@@ -113,13 +113,13 @@ class StandardVoteGrantTableTest {
     }
 
     @Test
-    void prospectiveWithAVoteForXGrantsToNobodyElse() {
+    void prospectiveThatHasVotedRefusesOtherCandidates() {
         assertRefuses(prospectiveThatVotedForN2(), N3, at(99, 4), NONE, VoteRefusal.ALREADY_VOTED);
     }
 
     @Test
     void prospectiveThatWasCandidateKeepsTheVoteForItself() {
-        CoreFixture replica = Stands.candidate(voters(3));
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
         replica.timeReached(replica.deadline());
         assertThat(replica.role().name()).isEqualTo(RoleName.PROSPECTIVE);
 
@@ -129,34 +129,34 @@ class StandardVoteGrantTableTest {
 
     @Test
     void candidateRefuses() {
-        assertRefuses(Stands.candidate(voters(3)), N3, at(99, 4), NONE, VoteRefusal.ALREADY_VOTED);
+        assertRefuses(RoleFixtures.candidate(voters(3)), N3, at(99, 4), NONE, VoteRefusal.ALREADY_VOTED);
     }
 
     @Test
-    void followerThatHeardRefusesEvenItsLeader() {
-        assertRefuses(Stands.followerThatHeard(voters(3)), N3, at(99, 4), N2, VoteRefusal.LEADER_KNOWN);
-        assertRefuses(Stands.followerThatHeard(voters(3)), N2, at(99, 4), N2, VoteRefusal.LEADER_KNOWN);
+    void followerWithContactRefusesEvenItsLeader() {
+        assertRefuses(RoleFixtures.followerThatHeard(voters(3)), N3, at(99, 4), N2, VoteRefusal.LEADER_KNOWN);
+        assertRefuses(RoleFixtures.followerThatHeard(voters(3)), N2, at(99, 4), N2, VoteRefusal.LEADER_KNOWN);
     }
 
     @Test
-    void followerThatDidNotHearRefuses() {
-        assertRefuses(Stands.followerThatDidNotHear(voters(3)), N3, at(99, 4), N2, VoteRefusal.LEADER_KNOWN);
-        assertRefuses(Stands.followerThatDidNotHear(voters(3)), N2, at(99, 4), N2, VoteRefusal.LEADER_KNOWN);
+    void followerWithoutContactRefuses() {
+        assertRefuses(RoleFixtures.followerThatDidNotHear(voters(3)), N3, at(99, 4), N2, VoteRefusal.LEADER_KNOWN);
+        assertRefuses(RoleFixtures.followerThatDidNotHear(voters(3)), N2, at(99, 4), N2, VoteRefusal.LEADER_KNOWN);
     }
 
     @Test
     void leaderRefuses() {
-        assertRefuses(Stands.leader(voters(3)), N3, at(99, 4), N1, VoteRefusal.LEADER_ALIVE);
+        assertRefuses(RoleFixtures.leader(voters(3)), N3, at(99, 4), N1, VoteRefusal.LEADER_ALIVE);
     }
 
     @Test
     void resignedRefuses() {
-        assertRefuses(Stands.resigned(voters(3)), N3, at(99, 4), NONE, VoteRefusal.ALREADY_VOTED);
+        assertRefuses(RoleFixtures.resigned(voters(3)), N3, at(99, 4), NONE, VoteRefusal.ALREADY_VOTED);
     }
 
     @Test
-    void membershipOfTheRequesterIsNotAsked() {
-        CoreFixture replica = Stands.unattached(voters(3));
+    void requestersMembershipIsNotChecked() {
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         Message.VoteRequest request = vote(5, SAME);
 
         assertThat(replica.request(N4, request))
@@ -165,7 +165,7 @@ class StandardVoteGrantTableTest {
 
     @Test
     void anObserverGrantsWithoutATimer() {
-        CoreFixture replica = Stands.unattached(voters(3).voters(N2, N3).observers(N1));
+        CoreFixture replica = RoleFixtures.unattached(voters(3).voters(N2, N3).observers(N1));
         Message.VoteRequest request = vote(5, SAME);
 
         assertThat(replica.request(N3, request))
@@ -176,7 +176,7 @@ class StandardVoteGrantTableTest {
     }
 
     private static CoreFixture prospectiveThatVotedForN2() {
-        CoreFixture replica = Stands.votedForN2(voters(3));
+        CoreFixture replica = RoleFixtures.votedForN2(voters(3));
         replica.timeReached(replica.deadline());
         assertThat(replica.role().name()).isEqualTo(RoleName.PROSPECTIVE);
         assertThat(replica.hardState()).isEqualTo(hard(5, N2, NONE));

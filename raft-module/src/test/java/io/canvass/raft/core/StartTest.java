@@ -28,13 +28,13 @@ import static io.canvass.raft.core.Messages.yes;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** PREVOTE.md, Transitions: the rows named "start". */
+/** The role in which a replica starts. See {@code docs/design/elections.md}. */
 class StartTest {
     private static final LogPosition END = at(3, 2);
     private static final RoundId FIRST = new RoundId(1, 1);
 
     @Test
-    void aSoleVoterBecomesCandidateAtOnceAndLeadsWhenItsVoteIsDurable() {
+    void aSoleVoterBecomesCandidateImmediatelyAndLeadsWhenItsVoteIsDurable() {
         CoreFixture replica = voters(1).start();
 
         assertThat(replica.started.effects())
@@ -58,7 +58,7 @@ class StartTest {
     }
 
     @Test
-    void aReplicaThatLedTheStoredEpochIsResignedInItAndTellsNobody() {
+    void formerLeaderStartsAsResignedAndSendsNoNotice() {
         CoreFixture replica = voters(3).stored(5, N1, N1).start();
 
         assertThat(replica.started)
@@ -69,7 +69,7 @@ class StartTest {
     }
 
     @Test
-    void aReplicaThatLedTheStoredEpochVotesForNobodyInItAndProposesNothing() {
+    void restartedLeaderNeitherVotesNorProposesInItsOldEpoch() {
         CoreFixture replica = voters(3).stored(5, N1, N1).start();
         Message.VoteRequest request = vote(5, at(99, 4));
 
@@ -79,7 +79,7 @@ class StartTest {
     }
 
     @Test
-    void aReplicaThatLedTheStoredEpochCanvassesInItWhenItsTimerRunsOut() {
+    void restartedLeaderStartsPreVoteInItsOldEpochWhenItsTimerExpires() {
         CoreFixture replica = voters(3).stored(5, N1, N1).start();
 
         assertThat(replica.timeReached(FULL))
@@ -91,7 +91,7 @@ class StartTest {
     }
 
     @Test
-    void aLeaderOfTheSameNodeWithAnotherDiskIsNotItself() {
+    void storedLeaderWithAnotherDirectoryIdIsADifferentReplica() {
         ReplicaKey before = CoreFixture.otherDisk(N1);
         CoreFixture replica = voters(3).stored(5, NONE, before).start();
 
@@ -99,7 +99,7 @@ class StartTest {
     }
 
     @Test
-    void anyOtherStartsUnattachedWithWhatIsStoredAndAFreshTimer() {
+    void otherReplicasStartUnattachedWithTheirStoredStateAndANewTimer() {
         for (ReplicaKey vote : List.of(NONE, N2, N1)) {
             for (ReplicaKey leader : List.of(NONE, N3)) {
                 CoreFixture replica = voters(3).stored(5, vote, leader).start();
@@ -120,7 +120,7 @@ class StartTest {
     }
 
     @Test
-    void aStoredVoteForItselfStaysAVoteAndPreVoteComesFirst() {
+    void formerCandidateKeepsItsVoteAndStartsWithPreVote() {
         CoreFixture replica = voters(3).stored(5, N1, NONE).start();
         Message.VoteRequest request = vote(5, at(99, 4));
 
@@ -135,7 +135,7 @@ class StartTest {
     }
 
     @Test
-    void whoLedOrStoodInTheStoredEpochGivesItsVoteInAHigherOne() {
+    void formerLeaderOrCandidateVotesInAHigherEpoch() {
         for (ReplicaKey leader : List.of(N1, NONE)) {
             CoreFixture replica = voters(3).stored(5, N1, leader).start().at(10);
             Message.VoteRequest request = vote(6, END);
@@ -173,7 +173,7 @@ class StartTest {
     }
 
     @Test
-    void whatTheStateMachineHoldsIsNeverHandedOutAgain() {
+    void appliedEntriesAreNeverAppliedAgain() {
         CoreFixture replica = voters(3).applied(2).start().at(10);
 
         assertThat(replica.request(N2, Messages.append(5, END, 3)))

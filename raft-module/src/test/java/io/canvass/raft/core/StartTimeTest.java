@@ -24,12 +24,12 @@ class StartTimeTest {
     }
 
     @Test
-    void theTimerOfAStartCountsFromTheStartNotFromTheBuilding() {
+    void firstTimerCountsFromStartRatherThanConstruction() {
         assertThat(builtAt(10).start(400)).isEqualTo(new Outcome(List.of(), 400 + FULL));
     }
 
     @Test
-    void aStartBeforeTheBuildingThrows() {
+    void startTimeBeforeConstructionThrows() {
         assertThatIllegalStateException()
                 .isThrownBy(() -> builtAt(10).start(9))
                 .withMessage("Time went back from 10 to 9");

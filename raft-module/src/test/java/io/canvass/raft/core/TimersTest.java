@@ -22,10 +22,10 @@ import static io.canvass.raft.core.Messages.preVoteGranted;
 import static io.canvass.raft.core.Messages.vote;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Words (T) and Timers and pauses: what arms a timer, when, and for how long. */
+/** When election timers are armed, and for how long. */
 class TimersTest {
     @Property
-    void aTimerIsDrawnUniformlyFromAboveOneToTwoTimeoutsEachTimeItIsArmed(
+    void eachTimerIsUniformlyRandomBetweenOneAndTwoTimeouts(
             @ForAll @LongRange(max = T - 1) long first, @ForAll @LongRange(max = T - 1) long second) {
         CoreFixture replica = voters(3).draws(first, second).start();
         assertThat(replica.deadline()).isEqualTo(T + 1 + first).isGreaterThan(T).isLessThanOrEqualTo(2 * T);
@@ -36,8 +36,8 @@ class TimersTest {
     }
 
     @Test
-    void theTimerOfAVoteGivenIsArmedWhenTheVoteIsDurable() {
-        CoreFixture replica = Stands.unattached(voters(3));
+    void timerAfterAVoteStartsWhenTheVoteIsDurable() {
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         replica.request(N3, vote(5, at(3, 2)));
         assertThat(replica.deadline()).isEqualTo(Outcome.NEVER);
         assertThat(replica.timeReached(10 * T)).isEmpty();
@@ -50,7 +50,7 @@ class TimersTest {
 
     @Test
     void aTimerIsArmedByTheWriteItWaitsForAndByNoEarlierOne() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, append(5, at(3, 2), 0, command(4, 5)));
         replica.request(N3, vote(6, at(9, 5)));
         assertThat(replica.role().electionTimer()).isEqualTo(new ElectionTimer.WhenDurable(3));
@@ -64,7 +64,7 @@ class TimersTest {
 
     @Test
     void adoptingAnEpochKeepsATimerThatStillWaitsForTheDisk() {
-        CoreFixture replica = Stands.prospective(voters(3));
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         replica.response(N2, 1, preVoteGranted(5, NONE, new RoundId(1, 1)));
 
         replica.response(N3, fenced(9, NONE, new RoundId(1, 1)));
@@ -76,7 +76,7 @@ class TimersTest {
 
     @Test
     void aLeaderThatAdoptsAnEpochArmsAFreshTimer() {
-        CoreFixture replica = Stands.leader(voters(3)).at(1300);
+        CoreFixture replica = RoleFixtures.leader(voters(3)).at(1300);
 
         replica.request(N3, vote(9, at(1, 0)));
 
@@ -85,7 +85,7 @@ class TimersTest {
 
     @Test
     void grantingAStandardVoteReArmsTheTimerAndRefusingOneDoesNot() {
-        CoreFixture replica = Stands.votedForN2(voters(3)).at(1400);
+        CoreFixture replica = RoleFixtures.votedForN2(voters(3)).at(1400);
         replica.request(N3, vote(5, at(9, 4)));
         assertThat(replica.deadline()).isEqualTo(T + FULL);
 
@@ -95,7 +95,7 @@ class TimersTest {
 
     @Test
     void contactThatWasReceivedBeforeAPauseEndedIsHandledBeforeTheExpiredTimer() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(T + 3 * T);
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(T + 3 * T);
 
         replica.request(N2, heartbeat(5));
 
@@ -104,9 +104,9 @@ class TimersTest {
     }
 
     @Test
-    void aTimerRunsOutAtItsDeadlineAndNotBefore() {
+    void aTimerExpiresAtItsDeadlineAndNotBefore() {
         for (CoreFixture replica : List.of(
-                Stands.unattached(voters(3)), Stands.followerThatHeard(voters(3)), Stands.candidate(voters(3)))) {
+                RoleFixtures.unattached(voters(3)), RoleFixtures.followerThatHeard(voters(3)), RoleFixtures.candidate(voters(3)))) {
             RoleName before = replica.role().name();
             long deadline = replica.deadline();
             assertThat(replica.timeReached(deadline - 1)).isEmpty();
@@ -118,7 +118,7 @@ class TimersTest {
 
     @Test
     void anObserverHasNoTimerInAnyRoleItTakes() {
-        CoreFixture replica = Stands.unattached(voters(3).voters(N2, N3).observers(CoreFixture.N1));
+        CoreFixture replica = RoleFixtures.unattached(voters(3).voters(N2, N3).observers(CoreFixture.N1));
         assertThat(replica.deadline()).isEqualTo(Outcome.NEVER);
         replica.request(N2, heartbeat(5));
         assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.Never()));

@@ -26,12 +26,14 @@ import static io.canvass.raft.core.Messages.vote;
 import static io.canvass.raft.core.Messages.yes;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Answering a vote request, 1 to 6: what is looked at first, and that the first four touch nothing. */
+/**
+ * The order of the six checks on a vote request. The first four change no state. See {@code docs/design/elections.md}.
+ */
 class VoteAnswerOrderTest {
     private static final LogPosition SAME = at(3, 2);
 
     @Test
-    void firstAForeignClusterIsAnsweredSoWhateverElseIsWrong() {
+    void firstCheckRefusesAForeignCluster() {
         for (boolean preVote : List.of(true, false)) {
             for (ReplicaKey to : List.of(N1, N3)) {
                 for (LogPosition log : List.of(SAME, at(-1, 2), at(3, 99))) {
@@ -46,7 +48,7 @@ class VoteAnswerOrderTest {
     }
 
     @Test
-    void secondARequestForAnotherReplicaIsAnsweredSoBeItAnotherNodeOrAnotherDiskOfThisOne() {
+    void secondCheckRefusesARequestForAnotherNodeOrDisk() {
         for (boolean preVote : List.of(true, false)) {
             for (ReplicaKey to : List.of(N3, CoreFixture.otherDisk(N1), NONE)) {
                 for (LogPosition log : List.of(SAME, at(-1, 2), at(3, 99))) {
@@ -61,19 +63,19 @@ class VoteAnswerOrderTest {
     }
 
     @Test
-    void aRequestForThisNodeWithoutADirectoryIdIsMeantForIt() {
-        CoreFixture replica = Stands.unattached(voters(3));
+    void requestWithoutADirectoryIdMatchesByNodeId() {
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         Message.VoteRequest request =
                 new Message.VoteRequest(CLUSTER, ReplicaKey.ofNode("n1"), 5, SAME, true, THEIR_ROUND, false);
 
         assertThat(replica.request(N3, request)).containsExactly(reply(N3, yes(request, 5, NONE), 0));
     }
 
-    /** The voter of that name may have had another disk, and remembered what this one does not (HAZARDS E1). */
+    /** An earlier disk of this node may have voted already, so this one could vote twice. */
     @Test
-    void oneThatJoinedIsNotMeantByTheNameOfItsNode() {
+    void joinedReplicaDoesNotMatchByNodeIdAlone() {
         for (boolean preVote : List.of(true, false)) {
-            CoreFixture replica = Stands.unattached(voters(3).joined());
+            CoreFixture replica = RoleFixtures.unattached(voters(3).joined());
             Message.VoteRequest request = new Message.VoteRequest(
                     CLUSTER, ReplicaKey.ofNode("n1"), 6, SAME, preVote, THEIR_ROUND, false);
 
@@ -88,15 +90,15 @@ class VoteAnswerOrderTest {
     }
 
     @Test
-    void oneThatJoinedIsMeantByTheNameOfItsDisk() {
-        CoreFixture replica = Stands.unattached(voters(3).joined());
+    void joinedReplicaMatchesByDirectoryId() {
+        CoreFixture replica = RoleFixtures.unattached(voters(3).joined());
         Message.VoteRequest request = new Message.VoteRequest(CLUSTER, N1, 5, SAME, true, THEIR_ROUND, false);
 
         assertThat(replica.request(N3, request)).containsExactly(reply(N3, yes(request, 5, NONE), 0));
     }
 
     @Test
-    void thirdANegativeNumberIsMalformedWhateverTheEpoch() {
+    void thirdCheckRefusesNegativeNumbers() {
         assertTouchesNothing(preVote(-1, SAME), VoteError.INVALID_REQUEST);
         assertTouchesNothing(vote(-1, SAME), VoteError.INVALID_REQUEST);
         for (long epoch : new long[] {4, 5, 99}) {
@@ -108,27 +110,27 @@ class VoteAnswerOrderTest {
     }
 
     @Test
-    void thirdALogThatIsAheadOfTheEpochIsMalformedAndForAStandardVoteOneThatIsEven() {
+    void thirdCheckRefusesALogEpochThatIsTooHighForTheRequest() {
         for (long epoch : new long[] {4, 5, 99}) {
             assertTouchesNothing(preVote(epoch, at(3, epoch + 1)), VoteError.INVALID_REQUEST);
             assertTouchesNothing(vote(epoch, at(3, epoch + 1)), VoteError.INVALID_REQUEST);
             assertTouchesNothing(vote(epoch, at(3, epoch)), VoteError.INVALID_REQUEST);
         }
-        CoreFixture replica = Stands.unattached(voters(3));
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         Message.VoteRequest even = preVote(5, at(3, 5));
         assertThat(replica.request(N3, even)).containsExactly(reply(N3, yes(even, 5, NONE), 0));
     }
 
     @Test
-    void fourthALowerEpochIsFencedWithTheOwnEpochAndLeader() {
+    void fourthCheckFencesALowerEpochAndReturnsTheCurrentEpochAndLeader() {
         assertTouchesNothing(preVote(4, at(99, 4)), VoteError.FENCED_EPOCH);
         assertTouchesNothing(vote(4, at(99, 3)), VoteError.FENCED_EPOCH);
         assertTouchesNothing(Messages.transferVote(4, at(99, 3)), VoteError.FENCED_EPOCH);
     }
 
     @Test
-    void fifthAPreVoteOfAHigherEpochIsJudgedWithoutAdoptingIt() {
-        CoreFixture leader = Stands.leader(voters(3));
+    void fifthCheckJudgesAPreVoteWithoutAdoptingItsEpoch() {
+        CoreFixture leader = RoleFixtures.leader(voters(3));
         Message.VoteRequest request = preVote(99, at(99, 99));
 
         assertThat(leader.request(N3, request))
@@ -140,8 +142,8 @@ class VoteAnswerOrderTest {
     }
 
     @Test
-    void sixthAStandardVoteOfAHigherEpochIsAdoptedAndThenGranted() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void sixthCheckAdoptsTheEpochOfAStandardVoteBeforeGranting() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         Message.VoteRequest request = vote(7, SAME);
 
         assertThat(replica.request(N3, request))
@@ -154,8 +156,8 @@ class VoteAnswerOrderTest {
     }
 
     @Test
-    void sixthAStandardVoteOfAHigherEpochIsAdoptedEvenWhenItIsThenRefusedAndTheTimerRunsOn() {
-        CoreFixture replica = Stands.prospectiveWithHint(voters(3));
+    void sixthCheckAdoptsTheEpochOfARefusedVoteWithoutResettingTheTimer() {
+        CoreFixture replica = RoleFixtures.prospectiveWithHint(voters(3));
         ElectionTimer timer = replica.role().electionTimer();
         Message.VoteRequest request = vote(7, at(2, 2));
 
@@ -200,9 +202,9 @@ class VoteAnswerOrderTest {
                         N3, no(request, 6, N1, VoteRefusal.LEADER_ALIVE), replica.lastToken().sequence()));
     }
 
-    /** On a follower, whose lease, leader and timer all could be touched. */
+    /** Uses a follower, because it has a lease, a leader and a timer that could all change. */
     private static void assertTouchesNothing(Message.VoteRequest request, VoteError expected) {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         Role role = replica.role();
         HardState hardState = replica.hardState();
         long deadline = replica.deadline();

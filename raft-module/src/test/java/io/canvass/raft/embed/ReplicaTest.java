@@ -22,7 +22,7 @@ class ReplicaTest {
     private Path folder;
 
     @Test
-    void everyReplicaTakesCommandsAndTheyOutliveAStopOfAll() throws Exception {
+    void everyReplicaAcceptsCommandsAndTheySurviveAFullRestart() throws Exception {
         try (CounterCluster cluster = new CounterCluster(folder)) {
             cluster.startAll();
             for (int count = 1; count <= 45; count++) {

@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 
-/** One world: a value for each {@link Bound}. */
+/** Defines the model to explore, with a value for each {@link Bound}. */
 final class Bounds {
     /** Budgets are kept in four bits each. */
     private static final int MAX_SPENT = 15;
@@ -44,7 +44,7 @@ final class Bounds {
         return new Bounds(changed);
     }
 
-    /** Of options and numbers in turn, as on a command line. */
+    /** Parses alternating options and numbers, as on a command line. */
     static Bounds parse(List<String> words) {
         Bounds bounds = usual();
         for (int i = 0; i < words.size(); i += 2) {
@@ -65,7 +65,7 @@ final class Bounds {
         throw new IllegalArgumentException("No such option: " + option);
     }
 
-    /** What is not as usual, as on a command line. */
+    /** The non-default values, as command-line options. */
     @Override
     public String toString() {
         List<String> words = new ArrayList<>();
@@ -77,7 +77,7 @@ final class Bounds {
         return String.join(" ", words);
     }
 
-    // ---- what is left of the budgets, four bits for each
+    // ---- remaining budgets, four bits each
 
     int budget() {
         int budget = 0;
@@ -93,7 +93,7 @@ final class Bounds {
 
     static int spend(int budget, Bound bound) {
         if (left(budget, bound) == 0) {
-            throw new IllegalStateException("Nothing is left of " + bound);
+            throw new IllegalStateException("Budget exhausted: " + bound);
         }
         return budget - (1 << shift(bound));
     }
@@ -104,6 +104,6 @@ final class Bounds {
                 return 4 * i;
             }
         }
-        throw new IllegalArgumentException(bound + " is not spent");
+        throw new IllegalArgumentException(bound + " is not a budget");
     }
 }

@@ -3,28 +3,28 @@ package io.canvass.raft.exploration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One thing that may happen next.
+ * One possible next event.
  *
- * @param replica the number of the replica to which it happens
+ * @param replica the number of the affected replica
  * @param flight the message that arrives or is lost, or null
- * @param slow whether the disk leaves undone what the step asks it for
- * @param number that of the message; or how many writes are done, or survive a crash
+ * @param slow whether the step's writes stay pending
+ * @param number the message number, or the number of writes that complete or survive a crash
  */
 record Choice(Kind kind, int replica, @Nullable Flight flight, boolean slow, int number) {
     enum Kind {
         /** A message arrives. */
         DELIVER('d'),
-        /** It arrives, and will do so once more. */
+        /** A message arrives and a duplicate stays in flight. */
         REPEAT('r'),
-        /** It is lost. */
+        /** A message is lost. */
         LOSE('l'),
-        /** The clock reaches what the core waits for, and that is handled. */
+        /** The clock reaches the core's deadline, and the core handles it. */
         TIMER('t'),
-        /** The clock reaches what comes next, and that is not handled yet. */
+        /** The clock advances to the next significant time, but the core does not run. */
         PAUSE('p'),
-        /** The disk does the oldest of its writes. */
+        /** The oldest pending write completes. */
         SYNC('s'),
-        /** A crash, and a start from what is durable. */
+        /** The replica crashes and restarts from its durable state. */
         RESTART('c'),
         PROPOSE('w'),
         RESIGN('q');
@@ -58,7 +58,7 @@ record Choice(Kind kind, int replica, @Nullable Flight flight, boolean slow, int
 
     Flight requireFlight() {
         if (flight == null) {
-            throw new IllegalStateException(kind + " is about a message");
+            throw new IllegalStateException(kind + " requires a message");
         }
         return flight;
     }

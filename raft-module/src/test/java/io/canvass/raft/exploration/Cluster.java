@@ -15,26 +15,24 @@ import io.canvass.raft.core.RaftCore;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.StoredState;
 
-/** The three voters of the world, and how one of them starts. */
+/** The settings and initial state of the model's three voters. */
 final class Cluster {
     static final int VOTERS = 3;
     static final int MAJORITY = 2;
 
-    /** T. Small, since only the order of what is due at one replica matters. */
+    /** The election timeout, T. It can be small because only the order of a replica's deadlines matters. */
     static final long TIMEOUT = 4;
 
     static final long HEARTBEAT = TIMEOUT / 2;
 
-    /**
-     * Longer than any run: the commit is told by heartbeats and appends, and a message of its own for it is left out.
-     */
+    /** Longer than any run, so that only heartbeats and appends carry the commit index. */
     static final long COMMIT_DELAY = 1_000_000;
 
-    /** The present of every clock in a canonical state. */
+    /** The current time of every clock in a canonical state. */
     static final long NOW = 1_000;
 
     private static final UUID CLUSTER_ID = new UUID(0xca, 1);
-    /** Every timer is drawn as T + 1. Clocks are not synchronous, so that a longer one is only a slower clock. */
+    /** Every timer lasts T + 1. Clocks are independent, so a longer timer is equivalent to a slower clock. */
     private static final RandomGenerator SHORTEST = () -> 0L;
 
     private final Bounds bounds;
@@ -81,7 +79,7 @@ final class Cluster {
         return new Entry(1, 0, EntryKind.CONFIGURATION, 0, Configuration.ofVoters(voters).encode());
     }
 
-    /** A core over what a crash left. */
+    /** Creates a core from the state that survived a crash. */
     RaftCore coreOf(int number, long boot, HardState hardState, List<Entry> log, long now) {
         List<StoredState.EpochStart> epochs = new ArrayList<>();
         List<Entry> configurations = new ArrayList<>();

@@ -24,9 +24,9 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Token;
 import org.jspecify.annotations.Nullable;
 
-/** Copies of a core, object by object: exact ones, to be stepped, and canonical ones, to be compared. */
+/** Deep copies of a core: exact copies for stepping, and canonical copies for comparing. */
 final class CoreCopy {
-    /** Of the ring of entries no more is copied: logs are shorter, and their places in it stay the same. */
+    /** The number of ring buffer slots to copy. Explored logs are shorter, so entries keep their slots. */
     static final int RING = 16;
 
     private final @Nullable Naming naming;
@@ -43,7 +43,7 @@ final class CoreCopy {
     }
 
     /**
-     * The replica as it is compared: what differs from it in nothing but the names of {@link Naming} has an equal one.
+     * Returns the form used for comparison. Replicas that differ only in what {@link Naming} renumbers become equal.
      */
     static Replica canonical(Replica replica, boolean leaseReads) {
         Naming naming = Naming.of(replica);
@@ -65,7 +65,7 @@ final class CoreCopy {
                         .toList(),
                 replica.granted(),
                 replica.contact(),
-                // Of an epoch that is over nothing is contact anyway.
+                // Messages from an earlier epoch never count as contact, so its resignation is irrelevant.
                 replica.resignedEpoch() < replica.epoch() ? -1 : replica.resignedEpoch());
     }
 
@@ -101,7 +101,7 @@ final class CoreCopy {
 
     private static Entry[] ringOf(Entry[] ring) {
         if (ring.length > RING && ring[RING] != null) {
-            throw new IllegalStateException("A log of this world is shorter than " + RING);
+            throw new IllegalStateException("An explored log must be shorter than " + RING);
         }
         return Arrays.copyOf(ring, RING);
     }
@@ -114,7 +114,7 @@ final class CoreCopy {
         return copied;
     }
 
-    @SuppressWarnings("NullAway") // Neither does a map.
+    @SuppressWarnings("NullAway") // No map of the core holds null.
     private Map<Object, Object> mapOf(Map<?, ?> map) {
         Map<Object, Object> copied = new LinkedHashMap<>();
         map.forEach((key, value) -> copied.put(key, copy(value)));
@@ -123,7 +123,7 @@ final class CoreCopy {
 
     private Object instance(Object value) {
         if (!value.getClass().getName().startsWith(RaftCore.class.getPackageName() + ".")) {
-            throw new IllegalStateException("The core holds something that is not its own: " + value.getClass());
+            throw new IllegalStateException("The core holds an object of an unexpected type: " + value.getClass());
         }
         Object known = done.get(value);
         if (known != null) {

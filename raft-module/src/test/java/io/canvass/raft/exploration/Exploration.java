@@ -10,20 +10,15 @@ import java.util.function.Consumer;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * The search: all states of a world in the order of how many choices lead to them, so that the first violation has a
- * shortest way.
- */
+/** A breadth-first search of all states, so that the first violation found has a shortest path. */
 final class Exploration {
     private final Bounds bounds;
     private final Space space;
     private final Consumer<String> progress;
     private final StateSet known = new StateSet();
-    private final Map<Sight, Integer> sights = new EnumMap<>(Sight.class);
+    private final Map<CoverageGoal, Integer> sights = new EnumMap<>(CoverageGoal.class);
     private final Map<Bound, Long> cuts = new EnumMap<>(Bound.class);
-    /**
-     * For each state, in the order in which they were found: the one it was found from, and by which of its choices.
-     */
+    /** For each state, in order of discovery: its parent state and the choice that led to it. */
     private int[] parents = new int[1 << 16];
 
     private int[] ordinals = new int[1 << 16];
@@ -32,20 +27,20 @@ final class Exploration {
     private @Nullable Finding finding;
 
     /**
-     * What may not be, and how it comes to it.
+     * A violation and the path to it.
      *
-     * @param walk the story, told by real cores with nothing merged
+     * @param walk the path, replayed on real cores without merging states
      */
-    record Finding(Broken broken, Walk walk) {}
+    record Finding(Violation broken, Walk walk) {}
 
-    /** @param progress is told now and then how far it has come */
+    /** @param progress receives periodic progress reports */
     Exploration(Bounds bounds, Consumer<String> progress) {
         this.bounds = bounds;
         this.progress = progress;
         space = new Space(bounds);
     }
 
-    /** Goes on until all is seen, a bound is met or something is broken. */
+    /** Runs until all states are visited, a limit is reached or an invariant is violated. */
     Report run() {
         int[] root = Walk.begin(bounds).numberedIn(space);
         List<int[]> level = List.of(root);
@@ -117,7 +112,7 @@ final class Exploration {
         }
         parents[index] = parent;
         ordinals[index] = ordinal;
-        for (Sight sight : Sight.values()) {
+        for (CoverageGoal sight : CoverageGoal.values()) {
             if (sight.isIn(space, state)) {
                 sights.merge(sight, 1, Integer::sum);
             }
@@ -125,7 +120,7 @@ final class Exploration {
         return index;
     }
 
-    /** The way to a state, and one choice more. */
+    /** Replays the path to a state, followed by one more choice. */
     private Walk tell(int[] root, int index, Choice last) {
         List<Integer> way = new ArrayList<>();
         for (int at = index; parents[at] >= 0; at = parents[at]) {
@@ -139,7 +134,7 @@ final class Exploration {
             walk.takeAs(choice);
             int[] next = space.next(state, choice).state();
             if (next == null) {
-                throw new IllegalStateException("A way that was gone is gone no more");
+                throw new IllegalStateException("A recorded path cannot be replayed");
             }
             state = next;
         }

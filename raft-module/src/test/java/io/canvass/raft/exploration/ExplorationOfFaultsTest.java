@@ -18,13 +18,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A check that has never failed is not yet a check: with the locks on a stale grant taken out of the core
- * (PREVOTE.md, Four locks), the exploration finds what they are there for, and tells it as it is kept; {@code
- * -Dexploration.update=true} writes that anew.
+ * Removes the locks on a stale grant (see {@code docs/design/elections.md}) and checks that the exploration finds the
+ * resulting violations. Each path is compared with a stored transcript; {@code -Dexploration.update=true} regenerates
+ * these.
  */
 class ExplorationOfFaultsTest {
     private static final Path FOLDER = Path.of("src/test/resources/exploration");
-    /** No limit of the test, but one for a search that does not end. */
+    /** Only guards against a search that never ends. */
     private static final Duration AT_MOST = Duration.ofMinutes(8);
 
     private static List<String> explore(String fault, String world) throws TimeoutException {
@@ -42,7 +42,7 @@ class ExplorationOfFaultsTest {
         "lock-4-next-round-at-once, --led 1 --timeouts 2, RoundsBeginByTimer",
         "lock-4-short-backoff, --led 1 --timeouts 2, RoundsBeginByTimer"
     })
-    void withoutALockTheShortestWayToTheFaultIsTold(String fault, String world, String invariant)
+    void removingALockYieldsTheShortestPathToAViolation(String fault, String world, String invariant)
             throws IOException, TimeoutException {
         List<String> found = explore(fault, world);
         assertThat(found.getFirst()).isEqualTo("caught");
@@ -55,11 +55,11 @@ class ExplorationOfFaultsTest {
         if (Boolean.getBoolean("exploration.update")) {
             Files.writeString(kept, printed, StandardCharsets.UTF_8);
         }
-        assertThat(kept).as("-Dexploration.update=true makes it").exists();
+        assertThat(kept).as("-Dexploration.update=true creates it").exists();
         assertThat(printed).isEqualTo(Files.readString(kept, StandardCharsets.UTF_8));
     }
 
-    /** Defence in depth: each of these is one of two that say the same, and the other one is enough. */
+    /** Each of these faults removes one of two redundant checks. */
     @ParameterizedTest
     @CsvSource({
         "lock-1-round-stays-open",
@@ -67,7 +67,7 @@ class ExplorationOfFaultsTest {
         "lock-2-correlation-not-compared",
         "lock-3-contact-not-asked"
     })
-    void whatAnotherLockMakesGoodBreaksNothing(String fault) throws TimeoutException {
+    void removingARedundantCheckViolatesNothing(String fault) throws TimeoutException {
         List<String> found = explore(fault, "--timeouts 2 --in-flight 3 --heartbeats 0");
         assertThat(found.getFirst()).isEqualTo("missed");
         assertThat(found.get(1)).startsWith("all of its states: ");

@@ -6,13 +6,13 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 
-/** {@code bin/explore}: explores one world and says what was seen, or walks one way through it. */
+/** {@code bin/explore}: explores one model and prints a report, or replays one path. */
 public final class Explore {
     private static final String SHOW = "--show";
 
     private Explore() {}
 
-    /** The options of the bounds, each with a number; {@code --show} with a path walks it. */
+    /** Takes bound options, each with a number. {@code --show} with a path replays that path. */
     public static void main(String[] arguments) {
         List<String> words = new ArrayList<>(Arrays.asList(arguments));
         int show = words.indexOf(SHOW);
@@ -78,7 +78,7 @@ public final class Explore {
             System.out.println();
             finding.walk().lines().forEach(System.out::println);
             System.out.println("\nbin/explore " + bounds + (bounds.toString().isEmpty() ? "" : " ") + SHOW + " \""
-                    + finding.walk().path() + "\" tells it again");
+                    + finding.walk().path() + "\" replays it");
         }
         return finding == null;
     }

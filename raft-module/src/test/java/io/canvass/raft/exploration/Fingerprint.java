@@ -21,10 +21,7 @@ import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A value written out, field by field, so that equal bytes are equal values; with replicas called by other names if
- * asked.
- */
+/** Serializes a value field by field, so that equal bytes mean equal values. Can rename the replicas. */
 final class Fingerprint {
     private final int[] names;
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream(1024);
@@ -35,7 +32,7 @@ final class Fingerprint {
         this.names = names;
     }
 
-    /** @param names for the number of each replica that by which it is called */
+    /** @param names the new number of each replica */
     static Bytes of(Object value, int[] names) {
         Fingerprint print = new Fingerprint(names);
         try {
@@ -55,7 +52,7 @@ final class Fingerprint {
             case Enum<?> constant -> out.writeUTF(constant.name());
             case String text -> out.writeUTF(named(text));
             case ReplicaKey key -> out.writeByte(key.isNone() ? -1 : names[Cluster.numberOf(key)]);
-            case UUID id -> {} // One cluster; directories go by the names of nodes.
+            case UUID id -> {} // There is only one cluster, and node IDs determine the directory IDs.
             case Configuration.Member member -> {}
             case Configuration configuration -> {}
             case Entry entry -> writeEntry(entry);

@@ -7,11 +7,11 @@ import java.util.function.Function;
 import io.canvass.raft.planted.Finding;
 
 /**
- * Explores the variant of the core that it is loaded with: see {@code io.canvass.raft.planted.Variant#ask}. It is
- * given the options of {@code bin/explore}; it answers with a {@link Finding}, and if that is one with the way to it.
+ * Explores the variant of the core that loaded this class (see {@code io.canvass.raft.planted.Variant#ask}). Takes the
+ * options of {@code bin/explore} and returns a {@link Finding}, with the path to any violation.
  */
 public final class FirstFinding implements Function<List<String>, List<String>> {
-    /** Made by name, in a variant. */
+    /** Instantiated by reflection inside a variant. */
     public FirstFinding() {}
 
     @Override

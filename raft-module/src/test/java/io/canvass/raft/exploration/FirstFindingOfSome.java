@@ -7,8 +7,8 @@ import java.util.function.Function;
 import io.canvass.raft.planted.Finding;
 
 /**
- * Explores the variant of the core that it is loaded with in one small world after the other, until one of them breaks a promise:
- * see {@code io.canvass.raft.planted.Check}. Each world is seen whole in some seconds.
+ * Explores several small models with the variant of the core that loaded this class, until one violates an invariant
+ * (see {@code io.canvass.raft.planted.Check}). Each model takes a few seconds.
  */
 public final class FirstFindingOfSome implements Function<List<String>, List<String>> {
     private static final List<String> WORLDS = List.of(
@@ -18,7 +18,7 @@ public final class FirstFindingOfSome implements Function<List<String>, List<Str
             "--led 1 --timeouts 2 --in-flight 3 --lease-reads 1 --pauses 1",
             "--timeouts 2 --in-flight 3 --heartbeats 0 --old-peer 1");
 
-    /** Made by name, in a variant. */
+    /** Instantiated by reflection inside a variant. */
     public FirstFindingOfSome() {}
 
     @Override

@@ -6,11 +6,11 @@ import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A message that has been said and not arrived.
+ * A message in flight.
  *
- * @param correlation that of the request, for its answer too
- * @param heldUntil the write of its sender that must be durable before it leaves; 0 once it has left
- * @param unanswerable a request whose sender has crashed since: the stream that an answer would go back on is gone
+ * @param correlation the correlation ID of the request and its response
+ * @param heldUntil the write that must be durable before the message is sent; 0 once it is sent
+ * @param unanswerable whether the sender of this request has crashed, which closed the stream for the response
  */
 record Flight(
         ReplicaKey from,
@@ -21,7 +21,7 @@ record Flight(
         long heldUntil,
         boolean unanswerable) {
 
-    /** Whose names and whose clock the numbers in it come from: whoever made the request. */
+    /** The replica that made the request. The IDs and times in the message are its own. */
     ReplicaKey owner() {
         return message instanceof Message.Request ? from : to;
     }
@@ -39,8 +39,8 @@ record Flight(
     }
 
     /**
-     * What a crash of this node leaves of it: what it held back and what was on the way back to it is gone, its
-     * requests find no way back.
+     * Applies a crash of this node. Its unsent messages and incoming responses are lost, and its requests become
+     * unanswerable.
      */
     @Nullable Flight afterCrashOf(String node) {
         boolean own = from.nodeId().equals(node);

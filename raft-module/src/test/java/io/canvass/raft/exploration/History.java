@@ -10,13 +10,12 @@ import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 
 /**
- * What must be known of the past to judge the cluster as a whole, and the judging. A part of each state: what differs
- * in it is not the same.
+ * Checks cluster-wide invariants and keeps the history that they need. The history is part of each state.
  *
- * @param votes node to whom it said, in a message that left, that it votes for, by epoch from 1
- * @param leaders who began to lead, by epoch from 1
- * @param committed what any replica committed, from index 1
- * @param committedIn the epoch of the replica that was first to commit it, by index from 1
+ * @param votes the votes that each node has sent, by epoch from 1
+ * @param leaders the leaders, by epoch from 1
+ * @param committed the entries committed by any replica, from index 1
+ * @param committedIn the epoch in which each entry was first committed, from index 1
  */
 record History(
         Map<String, List<ReplicaKey>> votes, List<ReplicaKey> leaders, List<Entry> committed, List<Long> committedIn) {
@@ -25,11 +24,11 @@ record History(
     }
 
     /**
-     * After a step of one replica.
+     * Records a step of one replica.
      *
-     * @param elected the epoch that it began to lead in it, or -1
-     * @param left messages that left it
-     * @param all every replica as it is now
+     * @param elected the epoch that it won in this step, or -1
+     * @param left the messages that it sent
+     * @param all the current state of every replica
      */
     History after(Replica replica, long elected, List<Flight> left, List<Replica> all) {
         History now = this;
@@ -71,7 +70,7 @@ record History(
     // ---- votes
 
     private History said(Flight flight) {
-        // Who votes for itself asks for votes; else the vote is the answer to who asked.
+        // A vote request implies a vote for its sender. A grant is a vote for its receiver.
         ReplicaKey candidate = flight.message() instanceof Message.VoteRequest ? flight.from() : flight.to();
         return isVote(flight) ? vote(flight.from(), flight.message().epoch(), candidate) : this;
     }
@@ -80,7 +79,7 @@ record History(
         List<ReplicaKey> own = votes.getOrDefault(voter.nodeId(), List.of());
         ReplicaKey before = at(own, epoch);
         if (before.isKnown() && !before.equals(candidate)) {
-            throw new Broken("VoteOncePerEpoch", voter.nodeId() + " votes for " + candidate.nodeId() + " in epoch "
+            throw new Violation("VoteOncePerEpoch", voter.nodeId() + " votes for " + candidate.nodeId() + " in epoch "
                     + epoch
                     + ", and did so for " + before.nodeId());
         }
@@ -96,13 +95,13 @@ record History(
         String node = leader.key().nodeId();
         ReplicaKey before = at(leaders, epoch);
         if (before.isKnown()) {
-            throw new Broken("OneLeaderPerEpoch", node + " leads epoch " + epoch + ", which " + before.nodeId()
+            throw new Violation("OneLeaderPerEpoch", node + " leads epoch " + epoch + ", which " + before.nodeId()
                     + " led");
         }
         long votesFor = votes.values().stream().filter(by -> at(by, epoch).equals(leader.key())).count();
         boolean voted = leader.disk().state().epoch() == epoch && leader.disk().state().vote().equals(leader.key());
         if (votesFor < Cluster.MAJORITY || !voted) {
-            throw new Broken("LeaderByMajority", node + " leads epoch " + epoch + " with " + votesFor
+            throw new Violation("LeaderByMajority", node + " leads epoch " + epoch + " with " + votesFor
                     + " votes; durable is "
                     + leader.disk().state());
         }
@@ -111,7 +110,7 @@ record History(
                     && leader.log().get((int) entry.index() - 1).equals(entry);
             // Late votes may elect a leader when a later one has committed already.
             if (!held && committedIn.get((int) entry.index() - 1) < epoch) {
-                throw new Broken("LeaderCompleteness", node + " leads epoch " + epoch + " without committed " + entry);
+                throw new Violation("LeaderCompleteness", node + " leads epoch " + epoch + " without committed " + entry);
             }
         }
         return new History(votes, with(leaders, epoch, leader.key()), committed, committedIn);
@@ -119,7 +118,7 @@ record History(
 
     // ---- entries
 
-    /** A replica may have committed more. */
+    /** Records the entries that this replica has newly committed. */
     private History committed(Replica replica, List<Replica> all) {
         long to = replica.core().status().commitIndex();
         List<Entry> entries = new ArrayList<>(committed);
@@ -128,7 +127,7 @@ record History(
             Entry entry = replica.log().get(index - 1);
             if (index <= entries.size()) {
                 if (!entries.get(index - 1).equals(entry)) {
-                    throw new Broken("CommittedImmutable", replica.key().nodeId() + " commits " + entry
+                    throw new Violation("CommittedImmutable", replica.key().nodeId() + " commits " + entry
                             + ", committed was "
                             + entries.get(index - 1));
                 }
@@ -136,7 +135,7 @@ record History(
             }
             long durable = all.stream().filter(one -> one.disk().holds(entry)).count();
             if (durable < Cluster.MAJORITY) {
-                throw new Broken("CommittedOnQuorum", replica.key().nodeId() + " commits " + entry + ", durable on "
+                throw new Violation("CommittedOnQuorum", replica.key().nodeId() + " commits " + entry + ", durable on "
                         + durable);
             }
             entries.add(entry);
@@ -147,7 +146,7 @@ record History(
                 : new History(votes, leaders, List.copyOf(entries), List.copyOf(epochs));
     }
 
-    /** Two logs that agree in the place and epoch of an entry agree up to it. */
+    /** If two logs have an entry with the same index and epoch, they must be identical up to it. */
     private static void requireMatching(Replica writer, Replica other) {
         requireMatching(writer.key().nodeId(), writer.log(), other.key().nodeId(), other.log());
         requireMatching(writer.key().nodeId(), writer.log(), other.key().nodeId(), other.disk().log());
@@ -159,7 +158,7 @@ record History(
             Entry entry = log.get(i);
             Entry other = otherLog.get(i);
             if (entry.epoch() == other.epoch() && (differ || !entry.equals(other))) {
-                throw new Broken("LogMatching", node + " holds " + entry + ", " + otherNode + " " + other);
+                throw new Violation("LogMatching", node + " holds " + entry + ", " + otherNode + " " + other);
             }
             differ |= entry.epoch() != other.epoch();
         }

@@ -9,35 +9,35 @@ import io.canvass.raft.core.Outcome;
 import io.canvass.raft.core.RoundId;
 
 /**
- * What becomes of a field of the core in a canonical copy. All that {@link #FIELDS} does not name stays as it is; so
- * the table is the whole list of what is taken for the same, and each line says why that is no loss.
+ * How each field of the core is normalized in a canonical copy. Fields not listed in {@link #FIELDS} are unchanged.
+ * Each constant explains why its normalization loses no behaviour.
  */
 enum Merge {
-    /** As it is. */
+    /** Unchanged. */
     KEEP,
-    /** Known from outside, and the same in all states: configuration, clock, random source. */
+    /** Supplied from outside and identical in all states: configuration, clock, random source. */
     SHARE,
-    /** The present. */
+    /** The current time. */
     NOW,
-    /** Asked only how long ago it was, up to T. */
+    /** A past time. Only its age matters, up to T. */
     PAST,
-    /** Asked only when it comes; what is overdue is due. */
+    /** A deadline. All overdue deadlines are equivalent. */
     DUE,
-    /** Never comes in this world, see {@link Cluster#COMMIT_DELAY}: only whether it is set. */
+    /** A deadline that is never reached (see {@link Cluster#COMMIT_DELAY}). It only matters whether it is set. */
     FAR,
-    /** For health alone, no step reads it. Or, of contact times: read under lease reads and for transfers alone. */
+    /** Used only for health reports, lease reads or transfers. */
     FORGOTTEN,
     FORGOTTEN_WITHOUT_LEASES,
-    /** A counter that gives out new numbers. New is all that it must be; above all names of {@link Naming}. */
+    /** An ID counter. It only has to be above all IDs that {@link Naming} assigns. */
     COUNTER,
-    /** Compared for equality with that of the replica's own pre-vote round. */
+    /** A contact count. It is only compared for equality with the count in the replica's pre-vote round. */
     CONTACTS,
     ROUND,
     CORRELATIONS,
     SESSION,
-    /** Compared with the last durable one, which becomes 0. */
+    /** A write token, relative to the last durable token. */
     TOKEN,
-    /** Checked never to fall, and it does not. */
+    /** A counter whose value does not affect behaviour. */
     ZERO,
     /** Left over from the step before, and emptied when the next one begins. */
     SCRATCH;
@@ -96,16 +96,16 @@ enum Merge {
         return table;
     }
 
-    /** A field that was renamed would be kept as it is, and a time among them would be wrong then. */
+    /** Detects renamed fields, which would otherwise silently skip normalization. */
     private static void requireField(String name) {
         int dot = name.indexOf('.');
         try {
             Class<?> type = Class.forName(CORE + name.substring(0, dot));
             if (Modifier.isStatic(type.getDeclaredField(name.substring(dot + 1)).getModifiers())) {
-                throw new IllegalStateException(name + " is no field of an instance");
+                throw new IllegalStateException(name + " is not an instance field");
             }
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("The core has no " + name + " any more", e);
+            throw new IllegalStateException("The core has no field " + name + " to normalize", e);
         }
     }
 

@@ -16,9 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What is taken for the same behaves the same. An exploration steps copies of cores whose numbers were given other
- * names after every step, and looks up what it has seen before; a walk steps cores that nobody touched. After every
- * choice both must be in the same state.
+ * Checks that merged states really behave alike. An exploration steps renumbered copies of cores and caches the
+ * results, while a walk steps unmodified cores. Both must reach the same state after every choice.
  */
 class MergingTest {
     private static final String WIDE = "--timeouts 5 --heartbeats 4 --epochs 3 --in-flight 6";
@@ -33,7 +32,7 @@ class MergingTest {
         WIDE + " --pauses 3 --restarts 1 --lease-reads 1 --led 1",
         WIDE + " --pauses 2 --slow-writes 2 --old-peer 1"
     })
-    void aWayThroughMergedStatesIsOneOfRealCores(String options) {
+    void pathThroughMergedStatesMatchesRealCores(String options) {
         Bounds bounds = Bounds.parse(List.of(options.split(" ", -1)));
         Space space = new Space(bounds);
         SplittableRandom random = new SplittableRandom(996);
@@ -50,7 +49,7 @@ class MergingTest {
         for (int taken = 0; taken < MOST_CHOICES; taken++) {
             List<Choice> open = new ArrayList<>();
             for (Choice choice : space.choices(state)) {
-                // Most messages arrive, or nothing would come of most walks.
+                // Deliver most messages, or most walks would make no progress.
                 boolean likely = choice.kind() != Choice.Kind.LOSE || random.nextInt(10) == 0;
                 if (likely && space.next(state, choice).state() != null) {
                     open.add(choice);
@@ -69,12 +68,9 @@ class MergingTest {
         return MOST_CHOICES;
     }
 
-    /**
-     * Followed one by one, without regard to names, the states are as many when counted up to names as an exploration
-     * says.
-     */
+    /** Explores without symmetry reduction, then groups the states. The count must match the reduced exploration. */
     @Test
-    void aStateStandsForThoseWithOtherNames() {
+    void oneStateRepresentsAllItsSymmetricStates() {
         Bounds bounds = Bounds.parse(List.of("--timeouts", "2", "--in-flight", "2", "--heartbeats", "0"));
         Space space = new Space(bounds);
         Set<List<Integer>> named = new HashSet<>();

@@ -14,7 +14,7 @@ import io.canvass.raft.core.RaftCore;
 import io.canvass.raft.core.ResignReason;
 import io.canvass.raft.core.Role;
 
-/** What each choice does to the one replica that it happens to. The replica that is given stays as it is. */
+/** Applies a choice to a copy of the affected replica. */
 final class Moves {
     private final Cluster cluster;
     private final Bounds bounds;
@@ -47,7 +47,7 @@ final class Moves {
                 -1);
     }
 
-    Moved make(Choice choice, Replica replica) {
+    MoveResult make(Choice choice, Replica replica) {
         if (choice.kind() == Choice.Kind.PAUSE) {
             return stay(later(replica, nextMoment(replica)));
         }
@@ -69,8 +69,8 @@ final class Moves {
             }
             run.readLog();
             return run.end(false);
-        } catch (Broken broken) {
-            return new Moved(replica, List.of(), false, -1, false, broken);
+        } catch (Violation broken) {
+            return new MoveResult(replica, List.of(), false, -1, false, broken);
         }
     }
 
@@ -87,20 +87,19 @@ final class Moves {
             case TIMER -> new Input.TimeReached(clock);
             case PROPOSE -> new Input.Propose(clock, 0, List.of(new Input.Proposal(1, Bytes.ofUtf8("command"))));
             case RESIGN -> new Input.Resign(clock, ResignReason.REQUESTED);
-            case LOSE, PAUSE, SYNC, RESTART -> throw new IllegalStateException(choice.kind() + " is no input");
+            case LOSE, PAUSE, SYNC, RESTART -> throw new IllegalStateException(choice.kind() + " is not an input");
         };
     }
 
-    private static Moved stay(Replica replica) {
-        return new Moved(replica, List.of(), false, -1, !replica.writes().isEmpty(), null);
+    private static MoveResult stay(Replica replica) {
+        return new MoveResult(replica, List.of(), false, -1, !replica.writes().isEmpty(), null);
     }
 
     // ---- time
 
     /**
-     * The next time, by the replica's clock, from which on it may answer differently: what it waits for, the end of T
-     * since its start, and, which it may notice with any input, the end of T since it had its quorum or, under lease
-     * reads, heard its leader.
+     * The next time at which the replica's behaviour can change. This is its deadline, or T after its start, its last
+     * quorum contact or (with lease reads) its last leader contact.
      */
     long nextMoment(Replica replica) {
         long next = sooner(replica, Outcome.NEVER, replica.deadline());
@@ -138,8 +137,8 @@ final class Moves {
 
     // ---- crashes
 
-    /** Its state machine comes back empty: the log is applied anew. */
-    private Moved restart(Replica replica, int kept) {
+    /** Restarts the replica with an empty state machine, so that the log is applied again. */
+    private MoveResult restart(Replica replica, int kept) {
         try {
             Replica.Disk disk = replica.disk();
             for (Effect.Persist write : replica.writes().subList(0, kept)) {
@@ -148,8 +147,8 @@ final class Moves {
             Run run = new Run(started(replica, disk), bounds, isCapped(replica), null);
             run.start();
             return run.end(true);
-        } catch (Broken broken) {
-            return new Moved(replica, List.of(), false, -1, false, broken);
+        } catch (Violation broken) {
+            return new MoveResult(replica, List.of(), false, -1, false, broken);
         }
     }
 
@@ -174,7 +173,7 @@ final class Moves {
                 -1);
     }
 
-    /** Whether handling what is due is the work of a leader, or of one that tells that it was one. */
+    /** Whether the next deadline is for a heartbeat or a repeated resignation notice. */
     static boolean isHeartbeat(Replica replica) {
         long clock = Math.max(replica.clock(), replica.deadline());
         return replica.leads() || (replica.role() instanceof Role.Resigned

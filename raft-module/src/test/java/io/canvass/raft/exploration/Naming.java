@@ -10,19 +10,17 @@ import io.canvass.raft.core.RoundId;
 import org.jspecify.annotations.Nullable;
 
 /**
- * How the numbers that one replica made up are called in a canonical state: in its own core, and in messages under
- * way that bear them.
+ * Renumbers one replica's times and IDs for a canonical state, both in its core and in messages in flight.
  *
- * <p>Times are told from its present; the past ends T ago, and what is overdue is due now, since the core asks no
- * more of them. Of rounds, sessions and correlations the core asks only whether they are those that it holds now, and
- * new ones are never old ones again: so there is one name for what it holds and one for all else. Tokens are told
- * from the last that is durable.
+ * <p>Times become relative to the replica's clock. Past times are capped at T ago, and overdue deadlines become due
+ * now. Round, session and correlation IDs are never reused, and the core only checks whether they are current. Each
+ * therefore becomes either "current" or "stale". Tokens become relative to the last durable one.
  *
- * @param round the round in its role, if there is one
- * @param contacts how many leader contacts its core has counted; -1 for a Candidate, of which that is not asked
- * @param correlations of that round, by node
- * @param sessions as a leader, by node
- * @param leads the epoch that it leads, or -1: only there do sessions and times in its messages still mean anything
+ * @param round the current round, if any
+ * @param contacts the core's count of leader contacts; -1 for a Candidate, which ignores it
+ * @param correlations the correlation IDs of the round, by node
+ * @param sessions the leader's sessions, by node
+ * @param leads the epoch that it leads, or -1; sessions and send times matter only in that epoch
  */
 record Naming(
         String self,
@@ -38,7 +36,7 @@ record Naming(
     static final long CURRENT_CORRELATION = 1_000;
     static final long CURRENT_SESSION = 1_000;
     private static final long STALE = 1;
-    /** Of a replica that holds nothing any more. */
+    /** The naming in which every ID is stale. */
     private static final Naming ORPHANED = new Naming("", 0, 0, 0, null, Map.of(), Map.of(), -1);
 
     static Naming of(Replica replica) {
@@ -78,12 +76,12 @@ record Naming(
 
     // ---- times, tokens
 
-    /** A time of which no more is asked than how long ago it was, up to T. */
+    /** Normalizes a past time. Only its age matters, up to T. */
     long past(long nanos) {
         return Cluster.NOW + Math.max(nanos - clock, -Cluster.TIMEOUT);
     }
 
-    /** A time of which no more is asked than when it comes. */
+    /** Normalizes a deadline. */
     long due(long nanos) {
         return Cluster.NOW + Math.max(nanos - clock, 0);
     }
@@ -103,7 +101,7 @@ record Naming(
 
     // ---- messages
 
-    /** A message after this replica took a step: its own numbers anew, those of others as they are. */
+    /** Renumbers this replica's values in a message, and leaves those of other replicas unchanged. */
     Flight rename(Flight flight) {
         Flight renamed = flight;
         if (flight.isHeld() && flight.from().nodeId().equals(self)) {
@@ -117,15 +115,15 @@ record Naming(
                 : renamed;
     }
 
-    /** Of a fenced request nobody asks in which session and when it was sent. */
+    /** The session and send time of a fenced request are never read. */
     private static boolean isIndifferent(Message.AppendResponse answer) {
         return answer.result() instanceof Message.AppendResult.Fenced;
     }
 
-    /** The numbers in it, which this replica made up. */
+    /** Renumbers the values that this replica generated. */
     Flight renameContent(Flight flight) {
         if (flight.unanswerable()) {
-            // Numbers begin anew at a start, and may be the same by chance; but nothing comes back that bears them.
+            // IDs can repeat after a restart, but no response to this request will arrive.
             return ORPHANED.renamed(flight);
         }
         return renamed(flight);
@@ -179,14 +177,14 @@ record Naming(
             case Message.ResigningResponse m -> flight.with(m, 0, until);
             case Message.TransferRequest m -> flight.with(m, 0, until);
             case Message.TransferResponse m -> flight.with(m, 0, until);
-            case Message.SnapshotRequest m -> throw new IllegalStateException("Nothing is compacted in this world: " + m);
-            case Message.SnapshotResponse m -> throw new IllegalStateException("Nothing is compacted in this world: " + m);
-            case Message.ReadIndexRequest m -> throw new IllegalStateException("Nobody reads in this world: " + m);
-            case Message.ReadIndexResponse m -> throw new IllegalStateException("Nobody reads in this world: " + m);
+            case Message.SnapshotRequest m -> throw new IllegalStateException("The model has no snapshots: " + m);
+            case Message.SnapshotResponse m -> throw new IllegalStateException("The model has no snapshots: " + m);
+            case Message.ReadIndexRequest m -> throw new IllegalStateException("The model has no reads: " + m);
+            case Message.ReadIndexResponse m -> throw new IllegalStateException("The model has no reads: " + m);
         };
     }
 
-    /** An answer of another epoch than that which its owner leads is not looked at but for its epoch. */
+    /** If a response is not from the epoch that its receiver leads, only its epoch is read. */
     private Message renamed(String peer, Message.AppendResponse m) {
         if (isIndifferent(m)) {
             return new Message.AppendResponse(

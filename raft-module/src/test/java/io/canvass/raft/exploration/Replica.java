@@ -11,19 +11,19 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
 
 /**
- * One replica at one moment, with its disk and what the judges must know of its past. A value: its core is never
- * stepped, only copies of it are.
+ * An immutable state of one replica, with its disk and the history that the checks need. Only copies of its core are
+ * stepped.
  *
- * @param clock what its own clock shows; no two replicas' clocks have to do with each other
- * @param startedAt when this life began
+ * @param clock its own time; the replicas' clocks are independent
+ * @param startedAt when its process started
  * @param deadline when the core wants to be woken
- * @param durableToken what was last reported durable to the core
- * @param disk what is durable
- * @param log the log as the core knows it
- * @param writes what the disk has not done yet
- * @param granted by whom a pre-vote was granted, in an answer of the round that is open now, that arrived while it was
+ * @param durableToken the last token reported durable to the core
+ * @param disk the durable state
+ * @param log the core's view of the log
+ * @param writes the pending writes
+ * @param granted the voters whose pre-vote grants for the open round have arrived
  * @param contact whether a leader was heard since that round began
- * @param resignedEpoch in this life, the last epoch whose leader said that it resigns; -1 before
+ * @param resignedEpoch the epoch of the last resignation notice that this process received, or -1
  */
 record Replica(
         ReplicaKey key,
@@ -41,7 +41,7 @@ record Replica(
         boolean contact,
         long resignedEpoch) {
 
-    /** What a crash leaves. */
+    /** The state that survives a crash. */
     record Disk(HardState state, List<Entry> log) {
         boolean holds(Entry entry) {
             return entry.index() <= log.size() && log.get((int) entry.index() - 1).equals(entry);

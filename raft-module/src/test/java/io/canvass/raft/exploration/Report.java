@@ -7,16 +7,15 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What an exploration found.
+ * The result of an exploration.
  *
- * @param states distinct ones
- * @param transitions ways from one state to another or back to itself
- * @param depth choices on the longest of the shortest ways
- * @param exhausted whether every state within the bounds of the world was seen: neither depth nor number of
- *     states ended the search
- * @param replicaStates distinct states of one replica
- * @param steps of the core that were made; all others were looked up
- * @param cuts how many ways led out of the world, and by which bound
+ * @param states the number of distinct states
+ * @param transitions the number of transitions, including self-loops
+ * @param depth the longest shortest path, in choices
+ * @param exhausted whether every state of the model was visited, without hitting the depth or state limit
+ * @param replicaStates the number of distinct states of a single replica
+ * @param steps the number of core steps executed; all others came from the cache
+ * @param cuts how many transitions each bound cut off
  */
 record Report(
         Bounds bounds,
@@ -26,15 +25,15 @@ record Report(
         boolean exhausted,
         int replicaStates,
         int steps,
-        Map<Sight, Integer> sights,
+        Map<CoverageGoal, Integer> sights,
         Map<Bound, Long> cuts,
         Exploration.@Nullable Finding finding) {
 
-    int seen(Sight sight) {
+    int seen(CoverageGoal sight) {
         return sights.getOrDefault(sight, 0);
     }
 
-    /** For people; without a figure that depends on the machine. */
+    /** A readable summary, without machine-dependent figures. */
     List<String> lines() {
         List<String> lines = new ArrayList<>();
         lines.add("| figure | |\n|---|--:|");
@@ -45,7 +44,7 @@ record Report(
         lines.add("| different steps of the core | " + steps + " |");
         cuts.forEach((bound, count) -> lines.add("| not followed, for " + bound.option() + " | " + count + " |"));
         lines.add("\n| states with | |\n|---|--:|");
-        for (Sight sight : Sight.values()) {
+        for (CoverageGoal sight : CoverageGoal.values()) {
             lines.add("| " + sight.words() + " | " + seen(sight) + " |");
         }
         lines.add("");

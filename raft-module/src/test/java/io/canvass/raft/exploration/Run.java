@@ -17,7 +17,7 @@ import io.canvass.raft.core.RaftCore;
 import io.canvass.raft.core.Role;
 import org.jspecify.annotations.Nullable;
 
-/** A copy of a replica while something happens to it: the core's steps, and what its shell owes it after each. */
+/** A mutable copy of a replica. It steps the core and performs the effects, as the runtime would. */
 final class Run {
     private static final int[] OWN_NAMES = {0, 1, 2};
 
@@ -36,9 +36,9 @@ final class Run {
     private long applied;
     private long deadline;
     private long elected = -1;
-    private Judge.Memory memory;
+    private StepChecker.Memory memory;
 
-    /** @param asked what arrives, or null */
+    /** @param asked the incoming message, or null */
     Run(Replica replica, Bounds bounds, boolean capped, @Nullable Flight asked) {
         this.before = replica;
         this.capped = capped;
@@ -51,7 +51,7 @@ final class Run {
         durableToken = replica.durableToken();
         applied = replica.applied();
         deadline = replica.deadline();
-        memory = new Judge.Memory(replica.granted(), replica.contact(), replica.resignedEpoch());
+        memory = new StepChecker.Memory(replica.granted(), replica.contact(), replica.resignedEpoch());
     }
 
     boolean hasWrites() {
@@ -74,10 +74,10 @@ final class Run {
         try {
             outcome = core.step(input);
         } catch (IllegalStateException e) {
-            throw new Broken("CoreHolds", node() + " throws: " + e.getMessage());
+            throw new Violation("CoreHolds", node() + " throws: " + e.getMessage());
         }
-        memory = Judge.judge(
-                new Judge.Step(
+        memory = StepChecker.judge(
+                new StepChecker.Step(
                         node(),
                         capped,
                         before.isJustStarted(),
@@ -94,7 +94,7 @@ final class Run {
                 memory);
         boolean leftOffice = was instanceof Role.Leader && !(core.role() instanceof Role.Leader);
         if (isPreVote(input) && !leftOffice && !print().equals(printBefore)) {
-            throw new Broken("PreVoteIsPure", "a pre-vote changed " + node());
+            throw new Violation("PreVoteIsPure", "a pre-vote changed " + node());
         }
         if (core.role() instanceof Role.Leader && !(was instanceof Role.Leader)) {
             elected = core.hardState().epoch();
@@ -102,7 +102,7 @@ final class Run {
         perform(outcome);
         boolean idle = outcome.effects().isEmpty() && was.equals(core.role());
         if (input instanceof Input.TimeReached && idle && deadline <= before.clock()) {
-            throw new Broken("DeadlinesMove", node() + " did nothing and wants to be woken at once");
+            throw new Violation("DeadlinesMove", node() + " did nothing and wants to be woken at once");
         }
     }
 
@@ -116,7 +116,7 @@ final class Run {
                 && request.preVote();
     }
 
-    /** All that the core is. */
+    /** A fingerprint of the whole core. */
     private Bytes print() {
         return Fingerprint.of(CoreCopy.canonical(replica(), leaseReads).core(), OWN_NAMES);
     }
@@ -133,12 +133,12 @@ final class Run {
                 case Effect.Send send -> say(send);
                 case Effect.Apply apply -> apply(apply);
                 case Effect.Refused refused ->
-                    throw new Broken("SoundPeers", node() + " refuses " + refused.from().nodeId() + ", which "
+                    throw new Violation("SoundPeers", node() + " refuses " + refused.from().nodeId() + ", which "
                             + refused.what());
-                case Effect.SendSnapshot send -> throw new Broken("CoreHolds", "nothing is compacted: " + send);
+                case Effect.SendSnapshot send -> throw new Violation("CoreHolds", "nothing is compacted: " + send);
                 case Effect.InstallSnapshot install ->
-                    throw new Broken("CoreHolds", "nothing is compacted: " + install);
-                case Effect.Halt halt -> throw new Broken("CoreHolds", node() + " halts: " + halt.reason());
+                    throw new Violation("CoreHolds", "nothing is compacted: " + install);
+                case Effect.Halt halt -> throw new Violation("CoreHolds", node() + " halts: " + halt.reason());
                 case Effect.ReadLog read -> reads.addLast(read);
                 case Effect.Complete c -> {}
                 case Effect.RoleChanged c -> {}
@@ -148,7 +148,7 @@ final class Run {
         deadline = outcome.nextDeadlineNanos();
     }
 
-    /** What a restarted leader has on its disk alone is read at once. */
+    /** Completes a restarted leader's log reads immediately. */
     void readLog() {
         while (!reads.isEmpty()) {
             Effect.ReadLog read = reads.removeFirst();
@@ -172,17 +172,17 @@ final class Run {
     }
 
     private void leave(Flight flight) {
-        Judge.judgeSaid(flight, disk);
+        StepChecker.judgeSaid(flight, disk);
         said.add(flight.left());
     }
 
     private void apply(Effect.Apply apply) {
         if (apply.from() != applied + 1) {
-            throw new Broken("AppliedInOrder", node() + " applied " + applied + " and is to do " + apply);
+            throw new Violation("AppliedInOrder", node() + " applied " + applied + " and is asked to apply " + apply);
         }
         boolean durable = apply.to() <= disk.log().size() && disk.holds(log.get((int) apply.to() - 1));
         if (!durable || apply.to() > core.status().commitIndex()) {
-            throw new Broken("AppliedIsCommittedAndDurable", node() + " applies " + apply.to());
+            throw new Violation("AppliedIsCommittedAndDurable", node() + " applies " + apply.to());
         }
         applied = apply.to();
     }
@@ -193,7 +193,7 @@ final class Run {
         sync(writes.size());
     }
 
-    /** The oldest writes are done in one sync, and what waited for them leaves. */
+    /** Completes the oldest writes in one sync, and sends the messages that waited for them. */
     void sync(int count) {
         List<Effect.Persist> done = List.copyOf(writes.subList(0, count));
         writes.subList(0, count).clear();
@@ -217,15 +217,15 @@ final class Run {
         HardState was = disk.state();
         HardState is = write.state();
         if (is.epoch() < was.epoch()) {
-            throw new Broken("MonotonicEpoch", "a disk's epoch falls from " + was + " to " + is);
+            throw new Violation("MonotonicEpoch", "a disk's epoch falls from " + was + " to " + is);
         }
         if (is.epoch() == was.epoch() && was.vote().isKnown() && !was.vote().equals(is.vote())) {
-            throw new Broken("VoteOncePerEpoch", "a disk's vote changes from " + was + " to " + is);
+            throw new Violation("VoteOncePerEpoch", "a disk's vote changes from " + was + " to " + is);
         }
         List<Entry> log = new ArrayList<>(disk.log());
         change(log, write.log());
         if (log.getLast().epoch() > is.epoch()) {
-            throw new Broken("EpochBeforeEntries", log.getLast() + " is durable before its epoch: " + is);
+            throw new Violation("EpochBeforeEntries", log.getLast() + " is durable before its epoch: " + is);
         }
         return new Replica.Disk(is, List.copyOf(log));
     }
@@ -236,21 +236,21 @@ final class Run {
         }
         for (Entry entry : write.entries()) {
             if (entry.index() != log.size() + 1L) {
-                throw new Broken("ContiguousLog", entry + " is written behind " + log.size() + " entries");
+                throw new Violation("ContiguousLog", entry + " is written after " + log.size() + " entries");
             }
             log.add(entry);
         }
     }
 
-    // ---- the end
+    // ---- result
 
-    Moved end(boolean lost) {
+    MoveResult end(boolean lost) {
         if (!reads.isEmpty()) {
-            throw new IllegalStateException("Nobody has read " + reads);
+            throw new IllegalStateException("Unhandled log reads: " + reads);
         }
         List<Flight> all = new ArrayList<>(said);
         all.addAll(held);
-        return new Moved(replica(), all, lost, elected, hasWrites(), null);
+        return new MoveResult(replica(), all, lost, elected, hasWrites(), null);
     }
 
     private Replica replica() {

@@ -9,10 +9,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fields of a class, and how an instance is made of their values. The core has no way to be copied, and none
- * shall be added for the sake of a test: this looks in from outside.
+ * Reflective access to a class's fields and constructor, so that the core needs no copy methods for tests.
  *
- * @param merges what becomes of a field in a canonical copy, in the order of the fields
+ * @param merges how each field is normalized in a canonical copy, in field order
  */
 record Shape(List<Field> fields, List<Merge> merges, Constructor<?> constructor, boolean ofRecord) {
     private static final ClassValue<Shape> SHAPES = new ClassValue<>() {
@@ -49,7 +48,7 @@ record Shape(List<Field> fields, List<Merge> merges, Constructor<?> constructor,
         }
     }
 
-    /** As deserialisation does it: an instance of which no constructor has run. */
+    /** Creates instances without running a constructor, as deserialization does. */
     private static Constructor<?> withoutCode(Class<?> type) throws ReflectiveOperationException {
         Class<?> factory = Class.forName("sun.reflect.ReflectionFactory");
         Object instance = factory.getMethod("getReflectionFactory").invoke(null);
@@ -81,7 +80,7 @@ record Shape(List<Field> fields, List<Merge> merges, Constructor<?> constructor,
         }
     }
 
-    /** The value of a field that is there and is not null. */
+    /** Reads a field that must exist and must not be null. */
     static Object read(Object from, String name) {
         Shape shape = of(from.getClass());
         for (int i = 0; i < shape.fields().size(); i++) {

@@ -10,27 +10,26 @@ import io.canvass.raft.core.Message;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The states of a world and the ways between them. A state is a run of numbers: of its three replicas, of its
- * history, what is left of the budgets, and of the messages under way in ascending order. Whatever happens to a
- * replica is worked out by the real core once for each state of the replica, and looked up from then on, wherever the
- * others are.
+ * The states of a model and their transitions. A state is an array of numbers: three replicas, the history, the
+ * remaining budgets, and the messages in flight in ascending order. The real core computes each step of a replica state
+ * once, and the result is cached.
  */
 final class Space {
     static final int HISTORY = Cluster.VOTERS;
     static final int BUDGET = HISTORY + 1;
     static final int FLIGHTS = BUDGET + 1;
 
-    /** Where a choice leads. Without a state it leads out of the bounds, or, where it is void, nowhere. */
+    /** The result of a choice. It has no state if the choice exceeds a bound or has no effect. */
     static final class Next {
         static final Next VOID = new Next(null, null, null);
         static final Next TOO_MANY = new Next(null, null, Bound.IN_FLIGHT);
         static final Next TOO_HIGH = new Next(null, null, Bound.EPOCHS);
 
         private final int @Nullable [] state;
-        private final @Nullable Broken broken;
+        private final @Nullable Violation broken;
         private final @Nullable Bound cutBy;
 
-        private Next(int @Nullable [] state, @Nullable Broken broken, @Nullable Bound cutBy) {
+        private Next(int @Nullable [] state, @Nullable Violation broken, @Nullable Bound cutBy) {
             this.state = state;
             this.broken = broken;
             this.cutBy = cutBy;
@@ -40,7 +39,7 @@ final class Space {
             return state;
         }
 
-        @Nullable Broken broken() {
+        @Nullable Violation broken() {
             return broken;
         }
 
@@ -49,8 +48,8 @@ final class Space {
         }
     }
 
-    /** A {@link Moved}, with all that is in it by number. */
-    private record Move(Moved moved, int replica, int naming, List<Integer> said, boolean watched) {}
+    /** A {@link MoveResult} whose parts are replaced by their numbers. */
+    private record Move(MoveResult moved, int replica, int naming, List<Integer> said, boolean watched) {}
 
     private record Renamed(int flight, int naming, boolean lost) {}
 
@@ -94,12 +93,12 @@ final class Space {
         return histories.get(state[HISTORY]);
     }
 
-    /** Equal for states that are one state. */
+    /** Equal for equivalent states. */
     long hash(int[] state) {
         return symmetry.hash(state, replicas, flights, histories);
     }
 
-    /** A state as it is told in a walk. */
+    /** Converts the state of a walk to its numbered form. */
     int[] numbered(List<Replica> all, History history, int budget, List<Flight> underWay) {
         int[] state = new int[FLIGHTS + underWay.size()];
         List<Naming> names = all.stream().map(Naming::of).toList();
@@ -166,7 +165,7 @@ final class Space {
         }
     }
 
-    /** A disk that has something left to do is slow anyway. */
+    /** A disk with pending writes is already slow, so it needs no extra choice. */
     private void addWithSlowDisk(List<Choice> choices, int[] state, Choice choice) {
         choices.add(choice);
         if (isLeft(state, Bound.SLOW_WRITES) && replica(state, choice.replica()).writes().isEmpty()) {
@@ -182,7 +181,6 @@ final class Space {
         return Moves.isHeartbeat(replica) ? Bound.HEARTBEATS : Bound.TIMEOUTS;
     }
 
-    /** What is left after a choice. */
     static int budgetAfter(int budget, Choice choice, Replica replica) {
         int left = choice.slow() ? Bounds.spend(budget, Bound.SLOW_WRITES) : budget;
         return switch (choice.kind()) {
@@ -212,7 +210,7 @@ final class Space {
         int consumed = choice.kind() == Choice.Kind.DELIVER ? choice.number() : -1;
         try {
             return after(state, choice, move, consumed);
-        } catch (Broken broken) {
+        } catch (Violation broken) {
             return new Next(null, broken, null);
         }
     }
@@ -238,7 +236,7 @@ final class Space {
                 numbered(moves.make(choice, before), before));
     }
 
-    private Move numbered(Moved moved, Replica before) {
+    private Move numbered(MoveResult moved, Replica before) {
         if (moved.broken() != null) {
             return new Move(moved, -1, -1, List.of(), false);
         }
@@ -299,7 +297,7 @@ final class Space {
         return count;
     }
 
-    /** What a message under way is after this step of a replica, or -1 if it is gone. */
+    /** The number of an in-flight message after this step, or -1 if the message is dropped. */
     private int renamed(int flight, int stepped, Move move) {
         Flight was = flights.get(flight);
         if (Cluster.numberOf(was.from()) != stepped && Cluster.numberOf(was.to()) != stepped) {
@@ -314,7 +312,7 @@ final class Space {
 
     private History historyAfter(int[] state, int[] next, int stepped, Move move, List<Flight> left) {
         Replica replica = replicas.get(move.replica());
-        left.forEach(flight -> Judge.judgeSaid(flight, replica.disk()));
+        left.forEach(flight -> StepChecker.judgeSaid(flight, replica.disk()));
         List<Flight> all = new ArrayList<>(left);
         for (int said : move.said()) {
             if (!flights.get(said).isHeld()) {

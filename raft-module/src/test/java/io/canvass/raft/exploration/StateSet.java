@@ -2,13 +2,10 @@ package io.canvass.raft.exploration;
 
 import java.util.Arrays;
 
-/**
- * A set of 64-bit hashes: eight bytes for a state, and with n states in it a chance of some n in 2^62 that a new one passes
- * for known.
- */
+/** A set of 64-bit state hashes. With n states stored, a new state collides with a probability of about n in 2^62. */
 final class StateSet {
     private static final int FIRST_CAPACITY = 1 << 16;
-    /** Marks a free place; a hash of this value is changed. */
+    /** Marks an empty slot. A hash with this value is remapped. */
     private static final long FREE = 0;
 
     private long[] table = new long[FIRST_CAPACITY];
@@ -18,7 +15,7 @@ final class StateSet {
         return size;
     }
 
-    /** Whether it is new. */
+    /** Returns whether the hash is new. */
     boolean add(long hash) {
         long value = hash == FREE ? 1 : hash;
         if (size * 2L >= table.length) {
@@ -50,7 +47,7 @@ final class StateSet {
         Arrays.stream(before).filter(value -> value != FREE).forEach(this::insert);
     }
 
-    /** A hash of a run of numbers: each is mixed in by a bijection of 64 bits. */
+    /** Hashes the numbers by mixing in each one with a 64-bit bijection. */
     static long hash(int[] numbers, int count) {
         long hash = 0x9e3779b97f4a7c15L * (count + 1);
         for (int i = 0; i < count; i++) {

@@ -1,12 +1,12 @@
 package io.canvass.raft.exploration;
 
 /**
- * Which states differ only in what replicas are called. The hash of a state is the least that any renaming gives it.
- * Replicas are alike but for their names, with one exception that {@code docs/exploration.md} names.
+ * Merges states that differ only in the replicas' names, by taking the smallest hash over all renamings. Replicas are
+ * interchangeable, with one exception described in {@code docs/exploration.md}.
  */
 final class Symmetry {
     private static final int[][] ALL = {{0, 1, 2}, {1, 0, 2}, {0, 2, 1}, {2, 1, 0}, {1, 2, 0}, {2, 0, 1}};
-    /** The last one is unlike the others. */
+    /** The renamings to use when the last replica differs from the others. */
     private static final int[][] OF_TWO = {{0, 1, 2}, {1, 0, 2}};
 
     private static final int[][] NONE = {{0, 1, 2}};
@@ -38,7 +38,7 @@ final class Symmetry {
         return least;
     }
 
-    /** Keeps what stands before this place in order. */
+    /** Inserts a value into the sorted prefix that ends at {@code place}. */
     private static void insert(int[] sorted, int place, int value) {
         int at = place;
         while (at > Space.FLIGHTS && sorted[at - 1] > value) {

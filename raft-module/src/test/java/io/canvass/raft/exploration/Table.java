@@ -8,7 +8,7 @@ import java.util.Map;
 
 import io.canvass.raft.core.Bytes;
 
-/** Gives each value a number, the same to equal ones; and to what it would be if replicas were called otherwise. */
+/** Assigns a number to each distinct value, and to its image under each renaming of the replicas. */
 final class Table<T> {
     private static final int UNKNOWN = -1;
 
@@ -18,7 +18,7 @@ final class Table<T> {
     private final List<T> values = new ArrayList<>();
     private final List<int[]> images = new ArrayList<>();
 
-    /** @param renamings the first changes nothing */
+    /** @param renamings the first must be the identity */
     Table(int[][] renamings) {
         this.renamings = renamings;
     }
@@ -45,7 +45,7 @@ final class Table<T> {
         return values.size() - 1;
     }
 
-    /** A number for this value with replicas renamed; that of another value, if it is that one. */
+    /** The number of this value after renaming the replicas. It may be the number of another known value. */
     int image(int number, int renaming) {
         int[] image = images.get(number);
         if (image[renaming] == UNKNOWN) {
@@ -54,7 +54,7 @@ final class Table<T> {
         return image[renaming];
     }
 
-    @SuppressWarnings("NullAway") // A record, or it would not be here.
+    @SuppressWarnings("NullAway") // Only records are stored here.
     private int print(T value, int[] names) {
         Bytes print = Fingerprint.of(value, names);
         Integer known = prints.putIfAbsent(print, prints.size());

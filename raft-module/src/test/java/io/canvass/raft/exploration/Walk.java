@@ -3,13 +3,12 @@ package io.canvass.raft.exploration;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.canvass.raft.simulation.Words;
+import io.canvass.raft.simulation.TraceText;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One way through a world, made by real cores that live from its begin to its end, with nothing renamed and nothing
- * looked up; and told in words. Each choice has a name, so that a way can be walked again: {@code t1} is a timer of
- * n1, {@code d4} the arrival of m4.
+ * One path through a model, run on real cores without renumbering or caching, with a transcript. Each choice has a name
+ * so that a path can be replayed: {@code t1} fires n1's timer, and {@code d4} delivers m4.
  */
 final class Walk {
     private record Letter(int number, Flight flight) {}
@@ -22,7 +21,7 @@ final class Walk {
     private History history = History.empty();
     private int budget;
     private int lastLetter;
-    private @Nullable Broken broken;
+    private @Nullable Violation broken;
 
     private Walk(Bounds bounds) {
         this.moves = new Moves(bounds);
@@ -32,7 +31,7 @@ final class Walk {
         }
     }
 
-    /** At the begin of a world. What leads to it is told, and costs nothing of what the world is bounded by. */
+    /** Starts at the model's initial state. The setup steps appear in the transcript but use no budget. */
     static Walk begin(Bounds bounds) {
         Walk walk = new Walk(bounds);
         if (bounds.has(Bound.LED)) {
@@ -60,7 +59,7 @@ final class Walk {
         return String.join(" ", names);
     }
 
-    @Nullable Broken broken() {
+    @Nullable Violation broken() {
         return broken;
     }
 
@@ -70,7 +69,7 @@ final class Walk {
 
     // ---- choices
 
-    /** Takes a choice of a canonical state: the message is one that would be called so. */
+    /** Takes the choice that corresponds to this choice of the canonical state. */
     void takeAs(Choice canonical) {
         Flight wanted = canonical.flight();
         if (wanted == null) {
@@ -85,7 +84,7 @@ final class Walk {
                 return;
             }
         }
-        throw new IllegalStateException("No message under way is " + wanted);
+        throw new IllegalStateException("No message in flight matches " + wanted);
     }
 
     /** Takes a choice by its name. */
@@ -111,7 +110,7 @@ final class Walk {
                 return letter;
             }
         }
-        throw new IllegalArgumentException("m" + number + " is not under way");
+        throw new IllegalArgumentException("m" + number + " is not in flight");
     }
 
     private static String nameOf(Choice choice) {
@@ -133,18 +132,18 @@ final class Walk {
             return;
         }
         try {
-            Moved moved = moves.make(choice, before);
+            MoveResult moved = moves.make(choice, before);
             if (moved.broken() != null) {
                 throw moved.broken();
             }
             settle(choice.replica(), moved);
-        } catch (Broken found) {
+        } catch (Violation found) {
             broken = found;
             lines.add("BROKEN: " + found.getMessage());
         }
     }
 
-    private void settle(int number, Moved moved) {
+    private void settle(int number, MoveResult moved) {
         Replica before = replicas.set(number, moved.replica());
         List<Flight> left = new ArrayList<>();
         List<Letter> underWay = new ArrayList<>();
@@ -153,7 +152,7 @@ final class Walk {
             boolean own = now != null && now.isHeld() && now.from().equals(before.key());
             if (now != null && own && now.heldUntil() <= moved.replica().durableToken()) {
                 now = now.left();
-                Judge.judgeSaid(now, moved.replica().disk());
+                StepChecker.judgeSaid(now, moved.replica().disk());
                 left.add(now);
                 lines.add("          m" + letter.number() + " leaves");
             }
@@ -168,14 +167,14 @@ final class Walk {
             Letter letter = new Letter(++lastLetter, flight);
             letters.add(letter);
             lines.add("          m" + letter.number() + " to " + flight.to().nodeId() + ": "
-                    + Words.of(flight.message())
+                    + TraceText.of(flight.message())
                     + (flight.isHeld() ? " (held back until the disk is done)" : ""));
         }
         moved.said().stream().filter(flight -> !flight.isHeld()).forEach(left::add);
         history = history.after(moved.replica(), moved.elected(), left, replicas);
     }
 
-    // ---- words
+    // ---- transcript
 
     private void say(Choice choice, Replica before) {
         String node = before.key().nodeId();
@@ -201,7 +200,7 @@ final class Walk {
     }
 
     private static String told(Flight flight) {
-        return flight.from().nodeId() + ": " + Words.of(flight.message());
+        return flight.from().nodeId() + ": " + TraceText.of(flight.message());
     }
 
     private void sayChange(Replica before, Replica after) {

@@ -1,13 +1,12 @@
 /**
- * All that can happen in a small world of real cores: every order of messages, losses, timers, pauses, restarts and
- * slow disks within named bounds, breadth first, so that what is found is shown by a shortest way to it. {@code
- * docs/exploration.md} says what the world is and what is taken for the same.
+ * Model checking with real cores. It tries every order of messages, losses, timers, pauses, restarts and slow writes
+ * within given bounds. The search is breadth first, so each violation comes with a shortest path.
+ * {@code docs/exploration.md} describes the model and which states are merged.
  *
- * <p>The core is a function of its state and an input, so that each step of one replica is made once, by the real
- * core, and looked up from then on. States are compared by every field of the core but those that {@code CoreCopy}
- * names, each with its reason.
+ * <p>The core is deterministic, so each step of a replica is computed once and cached. States are compared by every
+ * field of the core, after the normalizations listed in {@code Merge}.
  *
- * <p>No wall clock, no thread and no chance decides anything here: the same bounds give the same numbers.
+ * <p>Results do not depend on clocks, threads or randomness: the same bounds give the same numbers.
  */
 @NullMarked
 package io.canvass.raft.exploration;

@@ -8,14 +8,13 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * One kind of check, as it is run on a variant.
+ * A kind of check that runs on a variant.
  *
- * @param heading of its column in the table
- * @param word what it is called in a fault's file, after {@code caught by:}
- * @param packages faults in these are its concern
- * @param inside the class that does it inside the variant (see {@link Variant#ask}); it answers with
- *     {@link Finding#lines}
- * @param whole its arguments for all that it can do about a fault
+ * @param heading its column heading in the table
+ * @param word its keyword after {@code caught by:} in a fault file
+ * @param packages the packages whose faults it applies to
+ * @param inside the class that runs it in the variant (see {@link Variant#ask}) and returns {@link Finding#lines}
+ * @param whole the arguments for a full run against a fault
  */
 record Check(
         String heading,
@@ -24,7 +23,7 @@ record Check(
         String inside,
         Function<Fault, List<String>> whole) {
     static final String ENDLESS = "does not end";
-    /** What takes longer has failed: sound code ends long before, on a slow machine too. */
+    /** A check that takes longer counts as failed. Correct code finishes much sooner, even on a slow machine. */
     private static final Duration LIMIT = Duration.ofMinutes(4);
 
     /** Without the runtime, whose tests run whole nodes for minutes. */
@@ -56,7 +55,7 @@ record Check(
             "io.canvass.raft.exploration.FirstFindingOfSome",
             fault -> List.of());
 
-    /** The whole store in the simulator: of the service, whose faults lie in its own folder. */
+    /** Simulates the whole key-value store. The service keeps these faults in its own module. */
     static final Check RUNS = new Check(
             "runs of the store",
             "runs",
@@ -64,26 +63,26 @@ record Check(
             "io.canvass.kv.store.ServiceRuns",
             fault -> List.of("100"));
 
-    /** In the order of the columns. A new kind of check needs a class for the inside, and a line here. */
+    /** In column order. A new kind of check needs a runner class and an entry here. */
     static final List<Check> ALL = List.of(UNIT_TESTS, SCRIPTS, SIMULATOR, EXPLORATION);
 
     static Check named(String word) {
         return Stream.concat(ALL.stream(), Stream.of(RUNS))
                 .filter(check -> check.word().equals(word))
                 .findFirst()
-                .orElseThrow(() -> new PlantedFaultException("'" + word + "' is no check"));
+                .orElseThrow(() -> new PlantedFaultException("'" + word + "' is not a known check"));
     }
 
     boolean concerns(Fault fault) {
         return packages.contains(fault.changedPackage()) && !fault.notFor().contains(word);
     }
 
-    /** All of it. */
+    /** Runs the full check. */
     Finding run(Variant variant, Fault fault) {
         return run(variant, whole.apply(fault));
     }
 
-    /** A part of it that is soon done. */
+    /** Runs only the part that the arguments select. */
     Finding run(Variant variant, List<String> arguments) {
         try {
             return Finding.of(variant.ask(inside, arguments, LIMIT));

@@ -11,14 +11,14 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * One planted fault, as its file tells it.
+ * An injected fault, parsed from its file.
  *
- * @param name the name of its file, without the ending
- * @param title what is wrong in the variant, in a few words
- * @param why how a careful engineer comes to make this change
- * @param changes one for each source file that it changes
- * @param caughtBy the quick checks that are to catch it, all of them
- * @param notFor words of checks that never come to what it changes
+ * @param name the file name without its extension
+ * @param title a short description of the bug
+ * @param why why a careful engineer might make this mistake
+ * @param changes one per changed source file
+ * @param caughtBy the quick checks that must each catch it
+ * @param notFor the keywords of checks that never reach the changed code
  */
 public record Fault(
         String name,
@@ -36,7 +36,7 @@ public record Fault(
         notFor = Set.copyOf(notFor);
     }
 
-    /** All there are, in the order of their names. */
+    /** All faults, sorted by name. */
     public static List<Fault> all() {
         try (Stream<Path> files = Files.list(FOLDER)) {
             return files.filter(file -> file.getFileName().toString().endsWith(ENDING))
@@ -48,12 +48,12 @@ public record Fault(
         }
     }
 
-    /** @param name the name of its file, without the ending */
+    /** @param name the file name without its extension */
     public static Fault named(String name) {
         return read(FOLDER.resolve(name + ENDING));
     }
 
-    /** @param file anywhere */
+    /** Reads a fault file from any directory. */
     public static Fault read(Path file) {
         String fileName = file.getFileName().toString();
         String name = fileName.substring(0, fileName.length() - ENDING.length());
@@ -65,9 +65,9 @@ public record Fault(
     }
 
     /**
-     * Compiles it, and has all its checks run.
+     * Compiles the fault and runs its quick checks.
      *
-     * @return by the words of each check that it names, what that found; empty if it found nothing
+     * @return the finding of each check; empty if the check missed the fault
      */
     public Map<String, Optional<String>> found() {
         Variant variant = Variant.of(this);
@@ -79,7 +79,7 @@ public record Fault(
         return found;
     }
 
-    /** The package of what it changes, such as {@code core}: whose unit tests are to know. */
+    /** The changed package, such as {@code core}. Its unit tests should catch the fault. */
     String changedPackage() {
         String file = changes.getFirst().file();
         String folder = file.substring(0, file.lastIndexOf('/'));

@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 
-/** Reads a fault's file; the form is told in {@code src/test/resources/planted/README.md}. */
+/** Parses a fault file. The format is described in {@code src/test/resources/planted/README.md}. */
 final class FaultFile {
     private static final String BEGIN = "<<<<";
     private static final String MIDDLE = "====";
@@ -55,7 +55,7 @@ final class FaultFile {
                 endFile();
                 file = value;
             }
-            default -> throw new PlantedFaultException(name + ": a line that means nothing: '" + line + "'");
+            default -> throw new PlantedFaultException(name + ": unrecognized line: '" + line + "'");
         }
     }
 

@@ -3,9 +3,9 @@ package io.canvass.raft.planted;
 import java.util.List;
 
 /**
- * What a check says of a variant.
+ * The result of a check on a variant.
  *
- * @param words what found the fault first, and how many did; or what was tried in vain
+ * @param words the first failure and the number of failures, or what was tried without success
  */
 public record Finding(boolean caught, String words) {
     private static final String CAUGHT = "caught";
@@ -19,7 +19,7 @@ public record Finding(boolean caught, String words) {
         return new Finding(false, words);
     }
 
-    /** How a check inside a variant hands it out: classes of the two sides are not the same, lists of strings are. */
+    /** Encodes the finding as strings, because a variant shares no project classes with its caller. */
     public List<String> lines() {
         return List.of(caught ? CAUGHT : MISSED, words);
     }

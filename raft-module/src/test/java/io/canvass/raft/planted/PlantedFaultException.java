@@ -1,6 +1,6 @@
 package io.canvass.raft.planted;
 
-/** A fault that cannot be planted, or a check that cannot be run: a mistake in the file or here, never a finding. */
+/** A fault cannot be injected or a check cannot run. This never counts as catching the fault. */
 public final class PlantedFaultException extends RuntimeException {
     private static final long serialVersionUID = 1;
 

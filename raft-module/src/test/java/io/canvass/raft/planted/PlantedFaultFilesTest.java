@@ -14,8 +14,8 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A check that has never failed is not yet a check: each planted fault fits the source as it is, and every quick check
- * that its file names catches it, and finds nothing without it.
+ * Shows that the checks can fail. Each fault must apply to the current source, and each quick check that it names must
+ * fail with the fault and pass without it.
  */
 class PlantedFaultFilesTest {
     static List<Fault> faults() {
@@ -48,18 +48,18 @@ class PlantedFaultFilesTest {
     }
 
     @Test
-    void theTableListsTheFaultsThatThereAre() throws IOException {
+    void tableListsEveryFault() throws IOException {
         String table = Files.readString(Path.of("src/test/resources/planted-faults.md"));
         List<String> rows = table.lines().filter(line -> line.startsWith("| [")).toList();
 
-        assertThat(rows).as("bin/planted-faults writes the table anew").hasSameSizeAs(faults());
+        assertThat(rows).as("bin/planted-faults regenerates the table").hasSameSizeAs(faults());
         for (int i = 0; i < rows.size(); i++) {
             assertThat(rows.get(i)).startsWith(FaultTable.beginningOf(faults().get(i)));
         }
     }
 
     @Test
-    void noneOfTheseChecksFindsAnythingInTheSourceAsItIs() {
+    void allChecksPassOnTheUnchangedSource() {
         Variant unchanged = Variant.unchanged();
         for (QuickCheck check : quickChecks()) {
             assertThat(check.run(unchanged))

@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
 
-/** {@code bin/planted-faults}: all checks on all faults, a file for each finding, and a table of them. */
+/** {@code bin/planted-faults}: runs every check on every fault, and writes a file per finding and a table. */
 public final class PlantedFaults {
-    /** Something did not end, and its thread is left behind: a new process is to go on. */
+    /** Exit status after a check hangs. Its thread cannot be stopped, so a new process must continue. */
     private static final int GO_ON = 3;
 
     private final Path findings;
@@ -22,8 +22,8 @@ public final class PlantedFaults {
     }
 
     /**
-     * {@code faults} or {@code checks}: their names. {@code check}, a folder, the words of checks with commas between
-     * them, and names of faults: whatever has no file in the folder yet. {@code table} and a folder: the table.
+     * {@code faults} and {@code checks} list names. {@code check FOLDER CHECK,... FAULT...} runs the checks that have
+     * no result in the folder yet. {@code table FOLDER} produces the table.
      */
     public static void main(String[] arguments) throws IOException {
         switch (arguments[0]) {
@@ -87,7 +87,7 @@ public final class PlantedFaults {
                 }
             }
             if (found.values().stream().noneMatch(Finding::caught)) {
-                throw new PlantedFaultException(fault + " is caught by nothing: mend the checks");
+                throw new PlantedFaultException(fault + " is not caught by any check; add one that catches it");
             }
             all.put(fault, found);
         }

@@ -3,17 +3,16 @@ package io.canvass.raft.planted;
 import java.util.List;
 
 /**
- * One check that is soon done, such as one test: {@code test core.FourLocksTest#lockThree}, {@code script 43-reads} or
- * {@code seeds 30}.
+ * A short check, such as {@code test core.FourLocksTest}, {@code script 43-reads} or {@code seeds 30}.
  *
- * @param word the word of a {@link Check}
- * @param what its arguments: the test, the script, how many seeds, and of {@code runs} the first of them if not 1
+ * @param word the keyword of a {@link Check}
+ * @param what the test, the script or the number of seeds; {@code runs} also takes an optional first seed
  */
 record QuickCheck(String word, List<String> what) {
     static QuickCheck parse(String text) {
         List<String> words = List.of(text.split(" ", -1));
         if (words.size() < 2) {
-            throw new PlantedFaultException("'" + text + "' is no check: it takes a kind and what is run");
+            throw new PlantedFaultException("'" + text + "' is not a valid check: expected a kind and its arguments");
         }
         Check.named(words.getFirst());
         return new QuickCheck(words.getFirst(), words.subList(1, words.size()));

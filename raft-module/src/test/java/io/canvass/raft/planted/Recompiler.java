@@ -23,8 +23,8 @@ import javax.tools.StandardLocation;
 import javax.tools.ToolProvider;
 
 /**
- * Compiles changed source files, and them alone, against everything else as it is. A compile-time constant stands in
- * the class files of those who use it: a fault changes the place of use, not the constant.
+ * Compiles only the changed source files, against the existing classes. Compile-time constants are inlined, so a fault
+ * must change the code that uses a constant rather than the constant itself.
  */
 final class Recompiler {
     private static final List<String> OPTIONS = List.of("-proc:none", "-nowarn", "-parameters", "-g");
@@ -69,7 +69,7 @@ final class Recompiler {
         }
     }
 
-    /** Keeps what the compiler writes. */
+    /** Keeps the compiler's output in memory. */
     private static final class InMemory extends ForwardingJavaFileManager<JavaFileManager> {
         private final Map<String, ByteArrayOutputStream> written = new HashMap<>();
 

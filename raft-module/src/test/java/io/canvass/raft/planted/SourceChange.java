@@ -3,27 +3,27 @@ package io.canvass.raft.planted;
 import java.util.List;
 
 /**
- * What a fault does to one source file.
+ * A fault's changes to one source file.
  *
- * @param file from the module's folder on
- * @param replacements done in this order
+ * @param file the path relative to the module
+ * @param replacements applied in order
  */
 record SourceChange(String file, List<Replacement> replacements) {
-    /** Whole lines, and those that take their place; {@code was} must stand in the file exactly once. */
+    /** Replaces whole lines. {@code was} must occur exactly once in the file. */
     record Replacement(String was, String is) {}
 
     SourceChange {
         replacements = List.copyOf(replacements);
     }
 
-    /** @throws PlantedFaultException if the source is no longer what this change was written for */
+    /** @throws PlantedFaultException if the change no longer matches the source */
     String applyTo(String source) {
         String changed = source;
         for (Replacement replacement : replacements) {
             int at = changed.indexOf(replacement.was());
             if (at < 0 || changed.indexOf(replacement.was(), at + 1) >= 0) {
                 throw new PlantedFaultException((at < 0 ? "Nowhere" : "More than once") + " in " + file + ":\n"
-                        + replacement.was() + "Write the fault anew for the source as it is now");
+                        + replacement.was() + "Update the fault to match the current source");
             }
             changed = changed.substring(0, at) + replacement.is()
                     + changed.substring(at + replacement.was().length());

@@ -23,9 +23,9 @@ import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
 /**
- * Inside a variant: runs tests of {@code io.canvass.raft}. Takes a package ({@code core}), a class in one, or one of
- * its methods ({@code core.QuorumTest#aMajorityIsMoreThanHalf}). Properties are left out: their samples are drawn
- * afresh each time, and what they find would be another thing each time.
+ * Runs tests of {@code io.canvass.raft} inside a variant. Takes a package ({@code core}), a class
+ * ({@code core.QuorumTest}) or a class followed by {@code #method}. Property tests are skipped, because their random
+ * samples would make the results vary.
  */
 public final class UnitTests implements Function<List<String>, List<String>> {
     private static final String ROOT = "io.canvass.raft.";
@@ -72,13 +72,13 @@ public final class UnitTests implements Function<List<String>, List<String>> {
         }
     }
 
-    /** Where the tests of a package are: beside those of this one. */
+    /** The directory of a package's test classes. */
     private static Path folderOf(String packageName) {
         try {
             Path self = Path.of(Objects.requireNonNull(UnitTests.class.getResource("UnitTests.class")).toURI());
             return Objects.requireNonNull(self.getParent()).resolveSibling(packageName);
         } catch (URISyntaxException e) {
-            throw new PlantedFaultException("This class is nowhere", e);
+            throw new PlantedFaultException("Cannot locate the test classes", e);
         }
     }
 
@@ -90,7 +90,7 @@ public final class UnitTests implements Function<List<String>, List<String>> {
         }
     }
 
-    /** Which tests failed, in the order in which they did. */
+    /** Collects the failed tests in order. */
     private static final class Failures implements TestExecutionListener {
         private final Set<String> names = new LinkedHashSet<>();
         private int tests;

@@ -10,8 +10,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 
 /**
- * The whole of {@code io.canvass.raft}, its tests included, with one fault in it. What is inside shares no class with
- * what is outside but the JDK's and the libraries', so the two talk in lists of strings.
+ * A copy of {@code io.canvass.raft} and its tests with one fault injected. It shares only JDK and library classes with
+ * its caller, so the two exchange lists of strings.
  */
 public final class Variant {
     private final VariantLoader loader;
@@ -23,18 +23,17 @@ public final class Variant {
     /**
      * Compiles the fault.
      *
-     * @throws PlantedFaultException if it does not fit the source as it is, or does not compile
+     * @throws PlantedFaultException if it does not match the source or does not compile
      */
     public static Variant of(Fault fault) {
         return new Variant(fault.name(), Recompiler.compile(fault));
     }
 
-    /** The source as it is, loaded as variants are: what finds a fault in this is no use. */
+    /** A variant without a fault, as a control: every check must pass on it. */
     public static Variant unchanged() {
         return new Variant("unchanged", Map.of());
     }
 
-    /** A class of this variant. */
     public Class<?> load(String className) {
         try {
             return loader.loadClass(className);
@@ -44,10 +43,10 @@ public final class Variant {
     }
 
     /**
-     * Has something done inside, on a thread of its own whose context class loader is the variant's.
+     * Calls a function inside the variant, on a new thread with the variant's context class loader.
      *
-     * @param className a public {@code Function<List<String>, List<String>>}; its public constructor takes nothing
-     * @throws TimeoutException if it takes longer; its thread is a daemon, and is left behind
+     * @param className a public {@code Function<List<String>, List<String>>} with a public no-argument constructor
+     * @throws TimeoutException if the call exceeds the limit; its daemon thread is abandoned
      */
     public List<String> ask(String className, List<String> arguments, Duration atMost) throws TimeoutException {
         CompletableFuture<List<String>> answer = new CompletableFuture<>();
@@ -59,7 +58,7 @@ public final class Variant {
             return answer.get(atMost.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new PlantedFaultException("Interrupted while " + className + " was at work", e);
+            throw new PlantedFaultException("Interrupted while " + className + " was running", e);
         } catch (ExecutionException e) {
             throw new PlantedFaultException(className + " failed with " + arguments, e);
         } finally {
@@ -67,7 +66,7 @@ public final class Variant {
         }
     }
 
-    @SuppressWarnings("unchecked") // What ask() asks for.
+    @SuppressWarnings("unchecked") // The contract of ask() guarantees this type.
     private void answer(CompletableFuture<List<String>> answer, String className, List<String> arguments) {
         try {
             Object made = load(className).getConstructor().newInstance();

@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Loads everything of {@code io.canvass.raft}, and of a service, itself, the changed classes first, the others from where they are; all
- * else comes from its parent. So each variant is a world of its own, static state included, and shares only libraries.
+ * Loads its own copy of the library and service classes, preferring the changed ones. Other classes come from the
+ * parent. Each variant therefore has its own static state.
  */
 final class VariantLoader extends ClassLoader {
     private static final List<String> OWN = List.of("io.canvass.raft.", "io.canvass.kv.");

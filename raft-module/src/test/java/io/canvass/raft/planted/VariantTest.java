@@ -10,12 +10,12 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** The planting itself: a change is in its variant and nowhere else, and one that does not fit is refused. */
+/** A fault affects only its own variant, and a fault that does not apply is refused. */
 class VariantTest {
     private static final String MAJORITY = "        return voters / 2 + 1;";
     private static final String HALF = "        return voters / 2;";
     private static final List<String> TEST =
-            List.of("core.QuorumTest#aMajorityIsMoreThanHalfAndTwoOfThemShareAVoter");
+            List.of("core.QuorumTest#majorityIsMoreThanHalfAndAnyTwoMajoritiesOverlap");
 
     private static Fault fault(String was, String is) {
         return FaultFile.parse("a-fault", List.of(
@@ -40,26 +40,26 @@ class VariantTest {
     }
 
     @Test
-    void aVariantSharesNoClassWithWhatIsOutside() {
+    void variantSharesNoProjectClassWithItsCaller() {
         assertThat(Variant.unchanged().load(RaftCore.class.getName())).isNotSameAs(RaftCore.class);
     }
 
     @Test
-    void whatDoesNotEndIsLeftBehind() {
+    void hangingCheckIsAbandoned() {
         assertThatExceptionOfType(TimeoutException.class)
                 .isThrownBy(() -> Variant.unchanged()
                         .ask(Check.SIMULATOR.inside(), List.of("1000000", "1000"), Duration.ofMillis(1)));
     }
 
     @Test
-    void aChangeOfLinesThatAreNotThereIsRefused() {
+    void changeThatMatchesNothingIsRefused() {
         assertThatExceptionOfType(PlantedFaultException.class)
                 .isThrownBy(() -> Variant.of(fault("        return voters / 3;", HALF)))
                 .withMessageContaining("Nowhere in");
     }
 
     @Test
-    void aChangeOfLinesThatAreThereTwiceIsRefused() {
+    void changeThatMatchesTwiceIsRefused() {
         assertThatExceptionOfType(PlantedFaultException.class)
                 .isThrownBy(() -> Variant.of(fault("    }", HALF)))
                 .withMessageContaining("More than once in");
@@ -74,7 +74,7 @@ class VariantTest {
     }
 
     @Test
-    void aTestThatIsNotThereIsNoFinding() {
+    void missingTestDoesNotCountAsAFinding() {
         assertThatExceptionOfType(PlantedFaultException.class)
                 .isThrownBy(() -> Check.UNIT_TESTS.run(Variant.unchanged(), List.of("core.QuorumTest#nothing")));
     }

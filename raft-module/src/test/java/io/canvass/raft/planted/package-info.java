@@ -1,10 +1,10 @@
 /**
- * Faults planted on purpose, each a small change of the source that a careful engineer could make, and the checks that
- * are to catch them: unit tests, scripts, the simulator. A check that has never failed is not yet a check.
+ * Injected faults: small, plausible bugs that the unit tests, scripts and simulator must catch. They show that these
+ * checks can fail.
  *
- * <p>The faults are text files in {@code src/test/resources/planted}; its README says how one is written. Production
- * code knows nothing of them: a {@link io.canvass.raft.planted.Variant} is compiled from the changed source and lives
- * in a class loader of its own.
+ * <p>The faults are text files in {@code src/test/resources/planted}, whose README describes the format. Production
+ * code has no hooks for them: a {@link io.canvass.raft.planted.Variant} is compiled from the changed source and loaded
+ * by its own class loader.
  */
 @NullMarked
 package io.canvass.raft.planted;

@@ -21,11 +21,11 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 
-/** A peer that greets as it should and answers a pre-vote as the test wants; of all else it is silent. */
+/** A peer that completes the handshake, answers pre-votes as the test specifies, and ignores other messages. */
 final class AnsweringPeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
     /** @see #answer */
     interface Answer {
-        /** @throws StatusRuntimeException if the call is to fail instead */
+        /** @throws StatusRuntimeException to fail the call instead */
         VoteResponse.Builder to(VoteRequest request);
     }
 
@@ -55,12 +55,12 @@ final class AnsweringPeer extends PeerGrpc.PeerImplBase implements AutoCloseable
         }
     }
 
-    /** From now on. */
+    /** Sets the answer to later pre-votes. */
     void answer(Answer other) {
         answer = other;
     }
 
-    /** How many pre-votes it was asked for. */
+    /** The number of pre-vote requests received. */
     int asked() {
         return asked.get();
     }

@@ -36,7 +36,7 @@ class ApplyBacklogTest {
     }
 
     @Test
-    void adjacentRangesWaitAsOneAndAreReadInWholeChunks() throws Exception {
+    void adjacentRangesAreMergedAndReadInWholeChunks() throws Exception {
         RecordingMachine machine = new RecordingMachine();
         Applier<Integer> applier =
                 new Applier<>(machine, store, new Inbox(Host.SYSTEM), 0, RaftListener.NONE, Host.SYSTEM);

@@ -36,7 +36,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void allWhoAskShareOneCopyThatIsThereUntilTheLastGaveItBack() throws Exception {
+    void usersShareOneCheckpointUntilTheLastReleasesIt() throws Exception {
         try (Checkpoints checkpoints = open()) {
             Checkpoints.Share first = checkpoints.take(5, () -> false);
             Checkpoints.Share second = checkpoints.take(10, () -> false);
@@ -53,7 +53,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void aCopyIsKeptForWhoBeginsAnewUntilItIsRetired() throws Exception {
+    void checkpointIsKeptForRetriesUntilItIsRetired() throws Exception {
         try (Checkpoints checkpoints = open()) {
             checkpoints.take(5, () -> false).close();
             index.set(20);
@@ -66,7 +66,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void aCopyThatTheLogDoesNotFollowOnIsReplacedByANewOne() throws Exception {
+    void checkpointOlderThanTheLogBaseIsReplaced() throws Exception {
         try (Checkpoints checkpoints = open()) {
             Checkpoints.Share old = checkpoints.take(5, () -> false);
             index.set(20);
@@ -81,7 +81,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void ofACopyThatFailedNothingIsLeftAndTheNextIsTriedAnew() throws Exception {
+    void failedCheckpointIsDeletedAndTheNextAttemptStartsOver() throws Exception {
         try (Checkpoints checkpoints = new Checkpoints(directory(), empty -> {
             if (made.get() == 0) {
                 make(empty);
@@ -98,7 +98,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void whoIsStoppedMeanwhileGetsNoneAndNothingIsLeft() throws Exception {
+    void cancelledCallerGetsNoCheckpointAndLeavesNoFiles() throws Exception {
         try (Checkpoints checkpoints = open()) {
             assertThatThrownBy(() -> checkpoints.take(1, () -> true)).isInstanceOf(CancellationException.class);
             assertThat(SnapshotTrees.names(directory())).isEmpty();
@@ -106,7 +106,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void whatWasLeftIsRemovedAtTheStart() throws Exception {
+    void leftoverCheckpointsAreDeletedAtStartup() throws Exception {
         Path left = Files.createDirectories(directory().resolve("checkpoint-1").resolve("deep"));
         Files.writeString(left.resolve("state"), "old");
         try (Checkpoints checkpoints = open()) {
@@ -117,7 +117,7 @@ class CheckpointsTest {
     }
 
     @Test
-    void onceClosedNoCopyIsMadeAnyMore() throws Exception {
+    void noCheckpointIsCreatedAfterClose() throws Exception {
         Checkpoints checkpoints = open();
         Checkpoints.Share used = checkpoints.take(1, () -> false);
         checkpoints.close();

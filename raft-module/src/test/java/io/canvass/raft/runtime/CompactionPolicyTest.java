@@ -13,11 +13,11 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** When a log begins later, and where. */
+/** When the log is compacted, and how far. */
 class CompactionPolicyTest {
     private static final long MANY_BYTES = 1L << 40;
 
-    /** After each 100 entries, 50 stay. */
+    /** Compacts every 100 entries and keeps 50. */
     private static Compaction byEntries(long base, long lastIndex) {
         return new Compaction(policy(MANY_BYTES, 100, MANY_BYTES, 50), base, lastIndex, 0);
     }
@@ -35,7 +35,7 @@ class CompactionPolicyTest {
     }
 
     @Test
-    void aNewLogIsDueAfterSoManyEntriesBeyondThoseKept() {
+    void compactionIsDueAtTheThresholdPlusTheRetainedEntries() {
         Compaction compaction = byEntries(0, 0);
         write(compaction, 1, 99);
         assertThat(compaction.isDue()).isFalse();
@@ -46,7 +46,7 @@ class CompactionPolicyTest {
     }
 
     @Test
-    void whatIsThereAtTheStartCountsSoThatRestartsDoNotMakeALogGrow() {
+    void entriesPresentAtStartupCountTowardsTheThreshold() {
         long base = 1000;
         long last = 1050;
         for (int restart = 0; restart < 20; restart++) {
@@ -61,7 +61,7 @@ class CompactionPolicyTest {
     }
 
     @Test
-    void bytesOfAnOldLogCountAsIfItsEntriesWereOfOneSize() {
+    void existingEntriesAreAssumedToBeOfEqualSize() {
         LogPolicy policy = policy(1 << 20, MANY_BYTES, 1 << 20, MANY_BYTES);
         Compaction full = new Compaction(policy, 1000, 2000, 4 << 20);
         assertThat(full.isDue()).isTrue();

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the journal makes of the core's inputs and effects, in words. Times are milliseconds. */
+/** The text that the journal produces from the core's inputs and effects. Times are in milliseconds. */
 class ElectionJournalTest {
     private static final UUID CLUSTER = new UUID(1, 1);
     private static final ReplicaKey KV_1 = ReplicaKey.ofNode("kv-1");
@@ -50,7 +50,7 @@ class ElectionJournalTest {
             });
 
     @Test
-    void aNodeThatStartsAndHearsItsLeader() {
+    void recordsAStartFollowedByLeaderContact() {
         assertThat(journal.elections().getLast().story())
                 .isEqualTo("Election 1 as kv-2 saw it: kv-2 started, in epoch 7. No leader yet, in epoch 7.");
         follow(40, KV_1, 7);
@@ -105,7 +105,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void aLeaderThatResignsIsJournaledWithItsOwnReasonWhateverTheStepWasFor() {
+    void resignationIsRecordedWithItsOwnReasonWhateverTheInput() {
         Map<ResignReason, Election.Cause> causes = Map.of(
                 ResignReason.SHUTDOWN, Election.Cause.RESIGNED,
                 ResignReason.REQUESTED, Election.Cause.RESIGNED,
@@ -161,7 +161,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void aLeaderOfAHigherEpochIsAnElectionOfOneMoment() {
+    void contactFromANewerLeaderIsRecordedAsAnInstantElection() {
         follow(40, KV_1, 7);
         follow(900, KV_3, 9);
         assertThat(ended.getLast().story())
@@ -170,7 +170,7 @@ class ElectionJournalTest {
     }
 
     @Test
-    void whatDoesNotEndKeepsItsFirstStepsAndItsLast() {
+    void longElectionKeepsItsFirstAndLastSteps() {
         follow(40, KV_1, 7);
         step(1300, new Input.TimeReached(ms(1300)), 40, role(RoleName.PROSPECTIVE, 7));
         int rounds = 10_000;
@@ -203,15 +203,15 @@ class ElectionJournalTest {
     }
 
     @Test
-    void aChangeOfTheRoleAloneIsNoElection() {
+    void aChangeOfTheRoleAloneIsNotAnElection() {
         follow(40, KV_1, 7);
         follow(50, KV_1, 7);
         assertThat(journal.elections()).hasSize(1);
     }
 
-    // ---- what the core is given and says
+    // ---- inputs and effects
 
-    /** Why a leader is lost by this input, after {@code settled}. */
+    /** The cause recorded when this input ends the leadership established by {@code settled}. */
     private static Election.Cause lost(Effect settled, Input input, Effect change) {
         ElectionJournal other =
                 new ElectionJournal("kv-2", new HardState(7, ReplicaKey.NONE, ReplicaKey.NONE), 0, RaftListener.NONE);

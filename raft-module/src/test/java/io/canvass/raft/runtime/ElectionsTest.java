@@ -11,14 +11,14 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What the nodes of a running group write down of their elections, and what they count. */
+/** The election records and counters of running nodes. */
 @Timeout(180)
 class ElectionsTest {
     @TempDir
     Path directory;
 
     @Test
-    void theLeaderEndsAndEachOfTheOthersTellsHowTheNextOneCame() throws Exception {
+    void remainingNodesRecordTheElectionAfterTheLeaderStops() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             group.startAll();
             String first = group.awaitLeader();
@@ -46,7 +46,7 @@ class ElectionsTest {
     }
 
     @Test
-    void whoIsLeftAloneTellsOfRoundsThatNobodyAnswers() throws Exception {
+    void lastRunningNodeRecordsUnansweredRounds() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             group.startAll();
             String alone = group.awaitLeader();

@@ -15,7 +15,7 @@ class EntryClockTest {
     private EntryClock.Seen applied = new EntryClock.Seen(0, 0);
     private final EntryClock clock = new EntryClock(clocks, () -> applied);
 
-    /** Real time, and by how much this machine's wall clock is wrong. */
+    /** Simulated real time, plus an adjustable wall clock error. */
     private static final class Clocks implements Host {
         private long passedMillis;
         private long wrongByMillis;
@@ -51,14 +51,14 @@ class EntryClockTest {
     }
 
     @Test
-    void aClockThatIsRightIsUsed() {
+    void correctWallClockIsUsed() {
         assertThat(clock.millis()).isEqualTo(START);
         clocks.passedMillis = 10_000;
         assertThat(clock.millis()).isEqualTo(START + 10_000);
     }
 
     @Test
-    void aWallClockThatJumpsWhileTheNodeLeadsMovesEntriesByAnEighthOfThePassedTime() {
+    void timestampsApproachAJumpedWallClockAtAnEighthOfTheElapsedTime() {
         assertThat(clock.millis()).isEqualTo(START);
         clocks.wrongByMillis = 25 * DAY / 24;
         clocks.passedMillis = 800;
@@ -77,7 +77,7 @@ class EntryClockTest {
     }
 
     @Test
-    void aLeaderGoesOnFromWhatOthersWroteSinceItLedLast() {
+    void reelectedLeaderContinuesFromTheTimestampsOfOtherLeaders() {
         assertThat(clock.millis()).isEqualTo(START);
         clocks.passedMillis = 50_000;
         applied = seenNow(START + 60_000);

@@ -24,8 +24,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A running node whose peers fail the call that asks for a pre-vote. That is no answer: never a grant, never the word
- * of a peer that knows no Pre-Vote (PREVOTE.md, Judging a vote response; HAZARDS A30).
+ * A failed pre-vote call is not a response. It must count neither as a grant nor as a sign that the peer lacks
+ * Pre-Vote.
  */
 @Timeout(180)
 class FailedCallsTest {
@@ -42,7 +42,7 @@ class FailedCallsTest {
     @EnumSource(
             value = Status.Code.class,
             names = {"UNAVAILABLE", "DEADLINE_EXCEEDED", "UNIMPLEMENTED"})
-    void aCallThatFailsWhileARoundIsOpenIsNoAnswer(Status.Code code) {
+    void aCallThatFailsWhileARoundIsOpenIsNotAResponse(Status.Code code) {
         AnsweringPeer.Answer fails = request -> {
             throw Status.fromCode(code).asRuntimeException();
         };
@@ -60,9 +60,9 @@ class FailedCallsTest {
         }
     }
 
-    /** As a peer that is something else altogether, or stands behind a proxy that does not know it. */
+    /** The peer could be an unrelated server, or be behind a misconfigured proxy. */
     @Test
-    void aServerThatKnowsNoSuchServiceIsNoOldPeer() throws IOException {
+    void unimplementedServiceIsNotMistakenForAPeerWithoutPreVote() throws IOException {
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             Server one = strangerAt(group.portOf("n2"));
             Server other = strangerAt(group.portOf("n3"));
@@ -76,9 +76,9 @@ class FailedCallsTest {
         }
     }
 
-    /** What the two above are told from. */
+    /** The control case for the two tests above. */
     @Test
-    void theAnswerOfAnOldPeerPromotesAtOnce() {
+    void unsupportedVersionResponsePromotesImmediately() {
         try (LocalGroup group = new LocalGroup(directory, 3);
                 AnsweringPeer old = new AnsweringPeer("n2", group.portOf("n2"), FailedCallsTest::unsupported)) {
             RaftNode<Integer> node = group.start("n1");

@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A machine with large results builds only those that a caller waits for, and few at a time. */
 class LargeResultsTest {
-    /** Applies at most two entries a call, and returns no result where nobody waits. */
+    /** Applies at most two entries per call, and builds a result only if a caller waits for it. */
     private static final class FrugalMachine implements StateMachine<String> {
         private final List<Integer> calls = new ArrayList<>();
 
@@ -29,7 +29,7 @@ class LargeResultsTest {
 
         @Override
         public List<String> apply(List<Entry> entries) {
-            throw new AssertionError("A replica says who waits");
+            throw new AssertionError("The replica must say which results are awaited");
         }
 
         @Override

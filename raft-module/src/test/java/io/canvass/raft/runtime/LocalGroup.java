@@ -29,7 +29,7 @@ import io.canvass.raft.transport.TransportConfig;
 
 import static org.awaitility.Awaitility.await;
 
-/** A group of real nodes in this process: RocksDB, gRPC on the loopback, an election timeout that a loaded machine can keep. */
+/** Real nodes in this process, with RocksDB and gRPC on loopback. The election timeout allows for a busy machine. */
 final class LocalGroup implements AutoCloseable {
     static final long ELECTION_TIMEOUT_NANOS = 500_000_000;
     static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -51,12 +51,12 @@ final class LocalGroup implements AutoCloseable {
         this.configuration = Configuration.ofVoters(members);
     }
 
-    /** A member of which only the node is named, at its port. */
+    /** A member with this node's port and no directory ID. */
     Configuration.Member member(String id) {
         return new Configuration.Member(ReplicaKey.ofNode(id), "127.0.0.1:" + portOf(id));
     }
 
-    /** As which a running node proves itself to be. */
+    /** The identity of a running node. */
     ReplicaKey key(String id) {
         return node(id).status().self();
     }
@@ -89,7 +89,7 @@ final class LocalGroup implements AutoCloseable {
         return start(id, wrap, settings, RaftListener.NONE);
     }
 
-    /** A node on an empty directory that was told of the members, or one that did so before. */
+    /** Starts or restarts a node that joins a cluster with these members. */
     RaftNode<Integer> join(String id, Configuration known) {
         return join(id, known, settings -> settings, RaftListener.NONE);
     }
@@ -140,12 +140,12 @@ final class LocalGroup implements AutoCloseable {
         return ports.computeIfAbsent(id, any -> Ports.next());
     }
 
-    /** From its next start on the node listens elsewhere. */
+    /** Gives the node a new port from its next start. */
     void move(String id) {
         ports.put(id, Ports.next());
     }
 
-    /** What is on its disk is gone. */
+    /** Deletes the node's data. */
     void wipe(String id) throws IOException {
         kept.remove(id);
         try (Stream<Path> files = Files.walk(directory.resolve(id))) {
@@ -162,7 +162,7 @@ final class LocalGroup implements AutoCloseable {
     RaftNode<Integer> node(String id) {
         RaftNode<Integer> node = nodes.get(id);
         if (node == null) {
-            throw new IllegalStateException(id + " does not run");
+            throw new IllegalStateException(id + " is not running");
         }
         return node;
     }
@@ -170,12 +170,12 @@ final class LocalGroup implements AutoCloseable {
     RecordingMachine machine(String id) {
         RecordingMachine machine = machines.get(id);
         if (machine == null) {
-            throw new IllegalStateException(id + " does not run");
+            throw new IllegalStateException(id + " is not running");
         }
         return machine;
     }
 
-    /** Stops it, but its state is there again when it starts, as on a disk. */
+    /** Stops the node and keeps its state machine for the next start, as a disk would. */
     void stopKeepingState(String id) {
         kept.put(id, machine(id));
         stop(id);
@@ -187,14 +187,14 @@ final class LocalGroup implements AutoCloseable {
         machines.remove(id);
     }
 
-    /** The one that leads, once the others that run follow it. */
+    /** Waits until all running nodes agree on a leader, and returns it. */
     String awaitLeader() {
         return await("a leader that all running nodes know")
                 .atMost(PATIENCE)
                 .until(this::commonLeader, leader -> !leader.isEmpty());
     }
 
-    /** The one that leads, whether or not the others follow it: some may be no members. */
+    /** Waits for a leader without waiting for the other nodes, some of which may not be members. */
     String awaitLeading() {
         return await("somebody that leads").atMost(PATIENCE).until(this::leading, leader -> !leader.isEmpty());
     }

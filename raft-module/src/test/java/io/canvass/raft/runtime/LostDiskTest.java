@@ -13,8 +13,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A voter that lost its log and its vote comes back, while a majority holds all. What it must not do before it has
- * caught up, to vote as the one it was, is not prevented yet (docs/decisions.md).
+ * A voter returns with an empty disk, in a cluster whose configuration has no directory IDs. It gets a new identity and
+ * the whole log. {@link MembersTest} covers pinned voters, whose new disk cannot vote until it replaces the old one
+ * (see {@code docs/design/membership.md}).
  */
 @Timeout(180)
 class LostDiskTest {
@@ -22,7 +23,7 @@ class LostDiskTest {
     Path directory;
 
     @Test
-    void theOthersElectAndTheOneThatLostEverythingIsAnotherReplicaAndIsBroughtUpToDate() throws Exception {
+    void wipedLeaderReturnsAsANewReplicaAndCatchesUp() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             group.startAll();
             List<String> commands = new ArrayList<>();

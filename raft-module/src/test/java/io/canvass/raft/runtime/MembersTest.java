@@ -29,7 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.awaitility.Awaitility.await;
 
-/** Nodes with real stores and connections that come, go, move and take over. */
+/** Membership changes and leadership transfers on nodes with real stores and connections. */
 @Timeout(240)
 class MembersTest {
     private static final long MAX_LAG = 100;
@@ -55,7 +55,7 @@ class MembersTest {
         group.close();
     }
 
-    // ---- asking
+    // ---- helpers
 
     private static <T> T get(CompletableFuture<T> answer) throws Exception {
         return answer.get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS);
@@ -63,7 +63,7 @@ class MembersTest {
 
     private static <T> RaftException failure(CompletableFuture<T> answer) throws Exception {
         try {
-            throw new AssertionError("It went well: " + get(answer));
+            throw new AssertionError("Expected a failure, but got: " + get(answer));
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RaftException failure) {
                 return failure;
@@ -72,7 +72,7 @@ class MembersTest {
         }
     }
 
-    /** Until the leader takes it: it may be about to commit the first entry of its epoch, or not be heard by enough yet. */
+    /** Retries until the leader accepts the change. It may still lack its first commit or a live majority. */
     private long change(MemberChange change) {
         return await("that " + change + " is done")
                 .atMost(LocalGroup.PATIENCE)
@@ -122,7 +122,7 @@ class MembersTest {
                 .toList();
     }
 
-    // ---- coming and going
+    // ---- adding and removing
 
     @Test
     void aClusterGrowsFromOneToFiveAndShrinksToThreeWhileItIsWrittenTo() {
@@ -147,7 +147,7 @@ class MembersTest {
     }
 
     @Test
-    void aLostDiskIsReplacedAndItsOldVoteIsNotTheNewOnes() throws Exception {
+    void replacementDiskDoesNotInheritTheVoteOfTheLostDisk() throws Exception {
         form(3);
         for (String id : group.ids()) {
             change(new MemberChange.Update(joiner(id)));
@@ -187,7 +187,7 @@ class MembersTest {
                 .orElseThrow();
     }
 
-    /** Whom a node said was removed, and where. */
+    /** Records the removals that nodes report. */
     private static final class Removals implements RaftListener {
         private final Map<Long, Long> epochsByIndex = new ConcurrentHashMap<>();
 
@@ -251,7 +251,7 @@ class MembersTest {
     }
 
     @Test
-    void anAddressInTheSettingsCountsWhereItDiffersFromTheOneAtTheBeginningOnly() {
+    void configuredAddressAppliesOnlyIfItDiffersFromTheInitialAddress() {
         group = new LocalGroup(directory, 2);
         Map<String, String> moved = Map.of("n1", group.member("n1").address(), "n2", "127.0.0.1:1");
         group.start("n2");
@@ -270,7 +270,7 @@ class MembersTest {
     }
 
     @Test
-    void whoJoinsIsGivenASnapshotWhereTheLogBeginsLaterAndGoesOnFromItAfterARestart() throws Exception {
+    void joiningNodeGetsASnapshotOfACompactedLogAndRestartsFromIt() throws Exception {
         group = new LocalGroup(directory, 1);
         group.start("n1", store -> store, settings -> shortLog(settings, "n1"));
         String leader = group.awaitLeading();
@@ -295,7 +295,7 @@ class MembersTest {
     }
 
     @Test
-    void whoJoinsIsNothingUntilItIsAddedNotEvenWhereItsNodeWasTheOnlyVoterOnce() throws Exception {
+    void joiningNodeIsPassiveUntilAddedEvenIfItsIdWasOnceTheSoleVoter() throws Exception {
         form(1);
         joinAndPromote("n2");
         joinAndPromote("n3");
@@ -310,7 +310,7 @@ class MembersTest {
         change(new MemberChange.Replace(old, joiner("n1")));
         await().atMost(LocalGroup.PATIENCE)
                 .until(() -> group.node("n1").status().log().lastIndex() > 1);
-        // Its log begins with an entry that makes a node of its name the only voter: but not this replica.
+        // The first log entry makes this node ID the sole voter, but it refers to the old disk.
         RaftStatus status = group.node("n1").status();
         assertThat(status.voter()).isFalse();
         assertThat(group.node(group.awaitLeading()).status().self().nodeId()).isNotEqualTo("n1");
@@ -318,7 +318,7 @@ class MembersTest {
     }
 
     @Test
-    void aClusterThatIsStoppedInTheMiddleGoesOnWhereItWas() throws Exception {
+    void membershipChangeContinuesAfterAFullRestart() throws Exception {
         form(1);
         group.propose("n1", "first");
         group.join("n2", configuration());
@@ -337,10 +337,10 @@ class MembersTest {
         awaitCommands(List.of("n1", "n2"), List.of("first", "second"));
     }
 
-    // ---- handing over
+    // ---- leadership transfer
 
     @Test
-    void leadershipGoesToTheVoterThatIsNamedOrToTheBest() throws Exception {
+    void leadershipGoesToTheNamedOrTheBestVoter() throws Exception {
         form(3);
         String leader = group.awaitLeading();
         String target = group.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
@@ -360,7 +360,7 @@ class MembersTest {
     }
 
     @Test
-    void aTargetThatIsDownKeepsTheLeaderForTheTimeThatWasGivenOnly() throws Exception {
+    void transferToAStoppedTargetEndsAtItsTimeout() throws Exception {
         form(3);
         String leader = group.awaitLeading();
         String down = group.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
@@ -377,14 +377,14 @@ class MembersTest {
         return failure(transfer) instanceof RaftException.TransferFailed failed && failed.why() == Why.TIMED_OUT;
     }
 
-    // ---- judging
+    // ---- validation
 
     @Test
     void aDryRunSaysWhatWouldHappenAndChangesNothing() throws Exception {
         form(3);
         group.propose(group.awaitLeading(), "one");
         Configuration before = configuration();
-        // A leader may lose its office meanwhile; then the next one is asked all of it.
+        // If leadership changes meanwhile, repeat all requests on the new leader.
         await().atMost(LocalGroup.PATIENCE)
                 .ignoreException(ExecutionException.class)
                 .untilAsserted(() -> assertDryRuns(group.node(group.awaitLeading())));
@@ -404,7 +404,7 @@ class MembersTest {
     }
 
     @Test
-    void aChangeThatMayNotBeIsRefusedAndWhoDoesNotLeadSaysWhoDoes() {
+    void invalidChangeIsRefusedAndAFollowerNamesTheLeader() {
         form(3);
         await().atMost(LocalGroup.PATIENCE).untilAsserted(() -> {
             String leader = group.awaitLeader();
@@ -421,7 +421,7 @@ class MembersTest {
     }
 
     @Test
-    void membersSayMoreOfThemselvesOnlyWhereAllCanReadIt() throws Exception {
+    void memberMetadataIsWrittenOnlyIfAllMembersCanReadIt() throws Exception {
         group = new LocalGroup(directory, 2);
         group.start("n1");
         group.start("n2", store -> store, MembersTest::ofTheVersionBefore);

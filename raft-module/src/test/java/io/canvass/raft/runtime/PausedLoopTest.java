@@ -29,8 +29,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /**
- * What the core's thread takes up first when it comes back from a pause: what was received meanwhile, then its timer
- * (PREVOTE.md, Timers and pauses; HAZARDS A36). The pause is a message that takes longer to send than any timer runs.
+ * After a pause, the core thread handles queued messages before its expired timer. The test causes the pause by
+ * blocking a send for longer than any timer.
  */
 @Timeout(180)
 class PausedLoopTest {
@@ -43,7 +43,7 @@ class PausedLoopTest {
     private final List<RoleName> roles = new CopyOnWriteArrayList<>();
 
     @Test
-    void aHeartbeatThatWaitedIsTakenUpBeforeTheTimerThatRanOutMeanwhile() throws Exception {
+    void queuedHeartbeatIsHandledBeforeTheExpiredTimer() throws Exception {
         PausingTransport transport = new PausingTransport(true);
         try (RaftNode<Integer> node = start(transport)) {
             List<RoleName> toldByThen = transport.afterThePause.get(1, TimeUnit.MINUTES);
@@ -52,9 +52,9 @@ class PausedLoopTest {
         }
     }
 
-    /** The twin: the timer had really run out. */
+    /** The control case: it shows that the timer does expire during the pause. */
     @Test
-    void withoutOneTheTimerIsHandled() {
+    void expiredTimerFiresWithoutAQueuedHeartbeat() {
         PausingTransport transport = new PausingTransport(false);
         try (RaftNode<Integer> node = start(transport)) {
             await().atMost(LocalGroup.PATIENCE).until(() -> roles.contains(RoleName.PROSPECTIVE));
@@ -78,11 +78,11 @@ class PausedLoopTest {
         return RaftNode.start(RaftNodeConfig.of(raft), store, transport, new RecordingMachine(), listener);
     }
 
-    /** Brings a heartbeat when the node starts; to send the answer takes until every timer has run out. */
+    /** Delivers a heartbeat at startup, then blocks the response until every timer has expired. */
     private final class PausingTransport implements Transport {
         static final UUID CLUSTER = new UUID(7, 7);
 
-        /** The roles that were told when the second answer was sent. */
+        /** The roles reported by the time of the second response. */
         final CompletableFuture<List<RoleName>> afterThePause = new CompletableFuture<>();
 
         private final boolean anotherWaits;

@@ -20,7 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
-/** What a node does when its disk or its state machine fails it, and what its peers do then. */
+/** How a node and its peers react when its disk or state machine fails. */
 @Timeout(180)
 class RaftNodeFaultsTest {
     private static final Duration STALL_LIMIT = Duration.ofMillis(500);
@@ -45,7 +45,7 @@ class RaftNodeFaultsTest {
             assertThat(group.node(first).status().stalledWriteMillis()).isPositive();
             disk.release();
 
-            // The entry went to the peers before the disk hung, so the next leader has it: the answer is exact.
+            // The entry reached the peers before the disk hung, so the next leader commits it and the outcome is known.
             assertThat(hanging.get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS).result()).isEqualTo(2);
             String second = group.awaitLeader();
             assertThat(group.propose(second, "after").result()).isEqualTo(3);
@@ -53,7 +53,7 @@ class RaftNodeFaultsTest {
     }
 
     @Test
-    void theFirstFailedWriteIsFinalAndTheOthersGoOn() throws Exception {
+    void firstFailedWriteHaltsTheNodeAndTheOthersContinue() throws Exception {
         try (LocalGroup group = faultyGroup()) {
             String first = group.awaitLeader();
             group.propose(first, "before");
@@ -100,7 +100,7 @@ class RaftNodeFaultsTest {
     }
 
     @Test
-    void beyondTheBoundOfPendingProposalsTheAnswerIsOverloadedAndNothingWaits() throws Exception {
+    void proposalsBeyondThePendingLimitFailImmediatelyAsOverloaded() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 1)) {
             RaftNode<Integer> node = group.start("n1", store -> keep("n1", new FaultyRaftStore(store)), settings ->
                     new RaftNodeConfig(settings.raft(), Duration.ofMinutes(1), 2, settings.addresses(), null));

@@ -22,7 +22,7 @@ class RaftNodeTest {
     Path directory;
 
     @Test
-    void aSoleVoterLeadsAtOnceAndAppliesWhatIsProposed() throws Exception {
+    void aSoleVoterLeadsImmediatelyAndAppliesWhatIsProposed() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 1)) {
             group.startAll();
             String leader = group.awaitLeader();
@@ -34,7 +34,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void whatIsAcknowledgedIsAppliedOnAllInTheSameOrder() throws Exception {
+    void acknowledgedCommandsAreAppliedInTheSameOrderEverywhere() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             group.startAll();
             RaftNode<Integer> leader = group.node(group.awaitLeader());
@@ -114,7 +114,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void nothingAcknowledgedIsLostWhenTheLeaderGoesAndWhenAllAreStartedAgain() throws Exception {
+    void acknowledgedCommandsSurviveALeaderFailureAndAFullRestart() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             group.startAll();
             String first = group.awaitLeader();
@@ -159,7 +159,7 @@ class RaftNodeTest {
             String first = group.awaitLeader();
             long epoch = group.node(first).status().epoch();
             String chosen = group.ids().stream().filter(id -> !id.equals(first)).toList().getLast();
-            // While a configuration is not committed, here the first one, none hands over: that is BUSY.
+            // A transfer fails with BUSY until the first configuration is committed.
             await().atMost(LocalGroup.PATIENCE).until(() -> group.node(first).status().configurationCommitted());
 
             group.node(first).transfer(ReplicaKey.ofNode(chosen), LocalGroup.PATIENCE)
@@ -172,7 +172,7 @@ class RaftNodeTest {
     }
 
     @Test
-    void whatCannotBeHandedOverIsSaid() throws Exception {
+    void impossibleTransferReportsItsReason() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             group.startAll();
             String leader = group.awaitLeader();

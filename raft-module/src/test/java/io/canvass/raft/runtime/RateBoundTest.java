@@ -9,7 +9,7 @@ class RateBoundTest {
     private static final long SECOND = 1_000_000_000;
 
     @Test
-    void eachWaitsUntilThoseBeforeItHadTheirTime() {
+    void eachCallerWaitsForTheEarlierReservations() {
         RateBound rate = new RateBound(1000);
         assertThat(rate.waitNanos(-7, 500)).isZero();
         assertThat(rate.waitNanos(-7, 500)).isEqualTo(SECOND / 2);
@@ -18,7 +18,7 @@ class RateBoundTest {
     }
 
     @Test
-    void whatWasNotUsedIsLost() {
+    void unusedCapacityDoesNotAccumulate() {
         RateBound rate = new RateBound(1000);
         assertThat(rate.waitNanos(0, 1000)).isZero();
         assertThat(rate.waitNanos(100 * SECOND, 1000)).isZero();
@@ -26,7 +26,7 @@ class RateBoundTest {
     }
 
     @Test
-    void zeroIsNoBoundAndLessIsNoRate() {
+    void zeroMeansUnlimitedAndNegativeRatesAreRefused() {
         RateBound rate = new RateBound(0);
         assertThat(rate.waitNanos(0, Long.MAX_VALUE)).isZero();
         assertThat(rate.waitNanos(0, Long.MAX_VALUE)).isZero();

@@ -48,7 +48,7 @@ final class RecordingMachine implements StateMachine<Integer> {
         return answers;
     }
 
-    /** Memory is as durable as it gets here: a restart begins anew, but the log does not. */
+    /** Does nothing, because this machine keeps its state only in memory. */
     @Override
     public synchronized long flush() {
         return appliedIndex;

@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A node whose place is taken by another process, on a copy of its data directory. */
+/** A node is refused because another process runs on a copy of its data directory. */
 @Timeout(180)
 class RefusedCopyTest {
     @TempDir
     Path directory;
 
     @Test
-    void aRefusedNodeHaltsAndTheProgramIsToldToRememberIt() throws Exception {
+    void refusedNodeHaltsAndNotifiesTheApplication() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 2)) {
             group.startAll();
             ReplicaKey key = group.key("n1");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A running node counts what only a broken peer sends, and does nothing else about it (PREVOTE.md, Transitions). */
+/** A running node counts invalid messages and otherwise ignores them. */
 @Timeout(180)
 class RefusedMessagesTest {
     private static final long EPOCH = 7;
@@ -31,7 +31,7 @@ class RefusedMessagesTest {
     Path directory;
 
     @Test
-    void aRunningNodeCountsWhatOnlyABrokenPeerSendsAndStaysWithItsLeader() {
+    void nodeCountsInvalidMessagesAndKeepsItsLeader() {
         try (LocalGroup group = new LocalGroup(directory, 3);
                 GrpcTransport leader = peer(group, "n2");
                 GrpcTransport broken = peer(group, "n3")) {
@@ -50,13 +50,13 @@ class RefusedMessagesTest {
 
             follow(node, leader, group.clusterId());
             assertThat(node.status().epoch()).isEqualTo(EPOCH);
-            assertThat(node.status().refusedMessages()).as("what a sound leader sends is none").isEqualTo(3);
+            assertThat(node.status().refusedMessages()).as("valid messages are not counted").isEqualTo(3);
             assertThat(node.status().log().lastIndex()).isEqualTo(1);
             assertThat(node.status().halted()).isEmpty();
         }
     }
 
-    /** A peer that says only what the test says. */
+    /** A peer that the test controls. */
     private static GrpcTransport peer(LocalGroup group, String id) {
         ReplicaKey self = new ReplicaKey(id, UUID.randomUUID());
         GrpcTransport transport = GrpcTransport.open(
@@ -81,7 +81,7 @@ class RefusedMessagesTest {
         });
     }
 
-    /** Heartbeats until the node follows: it may have canvassed meanwhile. */
+    /** Sends heartbeats until the node follows. It may have started a pre-vote meanwhile. */
     private static void follow(RaftNode<Integer> node, GrpcTransport leader, UUID clusterId) {
         await().atMost(LocalGroup.PATIENCE).until(() -> {
             send(leader, append(clusterId, FIRST_ENTRY));

@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Real nodes whose logs keep little: who was away for longer takes a snapshot from the leader. */
+/** Real nodes that retain few log entries, so that a node needs a snapshot after a long absence. */
 class ShortLogsTest {
     private static final int KEPT = 20;
 
@@ -33,7 +33,7 @@ class ShortLogsTest {
             commands.add("c" + i);
             futures.add(group.node(leader).propose(Bytes.ofUtf8("c" + i)));
             if (futures.size() % 50 == 0) {
-                // In many batches, so that the log is looked at in between.
+                // Use many batches, so that compaction can run between them.
                 futures.getLast().get(LocalGroup.PATIENCE.toSeconds(), TimeUnit.SECONDS);
             }
         }
@@ -64,7 +64,7 @@ class ShortLogsTest {
 
             start(group, away);
             awaitSame(group, commands);
-            assertThat(group.node(away).status().log().snapshotIndex()).as("what it took by snapshot").isPositive();
+            assertThat(group.node(away).status().log().snapshotIndex()).as("the state received in the snapshot").isPositive();
 
             write(group, leader, 1500, 1600, commands);
             awaitSame(group, commands);
@@ -72,7 +72,7 @@ class ShortLogsTest {
     }
 
     @Test
-    void logsThatBeganLaterAreFoundSoAfterARestartOfAll() throws Exception {
+    void compactedLogsSurviveAFullRestart() throws Exception {
         List<String> commands = new ArrayList<>();
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             group.ids().forEach(id -> start(group, id));
@@ -90,7 +90,7 @@ class ShortLogsTest {
     }
 
     @Test
-    void aCopyForABackupIsOfAllThatIsAppliedAndGoneWhenItIsClosedOrAtTheNextStart() throws Exception {
+    void backupCopyHasAllAppliedEntriesAndIsDeletedOnCloseOrRestart() throws Exception {
         List<String> commands = new ArrayList<>();
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             group.ids().forEach(id -> start(group, id));
@@ -124,7 +124,7 @@ class ShortLogsTest {
     }
 
     @Test
-    void aNodeThatStopsMakesNoCopyAndNobodyWaitsForOne() throws Exception {
+    void stoppingNodeFailsCopyRequestsPromptly() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 1)) {
             group.ids().forEach(id -> start(group, id));
             RaftNode<Integer> node = group.node(group.awaitLeader());

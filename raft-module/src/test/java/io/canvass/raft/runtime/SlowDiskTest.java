@@ -29,7 +29,7 @@ class SlowDiskTest {
     @TempDir
     Path directory;
 
-    /** A store that writes nothing while somebody else holds the lock. */
+    /** A store whose writes block while the test holds the lock. */
     private record Stalled(RaftStore store, ReentrantLock disk) implements RaftStore {
         @Override
         public StorageIdentity identity() {

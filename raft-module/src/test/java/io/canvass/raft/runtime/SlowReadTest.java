@@ -58,7 +58,7 @@ class SlowReadTest {
         public void release() {}
     }
 
-    /** The peers n2 and n3, in the hands of the test. */
+    /** The peers n2 and n3, controlled by the test. */
     private static final class Wire implements Transport {
         private final ConcurrentLinkedQueue<Sent> sent = new ConcurrentLinkedQueue<>();
         private volatile @Nullable Listener listener;
@@ -111,7 +111,7 @@ class SlowReadTest {
         }
     }
 
-    /** The store as it is, but a read waits until the test lets it go on. */
+    /** A store whose reads block until the test releases them. */
     private record SlowReads(RaftStore store, CountDownLatch begun, CountDownLatch go, CompletableFuture<Thread> reader)
             implements RaftStore {
         @Override
@@ -189,7 +189,7 @@ class SlowReadTest {
     }
 
     @Test
-    void aReadOfEntriesThatAnotherLeaderTruncatedIsNoFailureOfTheStore() throws Exception {
+    void aReadOfEntriesThatAnotherLeaderTruncatedIsNotAStorageFailure() throws Exception {
         Path raft = directory.resolve("raft");
         Files.createDirectories(directory);
         Formation formation = Formation.founding("n1", CLUSTER, true, VOTERS);
@@ -212,7 +212,7 @@ class SlowReadTest {
             Thread reader = store.reader().get();
             await().atMost(LocalGroup.PATIENCE).until(() -> reader.getState() != Thread.State.RUNNABLE);
 
-            // The outcome of the read was handed over before this, and is taken in first.
+            // The result of the read was queued before this message, so it is handled first.
             wire.deliver(N3, Lane.DATA, 2, next(self));
             wire.awaitSent(N3, Message.AppendResponse.class, answer -> matches(answer, 3));
             assertThat(node.status().halted()).isEmpty();
@@ -247,7 +247,7 @@ class SlowReadTest {
                 epoch, ReplicaKey.NONE, true, request.preVote(), request.round(), VoteError.NONE, VoteRefusal.NONE));
     }
 
-    /** It has nothing but the first entry. */
+    /** n2 reports that it has only the first entry. */
     private static void letN2AskForOldEntries(Wire wire, ReplicaKey self) {
         Sent probe = wire.awaitSent(N2, Message.AppendRequest.class, request -> request.prev().index() == 20);
         answer(wire, self, probe, new Message.AppendResult.Mismatched(new LogPosition(0, 1)));

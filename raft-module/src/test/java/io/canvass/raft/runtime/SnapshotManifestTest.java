@@ -21,7 +21,7 @@ class SnapshotManifestTest {
             new FileEntry("CURRENT", 16, 5), new FileEntry("a/b/000012.sst", 1L << 40, -1), new FileEntry("z", 0, 0)));
 
     @Test
-    void aManifestComesBackAsItWas() throws BrokenSnapshotException {
+    void manifestRoundTrips() throws BrokenSnapshotException {
         assertThat(SnapshotPart.decode(SnapshotPart.encode(SOUND))).isEqualTo(new SnapshotPart.Manifest(SOUND));
         assertThat(SOUND.totalBytes()).isEqualTo((1L << 40) + 16);
         SnapshotManifest none = new SnapshotManifest(List.of());
@@ -47,12 +47,12 @@ class SnapshotManifestTest {
                 "a\nb",
                 "1/2/3/4/5/6/7/8/9"
             })
-    void aPathThatIsNotPlainlyBelowTheDirectoryIsRefused(String path) {
+    void pathThatCouldEscapeTheDirectoryIsRefused(String path) {
         assertRefused("Invalid path", path);
     }
 
     @Test
-    void aPathThatIsTooLongOrNoTextIsRefused() {
+    void overlongOrInvalidPathIsRefused() {
         assertRefused("Invalid path", "a".repeat(SnapshotManifest.MAX_PATH_BYTES + 1));
         byte[] path = {'a', (byte) 0xff};
         ByteBuffer raw = ByteBuffer.allocate(100).putInt(1).putShort((short) 2).put(path).putLong(1).putInt(0).flip();
@@ -62,14 +62,14 @@ class SnapshotManifestTest {
     }
 
     @Test
-    void aNameThatIsThereTwiceIsRefused() {
+    void duplicateNameIsRefused() {
         assertRefused("listed twice", "a", "b", "a");
         assertRefused("as its parent directory", "a", "a/b");
         assertRefused("as its parent directory", "a/b/c", "a/b/c/d");
     }
 
     @Test
-    void moreFilesThanAreTakenAreRefused() {
+    void tooManyFilesAreRefused() {
         String[] paths = new String[SnapshotManifest.MAX_FILES + 1];
         for (int i = 0; i < paths.length; i++) {
             paths[i] = "f" + i;
@@ -78,7 +78,7 @@ class SnapshotManifestTest {
     }
 
     @Test
-    void sizesThatCannotBeAreRefused() {
+    void invalidSizesAreRefused() {
         assertRefusedSize(-1, 0, "size of -1 bytes");
         assertRefusedSize(0, 5, "has a checksum");
         ByteBuffer raw = ByteBuffer.allocate(100).putInt(2);
@@ -97,7 +97,7 @@ class SnapshotManifestTest {
                 .hasMessageContaining(why);
     }
 
-    /** As a sender writes it that does not look at what it sends. */
+    /** Encodes the paths without validation, as a faulty sender would. */
     private static void assertRefused(String why, String... paths) {
         int size = Integer.BYTES;
         for (String path : paths) {
@@ -118,12 +118,12 @@ class SnapshotManifestTest {
     }
 
     @Property(tries = 1000)
-    void arbitraryBytesAreAPartOrABrokenOneAndNothingElse(@ForAll byte[] bytes) {
+    void arbitraryBytesEitherDecodeOrAreReportedAsBroken(@ForAll byte[] bytes) {
         decodesOrIsBroken(Bytes.wrap(bytes));
     }
 
     @Property(tries = 500)
-    void anyByteThatIsChangedIsNoticed(@ForAll int position, @ForAll byte value) {
+    void anyByteThatIsChangedIsDetected(@ForAll int position, @ForAll byte value) {
         byte[] part = SnapshotPart.encode(SOUND).array().clone();
         int at = Math.floorMod(position, part.length);
         boolean changed = part[at] != value;
@@ -132,7 +132,7 @@ class SnapshotManifestTest {
     }
 
     @Property(tries = 500)
-    void anyContentUnderARightChecksumIsAManifestOrABrokenOne(@ForAll byte[] bytes) {
+    void arbitraryContentWithAValidChecksumEitherDecodesOrIsReportedAsBroken(@ForAll byte[] bytes) {
         List<Integer> seen = new ArrayList<>();
         try {
             seen.add(SnapshotManifest.decode(ByteBuffer.wrap(bytes)).files().size());

@@ -151,12 +151,12 @@ class SnapshotOverTransportTest {
         begin(2);
         assertThat(awaitEnd(2)).isEqualTo(Ending.INSTALLED);
         assertArrived();
-        // One manifest and one end more than without the break, and nothing twice but what the break cut off.
+        // The break adds one manifest and one end marker. Only the chunks that it cut off are sent twice.
         int whole = FILES * (FILE_BYTES / (1 << 20) + 1) + 2;
         assertThat(taken.get()).isEqualTo(whole + 1);
     }
 
-    /** What the leader's replica does with what comes on this lane, apart from stepping its core. */
+    /** The leader's handling of the snapshot lane, without a core. */
     private final class LeaderSide implements Transport.Listener {
         @Override
         public void received(Transport.Inbound inbound) {
@@ -176,7 +176,7 @@ class SnapshotOverTransportTest {
         }
     }
 
-    /** What the follower's replica does, with answers as its core gives them. */
+    /** The follower's handling of the snapshot lane, with the responses that its core would give. */
     private final class FollowerSide implements Transport.Listener {
         private final Transport transport;
 

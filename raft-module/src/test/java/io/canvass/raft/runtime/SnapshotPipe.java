@@ -17,7 +17,7 @@ import io.canvass.raft.runtime.SnapshotSender.Recipient;
 
 import static org.awaitility.Awaitility.await;
 
-/** A way from a sender to a receiver, answering as the shells of a follower and a leader do. */
+/** Connects a sender to a receiver in memory, and responds as the runtime would. */
 final class SnapshotPipe implements SnapshotSender.Line {
     final List<SnapshotRequest> sent = new CopyOnWriteArrayList<>();
     final List<SnapshotReceiver.Verdict> verdicts = new CopyOnWriteArrayList<>();
@@ -26,7 +26,7 @@ final class SnapshotPipe implements SnapshotSender.Line {
     final AtomicInteger mostUnderWay = new AtomicInteger();
     private final SnapshotReceiver receiver;
     private final List<SnapshotSender> senders = new ArrayList<>();
-    /** What becomes of a part on its way: none, itself, or others. */
+    /** Lets a test drop, pass or replace each chunk. */
     volatile Function<SnapshotRequest, List<SnapshotRequest>> way = List::of;
 
     volatile boolean ready = true;
@@ -84,7 +84,7 @@ final class SnapshotPipe implements SnapshotSender.Line {
 
     void deliver(SnapshotRequest part) {
         if (!receiver.offer(part, verdict -> judged(part, verdict))) {
-            throw new AssertionError("More parts were under way than the receiver takes");
+            throw new AssertionError("More chunks were in flight than the receiver allows");
         }
     }
 
@@ -112,7 +112,7 @@ final class SnapshotPipe implements SnapshotSender.Line {
         }
     }
 
-    /** A source of one copy that no one else shares. */
+    /** A source with its own checkpoint. */
     static SnapshotSender.Source from(Checkpoints checkpoints) {
         return stopped -> checkpoints.take(1, stopped);
     }

@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Parts one by one, as no sound sender sends them. */
+/** Feeds the receiver individual chunks, including sequences that a correct sender never sends. */
 class SnapshotReceiverTest {
     private static final byte[] CONTENT = SnapshotTrees.bytes(1, 100);
     private static final Bytes MANIFEST = SnapshotPart.encode(new SnapshotManifest(
@@ -99,13 +99,13 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void whatPassesToTheCoreIsThePartWithoutItsData() throws InterruptedException {
+    void coreReceivesTheChunkWithoutItsData() throws InterruptedException {
         SnapshotRequest part = SnapshotPipe.request(7, 1, BASE, MANIFEST, false);
         assertThat(offer(part)).isEqualTo(new Verdict.Passed(SnapshotPipe.request(7, 1, BASE, Bytes.EMPTY, false)));
     }
 
     @Test
-    void itSaysHowMuchOfTheNewestSessionIsThere() throws InterruptedException {
+    void reportsTheBytesReceivedInTheNewestSession() throws InterruptedException {
         assertPassed(offer(1, MANIFEST), false);
         assertThat(receiver.received(7, 1)).isZero();
         assertPassed(offer(1, piece(0, 0, 0, 60)), false);
@@ -117,7 +117,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void onlyWhatIsCompleteIsCompleted() throws Exception {
+    void incompleteSnapshotCannotBeCompleted() throws Exception {
         assertPassed(offer(1, MANIFEST), false);
         assertThatIllegalStateException().isThrownBy(() -> receiver.completed(BASE));
         assertRefused(offerEnd(1), "0 of 100 bytes");
@@ -145,7 +145,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void partsOfAnEarlierSessionAreForTheCoreToJudgeAndChangeNothing() throws InterruptedException {
+    void chunksFromAnEarlierSessionGoToTheCoreAndChangeNoFiles() throws InterruptedException {
         assertPassed(offer(SnapshotPipe.request(7, 5, BASE, MANIFEST, false)), false);
         assertPassed(offer(SnapshotPipe.request(7, 4, BASE, piece(0, 0, 0, 60), false)), false);
         assertPassed(offer(SnapshotPipe.request(6, 9, BASE, SnapshotPart.encodeEnd(), true)), false);
@@ -156,7 +156,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void withoutItsManifestNoPartIsTaken() throws InterruptedException {
+    void chunkWithoutAManifestIsRefused() throws InterruptedException {
         assertRefused(offer(1, piece(0, 0, 0, 60)), "without its manifest");
         assertRefused(offerEnd(1), "without its manifest");
         assertPassed(offer(2, MANIFEST), false);
@@ -166,7 +166,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void piecesBeyondAFileOrInTheWrongPlaceAreRefusedAndTheRestOfTheSessionIsNotAnswered()
+    void misplacedDataIsRefusedAndTheRestOfTheSessionIsIgnored()
             throws InterruptedException {
         List<Bytes> wrong = List.of(
                 piece(0, 1, 0, 10),
@@ -195,7 +195,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void aPartThatSaysItIsTheLastAndIsNotOrTheOtherWayRoundIsRefused() throws InterruptedException {
+    void chunkWithAWrongLastFlagIsRefused() throws InterruptedException {
         assertRefused(offer(SnapshotPipe.request(7, 1, BASE, MANIFEST, true)), "must not be the last");
         assertPassed(offer(2, MANIFEST), false);
         assertRefused(offer(SnapshotPipe.request(7, 2, BASE, piece(0, 0, 0, 100), true)), "must not be the last");
@@ -205,7 +205,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void aSnapshotForWhichThereIsNoRoomIsRefusedBeforeItIsBegun() throws InterruptedException {
+    void snapshotThatExceedsTheFreeSpaceIsRefusedUpFront() throws InterruptedException {
         Bytes vast = SnapshotPart.encode(new SnapshotManifest(List.of(new FileEntry("a", Long.MAX_VALUE, 1))));
         assertRefused(offer(1, vast), "Free some disk space");
         assertThat(SnapshotTrees.names(directory())).isEmpty();
@@ -213,7 +213,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void theSameFilesOfAnotherBaseAreAnotherSnapshot() throws InterruptedException {
+    void sameFilesWithAnotherBaseAreADifferentSnapshot() throws InterruptedException {
         assertPassed(offer(1, MANIFEST), false);
         assertPassed(offer(1, piece(0, 0, 0, 60)), false);
         assertPassed(offer(SnapshotPipe.request(7, 2, SnapshotTrees.base(42), MANIFEST, false)), false);
@@ -221,7 +221,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void noMoreThanANamedNumberOfPartsWaits() throws IOException {
+    void numberOfQueuedChunksIsLimited() throws IOException {
         SnapshotReceiver idle = new SnapshotReceiver(temporary.resolve("idle"), "test-idle", Host.SYSTEM);
         List<Verdict> told = new ArrayList<>();
         SnapshotRequest part = SnapshotPipe.request(7, 1, BASE, MANIFEST, false);
@@ -235,7 +235,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void whatACrashLeftIsRemovedAtTheStartAndNoLinkIsFollowed() throws Exception {
+    void leftoverFilesAreDeletedAtStartupWithoutFollowingLinks() throws Exception {
         Path precious = Files.writeString(temporary.resolve("precious"), "kept");
         Path others = Files.createDirectory(temporary.resolve("others"));
         Files.writeString(others.resolve("file"), "kept");
@@ -263,7 +263,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void aLinkThatStandsWhereAFileBelongsIsNotWrittenThrough() throws Exception {
+    void symbolicLinkInPlaceOfAFileIsNotFollowed() throws Exception {
         Path precious = Files.writeString(temporary.resolve("precious"), "kept");
         Bytes flat = SnapshotPart.encode(new SnapshotManifest(List.of(new FileEntry("a", 100, checksum(CONTENT)))));
         assertPassed(offer(1, flat), false);

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A sender and a receiver, and all that can happen between them. */
+/** Transfers between a sender and a receiver, with lost, corrupted and reordered chunks. */
 class SnapshotTransferTest {
     private static final int PART_BYTES = 2048;
     private static final int WINDOW = 3;
@@ -96,7 +96,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aDirectoryOfManyFilesArrivesAsItIs() throws Exception {
+    void directoryWithManyFilesArrivesUnchanged() throws Exception {
         begin(1);
         assertThat(pipe.awaitEnd(1).ending()).isEqualTo(Ending.INSTALLED);
         assertArrived();
@@ -108,7 +108,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void anEmptyDirectoryArrivesAsOne() throws Exception {
+    void emptyDirectoryIsTransferred() throws Exception {
         SnapshotFiles.prepareEmpty(state);
         begin(1);
         assertThat(pipe.awaitEnd(1).ending()).isEqualTo(Ending.INSTALLED);
@@ -117,14 +117,14 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aBoundedRateChangesNothingOfWhatArrives() {
+    void rateLimitDoesNotChangeTheContent() {
         pipe.begin(SnapshotPipe.from(checkpoints), limits(1L << 30), 1);
         assertThat(pipe.awaitEnd(1).ending()).isEqualTo(Ending.INSTALLED);
         assertArrived();
     }
 
     @Test
-    void noMoreThanTheWindowIsUnderWayHoweverSlowTheReceiver() {
+    void inFlightChunksNeverExceedTheWindow() {
         List<SnapshotRequest> held = new ArrayList<>();
         pipe.way = part -> {
             synchronized (held) {
@@ -145,7 +145,7 @@ class SnapshotTransferTest {
         assertArrived();
     }
 
-    /** Waits until there is a part on its way, and for what becomes of it. */
+    /** Waits for a held chunk, delivers it and waits for the result. */
     private SnapshotRequest deliverFirst(List<SnapshotRequest> held) {
         int before = pipe.verdicts.size();
         patiently().until(() -> {
@@ -163,7 +163,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void afterAByteWasChangedOnTheWayTheNextSessionGoesOnWhereAllWasRight() throws Exception {
+    void transferResumesFromTheLastValidByteAfterCorruption() throws Exception {
         onPart(20, part -> {
             byte[] spoilt = part.data().array().clone();
             spoilt[spoilt.length / 2] ^= 1;
@@ -173,19 +173,19 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aPartThatIsMissingIsNoticedWithTheNextOne() throws Exception {
+    void aChunkThatIsMissingIsDetectedWithTheNextOne() throws Exception {
         onPart(20, part -> List.of());
         assertBegunAnewAndResumed("is next");
     }
 
     @Test
-    void aPartThatComesTwiceIsNotTakenTwice() throws Exception {
+    void duplicateChunkIsNotWrittenTwice() throws Exception {
         onPart(20, part -> List.of(part, part));
         assertBegunAnewAndResumed("is next");
     }
 
     @Test
-    void partsInAnotherOrderAreNotTaken() throws Exception {
+    void reorderedChunksAreRefused() throws Exception {
         List<SnapshotRequest> kept = new ArrayList<>();
         pipe.way = part -> {
             if (part.session() != 1) {
@@ -212,7 +212,7 @@ class SnapshotTransferTest {
         return SnapshotPipe.request(part.epoch(), part.session(), part.base(), data, part.last());
     }
 
-    /** Same copy, same files: only what is not there yet is sent again. */
+    /** The retry uses the same checkpoint, so only the missing data is sent. */
     private void assertBegunAnewAndResumed(String why) throws Exception {
         begin(1);
         assertThat(pipe.awaitEnd(1).ending()).isEqualTo(Ending.BUSY);
@@ -244,7 +244,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void afterABrokenStreamTheNextGoesOnWhereTheReceiverStands() throws Exception {
+    void transferResumesAtTheReceiversPositionAfterABrokenStream() throws Exception {
         pipe.way = part -> part.session() == 1 && pipe.sent.size() > 30 ? List.of() : List.of(part);
         SnapshotSender first = begin(1);
         patiently().until(() -> pipe.sent.size() > 30 && pipe.verdicts.size() == 30);
@@ -272,7 +272,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void anotherSnapshotReplacesAnUnfinishedOneAndNothingOfThatIsLeft() throws Exception {
+    void newSnapshotCompletelyReplacesAnUnfinishedOne() throws Exception {
         pipe.way = part -> part.session() == 1 && pipe.sent.size() > 30 ? List.of() : List.of(part);
         SnapshotSender first = begin(1);
         patiently().until(() -> pipe.sent.size() > 30 && pipe.verdicts.size() == 30);
@@ -287,7 +287,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aFileThatIsNotAsTheManifestSaysMakesNoSnapshot() {
+    void fileThatDiffersFromTheManifestFailsTheSnapshot() {
         SnapshotSender.Source changing = stopped -> {
             Checkpoints.Share share = checkpoints.take(1, stopped);
             Path file = share.checkpoint().directory().resolve("f03");
@@ -308,7 +308,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aFileThatGotShorterEndsTheSenderAndIsNewsToTheCore() {
+    void truncatedFileStopsTheSenderAndIsReportedToTheCore() {
         SnapshotSender.Source shrinking = stopped -> {
             Checkpoints.Share share = checkpoints.take(1, stopped);
             Files.write(share.checkpoint().directory().resolve("f03"), new byte[0]);
@@ -333,7 +333,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aCancelledSenderSendsNoMoreAndGivesItsCopyBack() throws Exception {
+    void cancelledSenderStopsAndReleasesItsCheckpoint() throws Exception {
         pipe.way = part -> List.of();
         SnapshotSender sender = begin(1);
         patiently().until(() -> pipe.sent.size() == 1);
@@ -346,7 +346,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aPeerThatDoesNotAnswerIsGivenUp() {
+    void transferToASilentPeerTimesOut() {
         pipe.way = part -> List.of();
         Limits impatient = new Limits(
                 PART_BYTES, WINDOW, 0, LocalGroup.PATIENCE, Duration.ofMillis(20), LocalGroup.PATIENCE);
@@ -356,7 +356,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aPeerThatDoesNotInstallIsGivenUp() {
+    void transferTimesOutIfThePeerNeverInstalls() {
         pipe.way = part -> part.last() ? List.of() : List.of(part);
         Limits impatient = new Limits(
                 PART_BYTES, WINDOW, 0, LocalGroup.PATIENCE, LocalGroup.PATIENCE, Duration.ofMillis(20));
@@ -366,7 +366,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void withoutALineNoCopyIsMade() {
+    void noCheckpointIsCreatedWithoutAConnection() {
         pipe.ready = false;
         Limits impatient = new Limits(
                 PART_BYTES, WINDOW, 0, Duration.ofMillis(20), LocalGroup.PATIENCE, LocalGroup.PATIENCE);
@@ -377,7 +377,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aSenderThatWaitsForItsLineIsCancelledToo() {
+    void senderCanBeCancelledWhileWaitingForAConnection() {
         pipe.ready = false;
         SnapshotSender sender = begin(1);
         sender.cancel();
@@ -388,7 +388,7 @@ class SnapshotTransferTest {
     @EnumSource(
             value = io.canvass.raft.core.Message.SnapshotResult.class,
             names = {"BUSY", "FENCED", "REFUSED", "INSTALLED"})
-    void anyOtherAnswerThanTakenEndsItAtOnce(io.canvass.raft.core.Message.SnapshotResult result) {
+    void anyResponseOtherThanTakenEndsTheTransfer(io.canvass.raft.core.Message.SnapshotResult result) {
         pipe.way = part -> {
             pipe.answer(part, result);
             return List.of();
@@ -400,7 +400,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void anAnswerOfAnotherSessionMovesNothing() {
+    void anAnswerOfAnotherSessionIsIgnored() {
         pipe.way = part -> {
             SnapshotRequest other = SnapshotPipe.request(7, 99, part.base(), part.data(), false);
             pipe.answer(other, io.canvass.raft.core.Message.SnapshotResult.BUSY);
@@ -412,7 +412,7 @@ class SnapshotTransferTest {
     }
 
     @Test
-    void aManifestThatNoPartHoldsIsSaidSo() {
+    void manifestLargerThanAChunkIsReported() {
         Limits small = new Limits(
                 Limits.MIN_PART_BYTES, WINDOW, 0, LocalGroup.PATIENCE, LocalGroup.PATIENCE, LocalGroup.PATIENCE);
         pipe.begin(

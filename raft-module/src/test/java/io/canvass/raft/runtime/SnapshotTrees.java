@@ -17,7 +17,7 @@ import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.ReplicaKey;
 
-/** Directories that are sent as snapshots, and what they stand for. */
+/** Sample snapshot directories and their log bases. */
 final class SnapshotTrees {
     static final UUID CLUSTER = new UUID(7, 7);
     static final ReplicaKey PEER = new ReplicaKey("n2", new UUID(2, 2));
@@ -30,9 +30,7 @@ final class SnapshotTrees {
         return new LogBase(new LogPosition(6, index), Configuration.ofVoters(List.of(member)));
     }
 
-    /**
-     * Many files: empty ones first, last and between, some as long as a part or one byte more or less, some far longer.
-     */
+    /** Creates empty files, files within one byte of the chunk size, and much larger files. */
     static Path many(Path directory, int partBytes) throws IOException {
         int data = partBytes - SnapshotPart.PIECE_HEADER_BYTES;
         int[] sizes = {0, 1, data - 1, data, data + 1, 0, 0, 3 * data, 5 * data + 7, 100, 0};
@@ -50,7 +48,7 @@ final class SnapshotTrees {
         return bytes;
     }
 
-    /** What the files of a directory hold. */
+    /** The content of each file in the directory. */
     static Map<String, Bytes> read(Path directory) {
         Map<String, Bytes> content = new TreeMap<>();
         try (Stream<Path> all = Files.walk(directory)) {

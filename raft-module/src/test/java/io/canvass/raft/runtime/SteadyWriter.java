@@ -12,9 +12,9 @@ import io.canvass.raft.core.Bytes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** One client that writes without a pause to whoever leads, and remembers what was acknowledged, in order. */
+/** A client that writes continuously to the current leader and records the acknowledged commands in order. */
 final class SteadyWriter implements AutoCloseable {
-    /** Before all are asked again where nobody leads. */
+    /** The delay before a retry when there is no leader. */
     private static final long NO_LEADER_NANOS = 2_000_000;
 
     private final LocalGroup group;
@@ -40,7 +40,7 @@ final class SteadyWriter implements AutoCloseable {
         }
     }
 
-    /** Whether its fate is sealed, or may be: then it is not tried again. */
+    /** Returns true if the command was or may have been applied, in which case it must not be retried. */
     private boolean tried(String id, String command) {
         try {
             CompletableFuture<Applied<Integer>> proposed = group.node(id).propose(Bytes.ofUtf8(command));
@@ -52,7 +52,7 @@ final class SteadyWriter implements AutoCloseable {
             return !(e.getCause() instanceof RaftException failure
                     && failure.outcome() == RaftException.Outcome.NOT_APPLIED);
         } catch (IllegalStateException e) {
-            return false; // It stopped meanwhile.
+            return false; // The node stopped meanwhile.
         } catch (InterruptedException | TimeoutException e) {
             throw new AssertionError("A write got no answer", e);
         }
@@ -62,13 +62,13 @@ final class SteadyWriter implements AutoCloseable {
         return count;
     }
 
-    /** All that was acknowledged; nothing more is written. */
+    /** Stops writing and returns the acknowledged commands. */
     List<String> stop() {
         close();
         return acknowledged;
     }
 
-    /** Everything that was acknowledged is there, once and in order; what was not may be there too. */
+    /** Each acknowledged command must appear once, in order. Unacknowledged commands may also appear. */
     static void assertHolds(List<String> commands, List<String> acknowledged) {
         assertThat(commands).doesNotHaveDuplicates();
         assertThat(commands).containsSubsequence(acknowledged);

@@ -3,9 +3,9 @@ package io.canvass.raft.runtime;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.transport.Transport;
 
-/** What a test outside of this package hands to a node in place of the machine's clocks and threads, and how it sees the core's steps. */
+/** Lets tests outside this package replace a node's clocks and threads and observe its core's steps. */
 public abstract class VirtualHost implements Host, CoreSteps {
-    /** As {@link RaftNode#start}, on this host. */
+    /** Like {@link RaftNode#start}, but on this host. */
     protected final <R> RaftNode<R> startNode(
             RaftNodeConfig config,
             RaftStore store,

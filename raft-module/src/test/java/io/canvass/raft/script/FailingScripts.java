@@ -10,8 +10,8 @@ import java.util.function.Function;
 import io.canvass.raft.planted.Finding;
 
 /**
- * Runs scripts on whatever core is loaded beside it: on one with a planted fault. Takes their names, or none for all;
- * the first that fails is named, and the line whose expectation fails, or that it is only what it prints that differs.
+ * Runs the named scripts, or all of them, inside a variant with an injected fault. Reports the first script that fails,
+ * and either its failing line or that its transcript differs.
  */
 public final class FailingScripts implements Function<List<String>, List<String>> {
     @Override

@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The first election of clusters of every size, with and without observers, and the entries that all of them get. */
+/** The first election and replication in clusters of every size, with and without observers. */
 class FirstElectionsTest {
     private static final int MOST_VOTERS = 5;
     private static final int MOST_OBSERVERS = 5;

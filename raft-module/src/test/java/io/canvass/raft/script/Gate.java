@@ -4,7 +4,7 @@ import java.util.concurrent.locks.LockSupport;
 
 import org.jspecify.annotations.Nullable;
 
-/** Where one thread of a node waits for a command of the script. */
+/** Blocks a node's thread until a script command releases it. */
 final class Gate {
     private @Nullable Thread waiting;
 
@@ -19,7 +19,7 @@ final class Gate {
         return waiting != null;
     }
 
-    /** Lets the waiting thread go on when it has its next turn. */
+    /** Lets the waiting thread continue on its next turn. */
     void open() {
         Thread thread = waiting;
         waiting = null;

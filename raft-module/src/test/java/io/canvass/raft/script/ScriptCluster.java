@@ -31,22 +31,22 @@ import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Replicas, the post between them, one clock in milliseconds, and the transcript. Messages and deadlines wait for
- * a command. All else that a node does, it does at once, unless the script made it slow.
+ * The replicas, their network, a millisecond clock and the transcript. Messages and deadlines wait for a script
+ * command. All other work happens immediately, unless the script slows it down.
  *
- * <p>T is 1,000 ms; the i-th replica's timers always run T + 100 i ms, so that a script knows who is first.
+ * <p>T is 1,000 ms. The timers of replica i always last T + 100 i ms, so that their order is predictable.
  */
 final class ScriptCluster implements AutoCloseable {
     static final long T = 1_000;
     private static final long HEARTBEAT = 100;
     private static final int MAX_EVENTS = 10_000;
-    /** A number that no request of a core bears. */
+    /** A correlation ID that no core uses. */
     private static final long UNASKED = Long.MAX_VALUE;
 
     private static final UUID CLUSTER = new UUID(0x0ca17a55L, 7);
 
     private final Map<String, ScriptedReplica> replicas = new LinkedHashMap<>();
-    private final Post post = new Post();
+    private final ScriptedNetwork post = new ScriptedNetwork();
     private final PriorityQueue<Turn> turns =
             new PriorityQueue<>(Comparator.comparingInt(Turn::rank).thenComparingLong(Turn::number));
     private final Map<LogPosition, List<Entry>> snapshots = new HashMap<>();
@@ -71,7 +71,7 @@ final class ScriptCluster implements AutoCloseable {
         return new ReplicaKey(name, new UUID(0xd1L, Long.parseLong(name.substring(1))));
     }
 
-    /** Draws the same at each time, as far as the range goes. */
+    /** A generator that always returns this value, capped to the requested range. */
     private static RandomGenerator always(long value) {
         return new RandomGenerator() {
             @Override
@@ -94,7 +94,7 @@ final class ScriptCluster implements AutoCloseable {
         return replicas.values();
     }
 
-    /** The node comes back with another, empty disk: another replica, that does as the one before and knows nothing. */
+    /** Replaces the node's disk with an empty one, which makes it a new replica. */
     void loseDisk(ScriptedReplica lost) {
         ReplicaKey fresh = new ReplicaKey(lost.name(), new UUID(0xd2L, ++disksLost));
         replicas.put(lost.name(), lost.withOtherDisk(fresh));
@@ -109,7 +109,7 @@ final class ScriptCluster implements AutoCloseable {
         return replica;
     }
 
-    Post post() {
+    ScriptedNetwork post() {
         return post;
     }
 
@@ -125,17 +125,17 @@ final class ScriptCluster implements AutoCloseable {
         transcript.add(line);
     }
 
-    // ---- what replicas do
+    // ---- calls from replicas
 
     void send(ScriptedReplica from, Effect.Send send) {
-        Letter letter = post.letter(from.name(), from.life(), send);
+        PendingMessage letter = post.letter(from.name(), from.life(), send);
         tell(post.send(letter) ? letter.toString() : letter + ": lost");
     }
 
-    /** A thread of a node can go on. */
+    /** A thread that is ready to run. */
     private record Turn(int rank, long number, Runnable work) {}
 
-    /** @param rank lower ones come first */
+    /** @param rank lower ranks run first */
     void offer(int rank, Runnable work) {
         turns.add(new Turn(rank, ++offered, work));
     }
@@ -180,9 +180,9 @@ final class ScriptCluster implements AutoCloseable {
         }
     }
 
-    // ---- what a script does
+    // ---- script commands
 
-    /** A leader orders another to take over, with all of its log; sent in its name, who has no use for the answer. */
+    /** Injects a transfer request on the leader's behalf. The leader ignores the response. */
     void order(ScriptedReplica leader, ScriptedReplica successor) {
         Message order = new Message.TransferRequest(
                 CLUSTER,
@@ -192,8 +192,8 @@ final class ScriptCluster implements AutoCloseable {
         send(leader, new Effect.Send(key(successor.name()), Lane.CONTROL, UNASKED, order, 0));
     }
 
-    /** Hands a letter over; it stays under way too if it is to come twice. */
-    void deliver(Letter letter, boolean again) {
+    /** Delivers a message. With {@code again}, a duplicate stays in flight. */
+    void deliver(PendingMessage letter, boolean again) {
         if (!again) {
             post.take(letter);
         }
@@ -210,22 +210,22 @@ final class ScriptCluster implements AutoCloseable {
         handOver(letter, correlation);
     }
 
-    /** Hands a response over as the answer to the newest request, also to a process that did not ask. */
-    void mixUp(Letter letter) {
+    /** Delivers a response as if it answered the newest request, even after the requester has restarted. */
+    void mixUp(PendingMessage letter) {
         post.take(letter);
         handOver(letter, post.mixedUp(letter));
     }
 
-    private void handOver(Letter letter, long correlation) {
+    private void handOver(PendingMessage letter, long correlation) {
         ScriptedReplica to = replica(letter.to());
         ReplicaKey from = replica(letter.from()).config().self();
         to.deliver(from, letter.lane(), correlation, letter.message());
     }
 
-    /** All that is under way, and all that comes of it, in the order of sending. */
+    /** Delivers messages in the order of sending until none is left. */
     void deliverAll() {
         int count = 0;
-        Optional<Letter> next = deliverable();
+        Optional<PendingMessage> next = deliverable();
         while (next.isPresent()) {
             requireEnd(++count);
             deliver(next.get(), false);
@@ -235,24 +235,24 @@ final class ScriptCluster implements AutoCloseable {
 
     private static void requireEnd(int count) {
         if (count > MAX_EVENTS) {
-            throw new ScriptException("More than " + MAX_EVENTS + " messages or timers in one command, and no end");
+            throw new ScriptException("More than " + MAX_EVENTS + " messages or timers in one command");
         }
     }
 
-    private Optional<Letter> deliverable() {
+    private Optional<PendingMessage> deliverable() {
         return post.pending().stream().filter(letter -> !replica(letter.to()).isPaused()).findFirst();
     }
 
-    /** The clock goes on to this replica's deadline, and that one alone notices. */
+    /** Advances the clock to this replica's deadline and wakes only this replica. */
     void timer(ScriptedReplica replica) {
         if (replica.deadline() == Outcome.NEVER) {
-            throw new ScriptException(replica.name() + " waits for no time");
+            throw new ScriptException(replica.name() + " has no deadline");
         }
         now = Math.max(now, replica.deadline());
         replica.timer();
     }
 
-    /** The clock goes on, and everybody notices in time. */
+    /** Advances the clock and wakes each replica at its deadlines. */
     void pass(long millis) {
         long end = now + millis;
         int count = 0;
@@ -265,7 +265,7 @@ final class ScriptCluster implements AutoCloseable {
         now = end;
     }
 
-    /** The clock goes on, everybody notices in time, and whatever is sent arrives at once. */
+    /** Like {@link #pass}, but also delivers every message immediately. */
     void run(long millis) {
         long end = now + millis;
         deliverAll();

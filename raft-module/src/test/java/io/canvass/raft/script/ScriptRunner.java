@@ -10,7 +10,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
 
-/** Carries a script out, line by line. The language is described in {@code src/test/resources/raft/README.md}. */
+/** Runs a script line by line. The language is described in {@code src/test/resources/raft/README.md}. */
 final class ScriptRunner {
     private Optional<ScriptCluster> cluster = Optional.empty();
     private long requests;
@@ -44,7 +44,7 @@ final class ScriptRunner {
     }
 
     private ScriptCluster cluster() {
-        return cluster.orElseThrow(() -> new ScriptException("A script begins with 'cluster'"));
+        return cluster.orElseThrow(() -> new ScriptException("A script must begin with 'cluster'"));
     }
 
     private void line(String line) {
@@ -96,7 +96,7 @@ final class ScriptRunner {
             case "hand-over" -> handOver(words);
             case "order" -> there.order(one(words), there.replica(words.get(1)));
             case "expect" -> expect(words);
-            default -> throw new ScriptException("'" + verb + "' is no command");
+            default -> throw new ScriptException("'" + verb + "' is not a command");
         }
     }
 
@@ -105,7 +105,7 @@ final class ScriptRunner {
         one(words).handOver(++requests, target, ScriptCluster.T);
     }
 
-    // ---- words
+    // ---- parsing
 
     private ScriptedReplica one(List<String> words) {
         return cluster().replica(words.getFirst());
@@ -150,27 +150,27 @@ final class ScriptRunner {
         }
     }
 
-    // ---- the post
+    // ---- network
 
-    /** deliver all | deliver n1>n2 [all | words that its description begins with] */
+    /** Syntax: {@code deliver all} or {@code deliver n1>n2 [all | description prefix]}. */
     private void deliver(List<String> words, boolean again) {
         ScriptCluster there = cluster();
         if (words.equals(List.of("all"))) {
             there.deliverAll();
             return;
         }
-        for (Letter letter : chosen(words)) {
+        for (PendingMessage letter : chosen(words)) {
             there.deliver(letter, again);
         }
     }
 
     private void drop(List<String> words) {
-        List<Letter> gone = words.equals(List.of("all")) ? cluster().post().pending() : chosen(words);
+        List<PendingMessage> gone = words.equals(List.of("all")) ? cluster().post().pending() : chosen(words);
         gone.forEach(cluster().post()::take);
     }
 
-    private List<Letter> chosen(List<String> words) {
-        List<Letter> chosen = new ArrayList<>();
+    private List<PendingMessage> chosen(List<String> words) {
+        List<PendingMessage> chosen = new ArrayList<>();
         String rest = String.join(" ", words.subList(1, words.size()));
         way(words.getFirst(), (from, to) -> {
             if (rest.equals("all")) {
@@ -198,7 +198,7 @@ final class ScriptRunner {
         }
     }
 
-    /** Both streams that the first dialled to the second break: what was under way on them is gone, and the first is told. */
+    /** Breaks both streams from one node to another, drops their messages and notifies the sender. */
     private void breakStreams(String from, String to) {
         ScriptCluster there = cluster();
         ReplicaKey peer = ScriptCluster.key(to);

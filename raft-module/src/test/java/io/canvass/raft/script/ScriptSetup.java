@@ -9,14 +9,14 @@ import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 
 /**
- * What a script begins with.
+ * The initial cluster of a script.
  *
- * @param strangers servers that are no members, and start from the same first entry
- * @param old those of all these that know no Pre-Vote
- * @param byNode whether the first configuration names nodes alone, and no disks
- * @param leases whether votes are judged as lease reads need it
- * @param underWay how many appends may be under way to one peer
- * @param uncommitted how many bytes a leader may hold uncommitted
+ * @param strangers non-members that start with the same first entry
+ * @param old the nodes without Pre-Vote
+ * @param byNode whether the first configuration omits directory IDs
+ * @param leases whether lease reads are on
+ * @param underWay the limit of in-flight appends per peer
+ * @param uncommitted the leader's limit of uncommitted bytes
  */
 record ScriptSetup(
         List<String> voters,
@@ -55,7 +55,7 @@ record ScriptSetup(
         return new ScriptSetup(voters, observers, strangers, old, byNode, leases, underWay, uncommitted);
     }
 
-    /** All, in the order of their timers. */
+    /** All node names, shortest timer first. */
     List<String> names() {
         List<String> names = new ArrayList<>(voters);
         names.addAll(observers);

@@ -6,14 +6,17 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
 
-/** Changes of the members, in a script's words. */
+/** Parses a script's membership changes. */
 final class ScriptedChange {
-    /** What an observer may be behind. */
+    /** The largest lag at which an observer may be promoted. */
     private static final long MOST_LAG = 5;
 
     private ScriptedChange() {}
 
-    /** change n1 add n4 [force] | promote n4 | demote n3 | remove n3 | replace n3, by the disk that it has now */
+    /**
+     * Syntax: {@code change n1 add|promote|demote|remove|replace n4 [force]}. A replacement uses the node's current
+     * disk.
+     */
     static MemberChange of(ScriptCluster cluster, List<String> words) {
         ScriptedReplica about = cluster.replica(words.get(2));
         ReplicaKey key = about.config().self();
@@ -24,7 +27,7 @@ final class ScriptedChange {
             case "demote" -> new MemberChange.Demote(key);
             case "remove" -> new MemberChange.Remove(key);
             case "replace" -> new MemberChange.Replace(ScriptCluster.key(about.name()), member);
-            default -> throw new ScriptException("'" + words.get(1) + "' is no change of members");
+            default -> throw new ScriptException("'" + words.get(1) + "' is not a membership change");
         };
     }
 }

@@ -11,7 +11,10 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.runtime.StateMachine;
 
-/** A state machine that only counts: its state is the last applied index. It outlives processes. A copy is an empty file named after it. */
+/**
+ * A state machine whose only state is the last applied index. It survives restarts. A checkpoint is an empty file named
+ * after the index.
+ */
 final class ScriptedMachine implements StateMachine<Long> {
     private final ScriptCluster cluster;
     private final ScriptedStore store;
@@ -44,12 +47,12 @@ final class ScriptedMachine implements StateMachine<Long> {
         compaction.open();
     }
 
-    /** Where an installation waits before it replaces the state. */
+    /** Blocks an installation before it replaces the state. */
     Gate switching() {
         return switching;
     }
 
-    /** Where it waits after that. */
+    /** Blocks an installation after it replaces the state. */
     Gate switched() {
         return switched;
     }
@@ -68,7 +71,7 @@ final class ScriptedMachine implements StateMachine<Long> {
         return entries.stream().map(Entry::index).toList();
     }
 
-    /** For a compaction: waits for {@link #compact}. */
+    /** The flush before a compaction waits for {@link #compact}. */
     @Override
     public long flush() {
         boolean compacts = ScriptedProcess.isOn("raft-compactor");

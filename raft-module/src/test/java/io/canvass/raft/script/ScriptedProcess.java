@@ -22,9 +22,12 @@ import io.canvass.raft.runtime.VirtualHost;
 import io.canvass.raft.simulation.Turns;
 import org.jspecify.annotations.Nullable;
 
-/** One life of a replica: a production node. After each command its threads take turns until all of them wait. */
+/**
+ * One incarnation of a replica, running a production node. After each command, its threads take turns until all are
+ * blocked.
+ */
 final class ScriptedProcess extends VirtualHost implements RaftListener {
-    /** Takes the place of each deadline that the core names: a node notices a deadline only on command. */
+    /** Replaces every deadline of the core, so that timers fire only on command. */
     private static final long ON_COMMAND = 1L << 60;
 
     private static final Duration NEVER = Duration.ofDays(1000);
@@ -37,7 +40,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
     private final long started;
     private final StepLines lines;
     private final ScriptedTransport transport;
-    /** A node numbers its requests from 1. At index n - 1: the number of its request n in the transcript. */
+    /** Maps the node's request number n, at index n - 1, to its number in the transcript. */
     private final List<Long> requests = new ArrayList<>();
     /** Tokens of writes that are not durable. */
     private final Deque<Long> unsynced = new ArrayDeque<>();
@@ -48,7 +51,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
     private long deadline = Outcome.NEVER;
     private boolean rings;
     private boolean noticed;
-    /** Also read by the JDK's own threads, which clean up what a life that ended has left. */
+    /** Volatile because the JDK's cleaner threads also read it. */
     private volatile boolean ended;
 
     ScriptedProcess(ScriptCluster cluster, ScriptedReplica replica, RandomGenerator random) {
@@ -91,7 +94,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
         return transport;
     }
 
-    /** Sets the number in the transcript of the next request to the core. */
+    /** Sets the transcript number of the next request to the core. */
     void asks(long request) {
         requests.add(request);
     }
@@ -244,7 +247,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
         return write.state() + truncated + entries + base;
     }
 
-    /** No script gives a node a reason to halt. */
+    /** Fails the script, because no script expects a node to halt. */
     @Override
     public void halted(String reason) {
         cluster.fail(replica.name() + " halts: " + reason);

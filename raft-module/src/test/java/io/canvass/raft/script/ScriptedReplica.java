@@ -48,7 +48,7 @@ final class ScriptedReplica {
         this.machine = new ScriptedMachine(cluster, store);
     }
 
-    /** The same node with an empty disk of this name; this one must be down, and is done. */
+    /** The same node with a new, empty disk. This replica must be down and is not used again. */
     ScriptedReplica withOtherDisk(ReplicaKey key) {
         if (isUp()) {
             throw new ScriptException(name + " is up");
@@ -64,7 +64,7 @@ final class ScriptedReplica {
         return again;
     }
 
-    /** The members as it hears of them at its first start, without the one of its own name. */
+    /** The configuration that a joining replica receives at its first start, without its own node. */
     private Configuration told() {
         Configuration first = store.bootstrap();
         List<Configuration.Member> voters = first.voters().stream()
@@ -93,7 +93,7 @@ final class ScriptedReplica {
         return life;
     }
 
-    /** A paused process is up, and does nothing: what is sent to it waits, and its timers too. */
+    /** While a process is paused, its incoming messages and timers wait. */
     void pause(boolean is) {
         process();
         paused = is;
@@ -126,7 +126,7 @@ final class ScriptedReplica {
         return process == null ? Outcome.NEVER : process.deadline();
     }
 
-    /** Role and epoch, as transcripts have them. */
+    /** The role and epoch, in transcript format. */
     String state() {
         return isUp() ? core().role().name() + "@" + core().hardState().epoch() : "down";
     }
@@ -141,7 +141,7 @@ final class ScriptedReplica {
         starting.start();
     }
 
-    /** @param kept how many of the writes that were not synced reached the disk all the same */
+    /** @param kept the number of unsynced writes that survive */
     void crash(int kept) {
         end();
         store.crash(kept);
@@ -152,7 +152,7 @@ final class ScriptedReplica {
                 + store.disk().log().size());
     }
 
-    /** Its threads have no more turns. */
+    /** Stops scheduling its threads. */
     void end() {
         process().end();
     }
@@ -188,7 +188,7 @@ final class ScriptedReplica {
         return process().unsynced().size();
     }
 
-    /** Gives the core what was read first. */
+    /** Completes the oldest pending log read. */
     void readLog() {
         pass(store.reads(), "has read nothing");
     }
@@ -206,7 +206,10 @@ final class ScriptedReplica {
         cluster.settle();
     }
 
-    /** How far an installation gets: each step includes those before it. The node notes it without a command. */
+    /**
+     * How far to run an installation. Each step includes the earlier ones. The node records the pending installation
+     * without a command.
+     */
     enum Step {
         NOTED,
         SWITCHED,
@@ -228,7 +231,7 @@ final class ScriptedReplica {
 
     // ---- clients and operators
 
-    /** @param request the number of the first of these */
+    /** @param request the request number of the first command */
     void propose(long request, List<Bytes> commands) {
         long next = request;
         for (Bytes command : commands) {

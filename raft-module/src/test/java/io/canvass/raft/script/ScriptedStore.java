@@ -11,7 +11,7 @@ import io.canvass.raft.simulation.DiskModel;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.StorageIdentity;
 
-/** A Raft store that syncs and reads at once, or on command. It outlives processes. */
+/** A Raft store that syncs and reads either immediately or on command. It survives restarts. */
 final class ScriptedStore implements RaftStore {
     private final StorageIdentity identity;
     private final DiskModel disk;
@@ -39,7 +39,7 @@ final class ScriptedStore implements RaftStore {
         return slow;
     }
 
-    /** From now on what is read for a peer is handed over only on command. */
+    /** From now on, log reads for peers complete only on command. */
     void slowReads() {
         slowReads = true;
     }
@@ -56,7 +56,7 @@ final class ScriptedStore implements RaftStore {
         return reads;
     }
 
-    /** @param kept how many unsynced writes are on the disk all the same: the whole batch in progress, or 0 */
+    /** @param kept the number of unsynced writes that survive: the whole batch in progress, or 0 */
     void crash(int kept) {
         if (kept != 0 && kept != syncing.size()) {
             throw new ScriptException("the disk syncs a batch of " + syncing.size() + " writes, and keeps all of them or none");

@@ -7,7 +7,7 @@ import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.simulation.TransportModel;
 
-/** Passes a node's messages to the transcript and the {@link Post}. */
+/** Passes a node's messages to the transcript and the {@link ScriptedNetwork}. */
 final class ScriptedTransport extends TransportModel {
     private final ScriptCluster cluster;
     private final ScriptedReplica replica;

@@ -14,7 +14,10 @@ import org.junit.jupiter.params.provider.MethodSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Each script does what it expects, and prints what stands beside it; {@code -Dscripts.update} writes that anew. */
+/**
+ * Runs each script and compares its output with the stored transcript. {@code -Dscripts.update} regenerates the
+ * transcripts.
+ */
 class ScriptsTest {
     static final Path FOLDER = Path.of("src/test/resources/raft");
     static final String SCRIPT = ".raft";
@@ -32,14 +35,14 @@ class ScriptsTest {
 
     @ParameterizedTest
     @MethodSource("scripts")
-    void aScriptPrintsWhatIsKept(String name) throws IOException {
+    void scriptOutputMatchesItsTranscript(String name) throws IOException {
         List<String> transcript = ScriptRunner.run(Files.readAllLines(FOLDER.resolve(name + SCRIPT)));
         Path kept = FOLDER.resolve(name + TRANSCRIPT);
         String printed = String.join("\n", transcript) + "\n";
         if (Boolean.getBoolean("scripts.update")) {
             Files.writeString(kept, printed, StandardCharsets.UTF_8);
         }
-        assertThat(kept).as("-Dscripts.update=true makes it").exists();
+        assertThat(kept).as("-Dscripts.update=true creates it").exists();
         assertThat(printed).isEqualTo(Files.readString(kept, StandardCharsets.UTF_8));
     }
 
@@ -57,7 +60,7 @@ class ScriptsTest {
     }
 
     @Test
-    void whatIsNoCommandFails() {
+    void unknownCommandFails() {
         assertThatExceptionOfType(ScriptException.class)
                 .isThrownBy(() -> ScriptRunner.run(List.of("cluster n1", "explode")))
                 .withMessageContaining("'explode' is no command");

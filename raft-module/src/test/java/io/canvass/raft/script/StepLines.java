@@ -9,8 +9,8 @@ import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Message;
 
 /**
- * Writes what a core's step asked for to the transcript, in the order of its effects. The loop itself carries out the other effects first
- * and sends the messages afterwards.
+ * Writes a step's effects to the transcript in the core's order. The loop uses a different order: it sends messages
+ * after all other effects.
  */
 final class StepLines {
     private sealed interface Item {}
@@ -18,7 +18,7 @@ final class StepLines {
     private record Line(String words) implements Item {}
 
     private record Sent(Effect.Send send) implements Item {
-        /** Does not compare the messages: the loop adds to some of them. */
+        /** Ignores the message content, because the loop adds fields to some messages. */
         boolean is(Effect.Send other) {
             return send.to().equals(other.to())
                     && send.lane() == other.lane()
@@ -42,7 +42,7 @@ final class StepLines {
         waiting.addLast(new Sent(send));
     }
 
-    /** Called before a message is written: writes the effects before it. A message of an earlier step comes before all effects. */
+    /** Writes the effects that precede this message. A message from an earlier step precedes all effects. */
     void tellUpTo(Effect.Send leaving) {
         if (waiting.stream().anyMatch(item -> item instanceof Sent sent && sent.is(leaving))) {
             Item next = waiting.removeFirst();

@@ -9,14 +9,14 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.ReplicaKey;
 
 /**
- * Faults that strike a healthy cluster alone, at the end of a run. Among random faults they would go unnoticed: they need an exact
- * order of events, or they cost only availability, which another fault could explain.
+ * Faults injected one at a time into a healthy cluster, at the end of a run. Random faults would hide their effects:
+ * they need an exact order of events, or they affect only availability.
  */
 final class AimedFaults {
     private static final long T = RunOptions.TIMEOUT_NANOS;
     /** Each fault strikes in one of this many runs. */
     private static final int ONE_IN = 6;
-    /** A directory that no server of a run has. */
+    /** A directory number that no simulated server uses. */
     private static final int REPLACED_DIRECTORY = -1;
 
     private record Write(long index, long deadlineNanos) {}
@@ -25,7 +25,7 @@ final class AimedFaults {
     private final RandomGenerator random;
     private final SimulatedReplica leader;
 
-    /** @param leader followed by all voters that are up, and they are a majority without it */
+    /** @param leader all other running voters must follow it, and must form a majority without it */
     AimedFaults(Simulation simulation, RandomGenerator random, SimulatedReplica leader) {
         this.simulation = simulation;
         this.random = random;
@@ -42,10 +42,11 @@ final class AimedFaults {
     }
 
     private void everySyncIsSlow() {
-        // Between T and 2 T also by a clock that is 20 % fast.
+        // Between T and 2T, even on a clock that is 20% fast.
         long syncNanos = T + random.nextLong(6 * T / 10);
         simulation.replicas().forEach(replica -> replica.disk().everySyncTakes(syncNanos));
-        // A write waits for the sync in progress and for its own. At one write per T it never waits for room in the window.
+        // A write waits for the sync in progress and for its own. At one write per T, the in-flight limit is never
+        // reached.
         requireWritesConfirmed("SlowIsNotDead", 2 * syncNanos + T / 2, 8 * T);
         simulation.replicas().forEach(SimulatedReplica::mend);
         simulation.tally().count(Tally.Count.ALL_SYNCS_SLOW);

@@ -7,12 +7,12 @@ import io.canvass.raft.core.Input;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.Outcome;
 
-/** A deadline that has come is dealt with: no replica asks to be woken over and over for nothing (HAZARDS H4). */
+/** Checks that replicas handle their deadlines and do not wake in a busy loop. */
 final class Bounds implements Observer {
-    /** A leader sends ten heartbeats per election timeout; the rest is room for elections and reads. */
+    /** A leader sends ten heartbeats per election timeout. The rest allows for elections and reads. */
     static final int MAX_TIMER_STEPS_PER_TIMEOUT = 60;
 
-    /** What is newly committed is told a little later, to those whose answers come late once more. */
+    /** Each commit can cause a delayed commit notice, and a second one for slow peers. */
     static final int MORE_FOR_EACH_COMMIT = 2;
 
     private final Map<Integer, Long> commits = new HashMap<>();

@@ -8,13 +8,13 @@ import io.canvass.raft.core.MemberChange;
 import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
-/** Servers come, go, and come back with other disks: whatever an operator may ask of a leader, at any time. */
+/** Requests random membership changes at random times: adding, removing and replacing servers. */
 final class Churn {
     private static final long MOST_LAG = 20;
 
     private Churn() {}
 
-    /** Whether there was a leader to ask. */
+    /** Returns whether there was a leader to ask. */
     static boolean strike(Simulation simulation, RandomGenerator random) {
         SimulatedReplica leader = simulation.leader();
         if (leader == null || !leader.isRunning()) {
@@ -31,8 +31,8 @@ final class Churn {
     }
 
     /**
-     * A server whose disk was lost a moment ago still counts as heard. Nobody can know better; but who goes on then has no majority
-     * any more, and nothing that comes after could heal it.
+     * A leader still counts a server whose disk was just lost as live. A change that relied on it would lose the
+     * majority permanently, so the simulator avoids such changes.
      */
     private static boolean leavesEnough(
             Simulation simulation, Configuration before, SimulatedReplica about, MemberChange change) {
@@ -50,7 +50,7 @@ final class Churn {
 
     private static MemberChange change(
             Simulation simulation, Configuration configuration, SimulatedReplica about, RandomGenerator random) {
-        // Who came later is no member by the name of its node, even where those who were there from the beginning are.
+        // Servers that joined later always need a directory ID, even if the initial members have none.
         ReplicaKey key = simulation.options().cluster().knowsDirectories() || about.isForeign()
                 ? about.key()
                 : ReplicaKey.ofNode(about.key().nodeId());

@@ -22,13 +22,13 @@ import io.canvass.raft.runtime.RaftNode;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Clients that write and read through any replica, and know what was acknowledged to any of them: a read that began later must
- * not be older than that.
+ * Clients that write and read through any replica. A read must see everything acknowledged to any client before it
+ * began.
  */
 final class Clients {
     /**
-     * @param floor the highest index that was acknowledged as applied, to anyone, before the request was made
-     * @param what for people
+     * @param floor the highest index acknowledged to any client before this request
+     * @param what a description for error messages
      */
     private record Request(SimulatedReplica replica, long life, long floor, String what) {}
 
@@ -84,7 +84,7 @@ final class Clients {
         return workload;
     }
 
-    // ---- asking
+    // ---- requests
 
     void propose(SimulatedReplica replica, int count) {
         List<Runnable> proposals = new ArrayList<>();
@@ -99,7 +99,7 @@ final class Clients {
         replica.ask(node -> proposals.forEach(Runnable::run));
     }
 
-    /** What a leader has to propose of its own accord. */
+    /** Proposes a command that the leader generated itself. */
     void proposeOwn(SimulatedReplica replica, Bytes command) {
         long id = open(replica, "a leader's own command");
         replica.ask(n -> ask(replica, id, node -> node.propose(command), (request, applied) -> {}));
@@ -152,7 +152,7 @@ final class Clients {
         }));
     }
 
-    // ---- being answered
+    // ---- responses
 
     private void failed(long id, @Nullable Throwable failure) {
         if (!(failure instanceof RaftException why)) {
@@ -165,8 +165,8 @@ final class Clients {
 
     private void written(long id, Request request, Applied<Machine.Answer> applied) {
         if (applied.index() <= request.floor()) {
-            throw new InvariantViolation("LinearizableWrites", "a write that was asked for after " + request.floor()
-                    + " had been acknowledged stands before that, at " + applied.index());
+            throw new InvariantViolation("LinearizableWrites", "a write submitted after " + request.floor() + " was"
+                    + " acknowledged has the earlier index " + applied.index());
         }
         acknowledged = Math.max(acknowledged, applied.index());
         Entry entry = request.replica().memory().get((int) applied.index() - 1);
@@ -178,8 +178,8 @@ final class Clients {
         if (replica.applied() < request.floor()) {
             throw new InvariantViolation(
                     "LinearizableReads",
-                    replica.key() + " reads at " + replica.applied() + " what was acknowledged up to " + request.floor()
-                            + " before");
+                    replica.key() + " reads at index " + replica.applied() + ", but " + request.floor() + " was already"
+                            + " acknowledged");
         }
         acknowledged = Math.max(acknowledged, replica.applied());
         workload.haveRead(id, replica.machine());
@@ -189,7 +189,7 @@ final class Clients {
         }
     }
 
-    /** What a replica applied, whether or not somebody waits for it there. */
+    /** Records an applied entry, whether or not a client waits for it. */
     void applied(SimulatedReplica replica, Entry entry, Machine.Answer answer) {
         simulation.tally().count(Tally.Count.COMMANDS_APPLIED);
         workload.applied(replica.number(), entry, answer);
@@ -199,7 +199,7 @@ final class Clients {
         workload.requireKept();
     }
 
-    /** To be called when all have had the time to be answered. One that was removed may never learn what became of a request. */
+    /** Call this after all requests have had time to finish. A removed replica may never learn an outcome. */
     void requireNoneForgotten() {
         List<SimulatedReplica> up = simulation.replicas().stream().filter(SimulatedReplica::isUp).toList();
         up.stream()
@@ -208,7 +208,7 @@ final class Clients {
                 .ifPresent(newest -> up.stream().filter(one -> one.isMemberOf(newest)).forEach(this::requireAnswered));
     }
 
-    /** Each request that a node has taken is answered, also by one that has halted or was closed. */
+    /** A node must answer every request that it accepted, even if it halts or is closed. */
     void requireAnswered(SimulatedReplica replica) {
         for (Map.Entry<Long, Request> left : open.entrySet()) {
             if (left.getValue().replica() == replica && left.getValue().life() == replica.life()) {
@@ -219,12 +219,12 @@ final class Clients {
         }
     }
 
-    /** Whether somebody who wrote or read has been told of this index. */
+    /** Whether any client has seen this index. */
     boolean isAcknowledged(long index) {
         return acknowledged >= index;
     }
 
-    /** Writes through this leader, and tells the entry that came of it, if it was taken. */
+    /** Writes through this leader and returns the new entry, if the leader accepted it. */
     @Nullable Entry writeThrough(SimulatedReplica leader) {
         int before = leader.memory().size();
         propose(leader, 1);

@@ -15,7 +15,7 @@ import io.canvass.raft.core.StoredState;
 import io.canvass.raft.storage.StorageException;
 import org.jspecify.annotations.Nullable;
 
-/** What a disk holds of a Raft store: what was synced, and nothing else. */
+/** The synced contents of a Raft store. */
 public class DiskModel {
     private final Function<LogBase, List<Entry>> snapshots;
     private final boolean joins;
@@ -23,23 +23,23 @@ public class DiskModel {
 
     private HardState hardState = HardState.INITIAL;
     private final List<Entry> log = new ArrayList<>();
-    /** The log keeps all entries for the observers; of those up to here its owner is given none. */
+    /** Entries up to the base are kept for the invariant checks, but hidden from the replica. */
     private @Nullable LogBase base;
-    /** A snapshot is about to take the state's place. */
+    /** The base of a snapshot that is being installed. */
     private @Nullable LogBase installing;
     private long boot;
 
     /**
-     * One that was formatted with the first entry of a cluster.
+     * A disk formatted with a cluster's first entry.
      *
-     * @param snapshots the entries from index 1 on that a snapshot stands for
+     * @param snapshots returns the entries, from index 1, that a snapshot covers
      */
     public DiskModel(Function<LogBase, List<Entry>> snapshots, Entry bootstrap) {
         this(snapshots, Configuration.decode(bootstrap.data()), false);
         log.add(bootstrap);
     }
 
-    /** An empty one, that was formatted to join the cluster of these. */
+    /** An empty disk, formatted to join a cluster with these members. */
     public DiskModel(Function<LogBase, List<Entry>> snapshots, Configuration known) {
         this(snapshots, known, true);
         base = new LogBase(LogPosition.ZERO, known);
@@ -59,7 +59,7 @@ public class DiskModel {
         return hardState;
     }
 
-    /** What is durable, in order from index 1. Not to be changed. */
+    /** The durable entries, from index 1. Callers must not modify the list. */
     public List<Entry> log() {
         return log;
     }
@@ -68,7 +68,7 @@ public class DiskModel {
         return entry.index() <= log.size() && log.get((int) entry.index() - 1).equals(entry);
     }
 
-    /** Notes durably that a snapshot is about to take the state's place. */
+    /** Durably records a pending snapshot installation. */
     public void installing(LogBase snapshot) {
         installing = snapshot;
     }
@@ -77,7 +77,7 @@ public class DiskModel {
         return installing != null;
     }
 
-    /** What a crash would leave of the log, given what the state machine holds. */
+    /** The log that recovery would produce for this applied index. */
     List<Entry> afterCrash(long appliedIndex) {
         LogBase interrupted = installing;
         boolean switched = interrupted != null && appliedIndex >= interrupted.position().index();
@@ -147,7 +147,7 @@ public class DiskModel {
         }
     }
 
-    /** Does to a log what a write asks for. */
+    /** Applies a write to a log. */
     static void change(List<Entry> log, Effect.LogWrite write, Function<LogBase, List<Entry>> snapshots) {
         if (write.base() != null && write.truncateFrom() == 1) {
             log.clear();
@@ -159,16 +159,16 @@ public class DiskModel {
         }
         for (Entry entry : write.entries()) {
             if (entry.index() != log.size() + 1L) {
-                throw new InvariantViolation("ContiguousLog", entry + " is written behind " + log.size() + " entries");
+                throw new InvariantViolation("ContiguousLog", entry + " is written after " + log.size() + " entries");
             }
             log.add(entry);
         }
     }
 
     /**
-     * Entries that are durable, the first whatever its size; none if the log begins later by now.
+     * Reads durable entries, always including the first whatever its size. Returns none if they were compacted.
      *
-     * @throws StorageException if one is missing
+     * @throws StorageException if an entry is missing
      */
     public List<Entry> read(long from, long to, long maxBytes) {
         if (base != null && from <= base.position().index()) {

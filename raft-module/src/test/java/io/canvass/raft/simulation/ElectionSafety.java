@@ -14,8 +14,8 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
 
 /**
- * At most one leader per epoch, by a majority of votes; one vote per epoch and replica, across restarts; no vote and no pre-vote for
- * a log that is behind; epochs never fall.
+ * Checks election safety. Each epoch has at most one leader, elected by a majority. A replica votes once per epoch,
+ * even across restarts, and never grants to an outdated log. Epochs never decrease.
  */
 final class ElectionSafety implements Observer {
     private record Ballot(ReplicaKey voter, long epoch) {}
@@ -47,7 +47,7 @@ final class ElectionSafety implements Observer {
                 : new LogPosition(log.getLast().epoch(), log.getLast().index());
         boolean upToDate = request.lastLog().isUpToDateWith(last);
         for (Effect effect : step.outcome().effects()) {
-            // Whom it voted for already it tells so again, whatever it has appended since.
+            // A replica repeats an earlier vote even if its log has grown since.
             boolean again = !request.preVote() && step.stateBefore().vote().isKnown();
             if (effect instanceof Effect.Send send
                     && send.message() instanceof Message.VoteResponse answer
@@ -55,7 +55,7 @@ final class ElectionSafety implements Observer {
                     && !upToDate
                     && !again) {
                 throw new InvariantViolation(
-                        "LogsAreCompared", step.replica().key() + " ends with " + last + " and grants " + Words.of(request));
+                        "LogsAreCompared", step.replica().key() + " ends with " + last + " and grants " + TraceText.of(request));
             }
             if (effect instanceof Effect.Send send
                     && send.message() instanceof Message.VoteResponse answer

@@ -6,14 +6,14 @@ import io.canvass.raft.core.Message;
 import io.canvass.raft.core.RoleName;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.simulation.Script.T;
+import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The scenarios of PREVOTE.md that a cluster as a whole must stand. */
+/** Whole-cluster scenarios for the guarantees in {@code docs/design/elections.md}. */
 class ElectionScenariosTest {
     @Test
     void aPartitionedFollowerReturnsWithoutAnEpochChange() {
-        Script script = Script.ofVoters(3);
+        Scenario script = Scenario.ofVoters(3);
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica follower = script.others(leader).getFirst();
         long epoch = script.highestEpoch();
@@ -33,7 +33,7 @@ class ElectionScenariosTest {
 
     @Test
     void leadershipDoesNotFlipFlopAmongFiveServersThatArePartlyConnected() {
-        Script script = Script.ofVoters(5);
+        Scenario script = Scenario.ofVoters(5);
         SimulatedReplica leader = script.steadyLeader();
         List<SimulatedReplica> others = script.others(leader);
         long epoch = script.highestEpoch();
@@ -49,7 +49,7 @@ class ElectionScenariosTest {
 
     @Test
     void twoServersWithAnUnstableLinkBetweenThemDoNotTakeTurns() {
-        Script script = Script.ofVoters(3);
+        Scenario script = Scenario.ofVoters(3);
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica other = script.others(leader).getFirst();
         long epoch = script.highestEpoch();
@@ -68,7 +68,7 @@ class ElectionScenariosTest {
     @Test
     void aLinkCutInOneDirectionChangesNoEpochWhicheverDirectionItIs() {
         for (boolean hearsTheLeader : new boolean[] {true, false}) {
-            Script script = Script.ofVoters(3);
+            Scenario script = Scenario.ofVoters(3);
             SimulatedReplica leader = script.steadyLeader();
             SimulatedReplica follower = script.others(leader).getFirst();
             long epoch = script.highestEpoch();
@@ -89,7 +89,7 @@ class ElectionScenariosTest {
 
     @Test
     void aLeaderThatReachesOnlyABridgeServerIsReplacedWithinFourTimeouts() {
-        Script script = Script.ofVoters(5);
+        Scenario script = Scenario.ofVoters(5);
         SimulatedReplica leader = script.steadyLeader();
         List<SimulatedReplica> others = script.others(leader);
         SimulatedReplica bridge = others.get(2);
@@ -107,8 +107,8 @@ class ElectionScenariosTest {
     }
 
     @Test
-    void oneOldPeerOfThreeKeepsNobodyFromElectingAndTheFallbackIsUsed() {
-        Script script = new Script(RunOptions.calm(3).withOldPeer(2));
+    void clusterWithOnePeerWithoutPreVoteElectsThroughTheFallback() {
+        Scenario script = new Scenario(RunOptions.calm(3).withOldPeer(2));
         for (int election = 0; election < 8; election++) {
             SimulatedReplica leader = script.steadyLeader();
             leader.crash();
@@ -120,7 +120,7 @@ class ElectionScenariosTest {
 
     @Test
     void votersThatAreAllProspectiveAtOnceElectALeader() {
-        Script script = Script.ofVoters(5);
+        Scenario script = Scenario.ofVoters(5);
         script.steadyLeader();
         script.simulation.replicas().forEach(script::isolate);
         assertThat(script.simulation.runUntil(
@@ -133,8 +133,8 @@ class ElectionScenariosTest {
     }
 
     @Test
-    void aLeaderPausedForThreeTimeoutsLeadsNoMoreWhenItWakesUp() {
-        Script script = Script.ofVoters(3);
+    void leaderPausedForThreeTimeoutsStepsDownWhenItResumes() {
+        Scenario script = Scenario.ofVoters(3);
         SimulatedReplica leader = script.steadyLeader();
 
         leader.pause();
@@ -151,7 +151,7 @@ class ElectionScenariosTest {
 
     @Test
     void theFirstSuccessorWinsItsFirstRoundThoughHeartbeatsOfTheResignedLeaderComeLate() {
-        Script script = new Script(RunOptions.calm(5).with(Network.Weather.steady(1)));
+        Scenario script = new Scenario(RunOptions.calm(5).with(Network.Weather.steady(1)));
         SimulatedReplica leader = script.steadyLeader();
         long epoch = script.highestEpoch();
         long asked = script.count(Tally.Count.PROSPECTIVE);
@@ -174,7 +174,7 @@ class ElectionScenariosTest {
 
     @Test
     void aCandidateThatWasCutOffCostsAtMostOneElectionWhenItComesBack() {
-        Script script = Script.ofVoters(3);
+        Scenario script = Scenario.ofVoters(3);
         script.steadyLeader().crash();
         assertThat(script.simulation.runUntil(
                         () -> script.simulation.replicas().stream()
@@ -201,9 +201,9 @@ class ElectionScenariosTest {
     }
 
     @Test
-    void aHigherEpochLeftOverFromATimeAloneCostsOneElectionAndOneOnly() {
+    void higherEpochLeftByAPartitionCostsExactlyOneElection() {
         int old = 2;
-        Script script = new Script(RunOptions.calm(3).withOldPeer(old));
+        Scenario script = new Scenario(RunOptions.calm(3).withOldPeer(old));
         SimulatedReplica alone = script.simulation.replica(old);
         SimulatedReplica leader = script.steadyLeaderOtherThan(alone);
         script.isolate(alone);

@@ -12,8 +12,8 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.ReplicaKey;
 
 /**
- * The start of a server that lost its disk, with the settings with which the cluster was begun: it asks the servers on its list, hears
- * who calls it, and does what production decides. It must never form a second cluster.
+ * Starts a server that lost its disk, with the cluster's original settings. It queries its voter list, records incoming
+ * calls and uses the production bootstrap decision. It must never form a second cluster.
  */
 final class EmptyStart {
     private static final long LISTEN_NANOS = 2 * RunOptions.TIMEOUT_NANOS;
@@ -44,7 +44,7 @@ final class EmptyStart {
         return new Bootstrap(settings, replica.key().directoryId(), simulation.now());
     }
 
-    /** Asks everybody once, and again until it knows what to do. */
+    /** Queries all listed servers until the decision is made. */
     void begin() {
         for (Configuration.Member other : list.voters()) {
             if (!other.key().nodeId().equals(replica.key().nodeId())) {
@@ -87,7 +87,7 @@ final class EmptyStart {
                 : new NodeReport.Formatted(RunOptions.CLUSTER, other.latestConfiguration());
     }
 
-    /** A member keeps on calling the members that it knows. */
+    /** Members keep trying to connect to all members that they know. */
     private void call(SimulatedReplica member) {
         for (Configuration.Member called : member.latestConfiguration().members()) {
             if (called.key().nodeId().equals(replica.key().nodeId())) {
@@ -99,7 +99,7 @@ final class EmptyStart {
         }
     }
 
-    /** What the refusal asks for: the operator lists members that are alive. */
+    /** Does what the error message asks of the operator: lists members that are running. */
     private void configureByHand() {
         simulation.replicas().stream()
                 .filter(SimulatedReplica::isUp)

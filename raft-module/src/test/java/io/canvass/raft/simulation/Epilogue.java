@@ -12,8 +12,8 @@ import io.canvass.raft.core.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What comes after a run has healed: in peace a leader dies, and how long nobody leads is measured; then a server is cut off while
- * it is Candidate and comes back: its higher epoch costs one election, and one only. Last come the {@link AimedFaults}.
+ * The final phase of a run, after the cluster has recovered. It kills the leader and measures the failover. It then
+ * isolates a candidate and checks that its return costs exactly one election. The {@link AimedFaults} run last.
  */
 final class Epilogue {
     private static final long T = RunOptions.TIMEOUT_NANOS;
@@ -32,22 +32,22 @@ final class Epilogue {
         this.random = random;
     }
 
-    /** How long after a leader's death another led; 0 if it was not tried. */
+    /** The time from the leader's crash to the next leader; 0 if not measured. */
     long electedNanos() {
         return electedNanos;
     }
 
-    /** How long after it a new write was acknowledged. */
+    /** The time from the leader's crash to the next acknowledged write. */
     long writtenNanos() {
         return writtenNanos;
     }
 
-    /** How many elections were won after an epoch left over came back; 0 if it was not tried. */
+    /** The number of elections won after the isolated candidate returned; 0 if not measured. */
     long elections() {
         return elections;
     }
 
-    /** How many campaigns there were then. */
+    /** The number of campaigns after the isolated candidate returned. */
     long candidacies() {
         return candidacies;
     }
@@ -67,7 +67,7 @@ final class Epilogue {
         }
     }
 
-    /** How many voters there are that are not needed for a majority. */
+    /** The number of voters beyond a majority. */
     private long spare() {
         SimulatedReplica leader = simulation.leader();
         return leader == null ? 0 : live().size() - (long) leader.core().configuration().majority();
@@ -86,7 +86,7 @@ final class Epilogue {
     private @Nullable SimulatedReplica steady() {
         long until = simulation.now() + BOUND_NANOS;
         if (!simulation.runUntil(this::allFollowOne, until - simulation.now())) {
-            throw new InvariantViolation("HealsInTime", "nobody is followed by all in peace");
+            throw new InvariantViolation("HealsInTime", "no stable leader in a healthy cluster");
         }
         simulation.runFor(3 * T);
         return simulation.leader();
@@ -104,7 +104,7 @@ final class Epilogue {
     private void leaderDies() {
         SimulatedReplica dead = simulation.leader();
         if (dead == null) {
-            throw new InvariantViolation("StableLeadership", "a leader of steady contact is gone in peace");
+            throw new InvariantViolation("StableLeadership", "the leader of a healthy cluster lost leadership");
         }
         // Anywhere between two heartbeats.
         simulation.runFor(random.nextLong(T));
@@ -139,7 +139,7 @@ final class Epilogue {
         long epoch = leader.core().hardState().epoch();
         simulation.runFor(4 * T);
         if (!leader.leads() || leader.core().hardState().epoch() != epoch) {
-            throw new InvariantViolation("StableLeadership", "a server that nobody hears deposed " + leader.key());
+            throw new InvariantViolation("StableLeadership", "an isolated server deposed " + leader.key());
         }
         long ledBefore = simulation.tally().of(Tally.Count.LEADER);
         long campaignsBefore = campaigns();
@@ -149,7 +149,7 @@ final class Epilogue {
         simulation.runFor(3 * T);
         elections = simulation.tally().of(Tally.Count.LEADER) - ledBefore;
         candidacies = campaigns() - campaignsBefore;
-        // A split vote is nobody's fault; but each election has a campaign of its own, and after the last there is peace.
+        // Split votes are allowed. But each election needs its own campaign, and the last leader must be stable.
         if (elections < 1 || elections > candidacies || (candidacies == 1 && elections != 1)
                 || candidacies > simulation.options().servers()) {
             throw new InvariantViolation("LeftOverEpochCostsOneElection", "the epoch of " + gone.key().nodeId() + " cost "
@@ -161,7 +161,7 @@ final class Epilogue {
         return simulation.tally().of(Tally.Count.CANDIDATE_BY_ROUND);
     }
 
-    /** A leader's order makes it Candidate in the moment in which all its links are cut. */
+    /** Makes a replica Candidate with a transfer request, and cuts all its links at that moment. */
     private @Nullable SimulatedReplica cutOffWhileCandidate(SimulatedReplica leader) {
         List<SimulatedReplica> others = live().stream().filter(replica -> replica != leader).toList();
         SimulatedReplica gone = others.get(random.nextInt(others.size()));

@@ -12,7 +12,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 
-/** What befalls a cluster: some of the kinds, at random times, one upon the other. */
+/** Injects random, overlapping faults into a cluster. */
 final class Faults {
     enum Kind {
         PARTITION,
@@ -46,14 +46,14 @@ final class Faults {
     private final Simulation simulation;
     private final SplittableRandom schedule;
     private final Set<Integer> leftOut;
-    /** Each kind as often as its weight. */
+    /** Each kind appears as many times as its weight. */
     private final List<Kind> kinds = new ArrayList<>();
-    /** Of the strike that is under way: a strike that is left out changes nothing in the others. */
+    /** Each fault has its own generator, so that omitting one does not change the others. */
     private RandomGenerator random;
     private int strikes;
     private boolean over;
 
-    /** @param leftOut by number, from 0: strikes that do not happen */
+    /** @param leftOut the numbers of the faults to omit, from 0 */
     Faults(Simulation simulation, SplittableRandom random, Set<Integer> leftOut) {
         this.simulation = simulation;
         this.schedule = random;
@@ -64,7 +64,7 @@ final class Faults {
         }
     }
 
-    /** How many strikes there were, with those that were left out. */
+    /** The number of faults so far, including omitted ones. */
     int strikes() {
         return strikes;
     }
@@ -76,7 +76,7 @@ final class Faults {
     }
 
     private void again() {
-        // Often in quick succession: most faults of protocols need two troubles at a time.
+        // Faults often come in quick succession, because most protocol bugs need two at once.
         long lull = schedule.nextBoolean() ? LONGEST_LULL_NANOS : TIMEOUT / 5;
         simulation.agenda().in(1 + schedule.nextLong(lull), () -> {
             if (over) {
@@ -102,7 +102,7 @@ final class Faults {
         }
     }
 
-    /** Does it, unless there is nothing there that it could harm. */
+    /** Injects the fault, or returns false if it does not apply. */
     private boolean bites(Kind kind, SimulatedReplica victim, int other) {
         return switch (kind) {
             case PARTITION -> partition();
@@ -162,7 +162,7 @@ final class Faults {
         return true;
     }
 
-    /** Leaders are hit more often than their number would have it. */
+    /** Picks a random replica, with a bias towards leaders. */
     private SimulatedReplica victim() {
         SimulatedReplica leader = simulation.leader();
         if (leader != null && random.nextInt(3) == 0) {
@@ -206,7 +206,7 @@ final class Faults {
         return true;
     }
 
-    /** Cut and mended again and again for a while. */
+    /** Repeatedly cuts and restores a link for a while. */
     private boolean flap(int one, int other) {
         if (one == other) {
             return false;
@@ -231,7 +231,7 @@ final class Faults {
         }
     }
 
-    /** Only so many that those who are left can still be a majority. */
+    /** Loses a disk only if the remaining voters can still form a majority. */
     private boolean loseDisk(SimulatedReplica victim) {
         if (victim.isForeign()
                 || !victim.isUp()
@@ -243,7 +243,7 @@ final class Faults {
         return true;
     }
 
-    /** Hands leadership over, and is closed a little later. */
+    /** A graceful stop: the replica transfers leadership and closes shortly afterwards. */
     private boolean stop(SimulatedReplica victim) {
         if (!victim.isRunning()) {
             return false;
@@ -286,7 +286,7 @@ final class Faults {
         return led;
     }
 
-    /** A leader orders another to take over and resigns: in either order, the messages may cross. */
+    /** Injects a transfer request and a resignation. The messages may arrive in either order. */
     private boolean transfer(SimulatedReplica leader, int target) {
         if (!leader.isRunning() || !leader.leads() || leader.number() == target) {
             return false;
@@ -306,7 +306,7 @@ final class Faults {
         return true;
     }
 
-    /** The real one: whoever is asked hands over if it leads, to anybody. */
+    /** Requests a leadership transfer through the production API. */
     private boolean handOver(SimulatedReplica leader, int target) {
         if (!leader.isRunning()) {
             return false;
@@ -335,7 +335,7 @@ final class Faults {
         return true;
     }
 
-    /** From here on nothing goes wrong any more; a minority may stay dead. */
+    /** Ends all faults. A minority of the servers may stay down. */
     void end() {
         over = true;
         simulation.network().mendAll();

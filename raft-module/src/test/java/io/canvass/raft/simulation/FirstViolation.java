@@ -8,8 +8,8 @@ import java.util.function.Function;
 import io.canvass.raft.planted.Finding;
 
 /**
- * Random runs of whatever core is loaded beside them, seed after seed from 1, until one of them breaks a promise. Takes
- * how many at most, and after how many seconds of processor time to give up (40).
+ * Runs seeds from 1 inside a variant until an invariant is violated. The arguments are the number of seeds and a CPU
+ * time limit in seconds (default 40).
  */
 public final class FirstViolation implements Function<List<String>, List<String>> {
     private static final long SECONDS = 40;
@@ -21,7 +21,7 @@ public final class FirstViolation implements Function<List<String>, List<String>
         ThreadMXBean clock = ManagementFactory.getThreadMXBean();
         long end = clock.getCurrentThreadCpuTime() + seconds * 1_000_000_000L;
         for (long seed = 1; seed <= seeds; seed++) {
-            // Interrupted when nobody waits for the answer any more.
+            // The caller interrupts this thread when it gives up.
             if (clock.getCurrentThreadCpuTime() > end || Thread.currentThread().isInterrupted()) {
                 return Finding.missed("not in " + (seed - 1) + " seeds (" + seconds + " s)").lines();
             }
@@ -33,7 +33,7 @@ public final class FirstViolation implements Function<List<String>, List<String>
         return Finding.missed("not in " + seeds + " seeds").lines();
     }
 
-    /** The invariant that this seed breaks; what it throws, if it throws something else; nothing if all is well. */
+    /** Returns the invariant that this seed violates, or the exception that it throws, or an empty string. */
     private static String brokenBy(long seed) {
         try {
             RandomRun.Failure failure = RandomRun.failure(RunPlan.of(seed, RunOptions.ANY_SIZE));

@@ -6,14 +6,11 @@ import java.util.Map;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Input;
 
-/**
- * A leader that hands over takes no proposals until that has come to its end, whatever end that is: what it took would
- * hold up its successor, or be lost with its office.
- */
+/** Checks that a leader accepts no proposals during a transfer. They would delay the successor or be lost. */
 final class HandoverSafety implements Observer {
     private static final String INVARIANT = "NoProposalsInAHandover";
 
-    /** By replica: the request of a handover that is not answered. */
+    /** The pending transfer request of each replica. */
     private final Map<Integer, Long> underWay = new HashMap<>();
 
     @Override
@@ -39,7 +36,7 @@ final class HandoverSafety implements Observer {
         boolean taken = step.input() instanceof Input.Propose && answer.result() instanceof Effect.Result.Appended;
         if (taken && underWay.containsKey(step.replica().number())) {
             throw new InvariantViolation(
-                    INVARIANT, step.replica().key().nodeId() + " takes " + answer + " while it hands over");
+                    INVARIANT, step.replica().key().nodeId() + " accepts " + answer + " during a leadership transfer");
         }
     }
 }

@@ -9,14 +9,17 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.simulation.Operation.Kind;
 
-/** What clients asked and were told, by the number of the request. Draws nothing: the same requests are the same operations. */
+/**
+ * The clients' operations and results, by request number. It uses no randomness, so the same requests give the same
+ * operations.
+ */
 final class History implements Workload {
     private static final int KEYS = 3;
     private static final int SWAP_EVERY = 4;
 
     private final Machine.Kind machines;
     private final Map<Long, Operation> operations = new HashMap<>();
-    /** What somebody last read of a key: what a compare-and-set expects. */
+    /** The last value read from each key, which the next compare-and-set expects. */
     private final Map<String, Machine.Seen> lastRead = new HashMap<>();
     private long clock;
 
@@ -61,7 +64,7 @@ final class History implements Workload {
         }
     }
 
-    /** It took effect. */
+    /** Records that the write took effect. */
     private void written(long request) {
         Operation asked = operations.get(request);
         if (asked != null) {
@@ -70,7 +73,7 @@ final class History implements Workload {
         }
     }
 
-    /** A compare-and-set found another value, and so was a read of that. */
+    /** Records a failed compare-and-set as a read of the value that it found. */
     private void foundInstead(long request, Optional<String> value) {
         Operation asked = operations.get(request);
         if (asked != null) {
@@ -100,8 +103,8 @@ final class History implements Workload {
         List<Operation> judged = Linearizability.withoutUnseen(operations.values());
         Optional<String> violated = Linearizability.violatedKey(judged);
         if (violated.isPresent()) {
-            throw new InvariantViolation("Linearizable", "what clients were told of " + violated.get()
-                    + " has no order: " + judged.stream().filter(o -> o.key().equals(violated.get()))
+            throw new InvariantViolation("Linearizable", "the history of " + violated.get() + " is not"
+                    + " linearizable: " + judged.stream().filter(o -> o.key().equals(violated.get()))
                             .sorted((a, b) -> Long.compare(a.invoked(), b.invoked())).toList());
         }
     }

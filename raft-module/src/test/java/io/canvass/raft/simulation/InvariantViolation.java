@@ -1,6 +1,6 @@
 package io.canvass.raft.simulation;
 
-/** A promise of the protocol was broken in a run. The message names the invariant first. */
+/** A run violated an invariant. The message starts with the invariant's name. */
 public final class InvariantViolation extends AssertionError {
     private static final long serialVersionUID = 1;
 

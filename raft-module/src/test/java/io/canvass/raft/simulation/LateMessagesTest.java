@@ -10,15 +10,15 @@ import io.canvass.raft.core.RoleName;
 import io.canvass.raft.core.RoundId;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.simulation.Script.T;
+import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** Messages that come when nobody thinks of them any more, put into their order by a script; with the faults that they find. */
+/** Scripted scenarios with long-delayed messages, and injected faults that these scenarios detect. */
 class LateMessagesTest {
     @Test
     void aGrantOfAnOlderRoundDoesNotPromote() {
-        Script script = secondRoundWithAGrantOfTheFirst(PlantedFault.NONE);
+        Scenario script = secondRoundWithAGrantOfTheFirst(PlantedFault.NONE);
         SimulatedReplica asker = asker(script);
         RoundId open = roundOf(asker);
         script.network.release(envelope -> !isOfRound(envelope, open));
@@ -29,22 +29,24 @@ class LateMessagesTest {
     }
 
     @Test
-    void aGrantOfAnOlderRoundThatIsCountedIsFound() {
-        Script script = secondRoundWithAGrantOfTheFirst(PlantedFault.OLD_ROUND_COUNTED);
+    void countingAGrantFromAnOlderRoundIsDetected() {
+        Scenario script = secondRoundWithAGrantOfTheFirst(PlantedFault.OLD_ROUND_COUNTED);
         RoundId open = roundOf(asker(script));
         assertThatExceptionOfType(InvariantViolation.class)
                 .isThrownBy(() -> script.network.release(envelope -> !isOfRound(envelope, open)))
                 .withMessageStartingWith(Promotions.INVARIANT);
     }
 
-    /** The leader is dead, one of two voters asks in its second round, and grants of both rounds are on their way. */
-    private static Script secondRoundWithAGrantOfTheFirst(PlantedFault planted) {
-        Script script = new Script(RunOptions.calm(3).with(planted));
+    /**
+     * The leader is down. One of the two other voters is in its second round, with grants for both rounds in flight.
+     */
+    private static Scenario secondRoundWithAGrantOfTheFirst(PlantedFault planted) {
+        Scenario script = new Scenario(RunOptions.calm(3).with(planted));
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica asker = script.others(leader).getFirst();
         SimulatedReplica granter = script.others(leader).getLast();
-        script.network.detain(envelope -> Script.isPreVoteGrant(envelope)
-                || (envelope.from() == granter && Script.isPreVoteRequest(envelope)));
+        script.network.detain(envelope -> Scenario.isPreVoteGrant(envelope)
+                || (envelope.from() == granter && Scenario.isPreVoteRequest(envelope)));
         leader.crash();
         assertThat(script.simulation.runUntil(
                         () -> asker.role() == RoleName.PROSPECTIVE
@@ -55,17 +57,17 @@ class LateMessagesTest {
         return script;
     }
 
-    private static SimulatedReplica asker(Script script) {
+    private static SimulatedReplica asker(Scenario script) {
         return script.network.detained().stream()
-                .filter(Script::isPreVoteGrant)
+                .filter(Scenario::isPreVoteGrant)
                 .findFirst()
                 .orElseThrow()
                 .to();
     }
 
-    private static List<Network.Envelope> grants(Script script, SimulatedReplica asker) {
+    private static List<Network.Envelope> grants(Scenario script, SimulatedReplica asker) {
         return script.network.detained().stream()
-                .filter(envelope -> Script.isPreVoteGrant(envelope) && envelope.to() == asker)
+                .filter(envelope -> Scenario.isPreVoteGrant(envelope) && envelope.to() == asker)
                 .toList();
     }
 
@@ -80,11 +82,11 @@ class LateMessagesTest {
     }
 
     @Test
-    void aFollowerThatSleptWithGrantsQueuedDisturbsNobodyWhenItWakesUp() {
-        Script script = Script.ofVoters(5);
+    void pausedFollowerWithQueuedGrantsDoesNotDisruptTheLeader() {
+        Scenario script = Scenario.ofVoters(5);
         SimulatedReplica leader = script.steadyLeader();
         leader.crash();
-        script.network.detain(Script::isPreVoteGrant);
+        script.network.detain(Scenario::isPreVoteGrant);
         assertThat(script.simulation.runUntil(() -> sleeper(script) != leader, 20 * T)).isTrue();
         SimulatedReplica sleeper = sleeper(script);
         sleeper.pause();
@@ -100,8 +102,8 @@ class LateMessagesTest {
         assertThat(sleeper.role()).isEqualTo(RoleName.FOLLOWER);
     }
 
-    /** Whose open round would be won by the grants that are detained; the dead replica if nobody's. */
-    private static SimulatedReplica sleeper(Script script) {
+    /** The replica whose round the held grants would win, or the crashed replica if there is none. */
+    private static SimulatedReplica sleeper(Scenario script) {
         SimulatedReplica dead = script.simulation.replicas().getFirst();
         for (SimulatedReplica replica : script.simulation.replicas()) {
             if (!replica.isUp()) {
@@ -120,8 +122,8 @@ class LateMessagesTest {
     }
 
     @Test
-    void aFollowerThatRestartedIsAskedAtOnceAndStillKeepsWhatItPromisedItsLeader() {
-        Script script = askAfterRestart(PlantedFault.NONE);
+    void restartedFollowerKeepsItsPromiseToTheLeader() {
+        Scenario script = askAfterRestart(PlantedFault.NONE);
         long epoch = script.highestEpoch();
         script.network.letGo();
         script.simulation.runFor(10 * T);
@@ -129,8 +131,8 @@ class LateMessagesTest {
     }
 
     @Test
-    void aFollowerThatRestartedAndForgotWhatItPromisedIsFound() {
-        Script script = askAfterRestart(PlantedFault.START_GRANTS_AT_ONCE);
+    void forgettingThePromiseOnRestartIsDetected() {
+        Scenario script = askAfterRestart(PlantedFault.START_GRANTS_AT_ONCE);
         assertThatExceptionOfType(InvariantViolation.class)
                 .isThrownBy(() -> {
                     script.network.letGo();
@@ -139,14 +141,14 @@ class LateMessagesTest {
                 .withMessageStartingWith("StableLeadership");
     }
 
-    /** One of three does not hear the leader; what it asks the other reaches that one right after a restart. */
-    private static Script askAfterRestart(PlantedFault planted) {
-        Script script = new Script(RunOptions.calm(3).with(planted));
+    /** One follower cannot hear the leader. Its pre-vote reaches the other follower just after that one restarts. */
+    private static Scenario askAfterRestart(PlantedFault planted) {
+        Scenario script = new Scenario(RunOptions.calm(3).with(planted));
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica asker = script.others(leader).getFirst();
         SimulatedReplica asked = script.others(leader).getLast();
         script.cut(leader, asker);
-        script.network.detain(envelope -> envelope.to() == asked && Script.isPreVoteRequest(envelope));
+        script.network.detain(envelope -> envelope.to() == asked && Scenario.isPreVoteRequest(envelope));
         script.simulation.runFor(4 * T);
         assertThat(asker.role()).isEqualTo(RoleName.PROSPECTIVE);
         assertThat(script.simulation.runUntil(
@@ -164,13 +166,13 @@ class LateMessagesTest {
     }
 
     @Test
-    void aLeaderOfTwoEpochsInARowTakesALateAnswerToTheFirstForWhatItIs() {
-        Script script = Script.ofVoters(3);
+    void reelectedLeaderRecognizesALateResponseFromItsPreviousEpoch() {
+        Scenario script = Scenario.ofVoters(3);
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica follower = script.others(leader).getFirst();
         long epoch = script.highestEpoch();
         script.network.detain(envelope -> isAppendOf(envelope, leader, follower, epoch)
-                || (envelope.from() != leader && Script.isPreVoteRequest(envelope)));
+                || (envelope.from() != leader && Scenario.isPreVoteRequest(envelope)));
         script.simulation.runFor(T / 3);
 
         script.resign(leader);
@@ -193,7 +195,7 @@ class LateMessagesTest {
 
     @Test
     void anAnswerToARequestFromBeforeTheReadConfirmsNoRead() {
-        Script script = leaderThatDoesNotKnowItsSuccessor(PlantedFault.NONE);
+        Scenario script = leaderThatDoesNotKnowItsSuccessor(PlantedFault.NONE);
         SimulatedReplica former = script.simulation.replicas().stream()
                 .filter(SimulatedReplica::leads)
                 .filter(r -> r != script.leader())
@@ -206,8 +208,8 @@ class LateMessagesTest {
     }
 
     @Test
-    void aReadThatSuchAnAnswerConfirmsIsFound() {
-        Script script = leaderThatDoesNotKnowItsSuccessor(PlantedFault.READ_CONFIRMED_BY_OLD_ANSWER);
+    void confirmingAReadWithAnOldResponseIsDetected() {
+        Scenario script = leaderThatDoesNotKnowItsSuccessor(PlantedFault.READ_CONFIRMED_BY_OLD_ANSWER);
         SimulatedReplica former = script.simulation.replicas().stream()
                 .filter(SimulatedReplica::leads)
                 .filter(r -> r != script.leader())
@@ -219,9 +221,9 @@ class LateMessagesTest {
                 .withMessageStartingWith("LinearizableReads");
     }
 
-    /** A leader ordered another to take over and, against the rules, did not resign; it is cut off, and answers to it are late. */
-    private static Script leaderThatDoesNotKnowItsSuccessor(PlantedFault planted) {
-        Script script = new Script(RunOptions.calm(3).with(planted));
+    /** A leader sent a transfer request without resigning. It is now isolated, and responses to it are delayed. */
+    private static Scenario leaderThatDoesNotKnowItsSuccessor(PlantedFault planted) {
+        Scenario script = new Scenario(RunOptions.calm(3).with(planted));
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica successor = script.others(leader).getFirst();
         script.network.detain(

@@ -6,12 +6,12 @@ import java.util.Set;
 
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.simulation.Script.T;
+import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What {@code kv.read.lease.max-clock-drift} is for: reads by lease are linearizable while clocks keep to it, and are not where
- * they do not. A leader is cut off, another one is elected and acknowledges writes, and the first one is asked all the while.
+ * Lease reads are linearizable only while clocks stay within {@code kv.read.lease.max-clock-drift}. The tests keep
+ * reading from an isolated leader while its successor acknowledges writes.
  */
 class LeaseDriftTest {
     private static final int BOUND_PERMILLE = 200;
@@ -19,21 +19,21 @@ class LeaseDriftTest {
     private static final int TRUE = LocalClock.TRUE_PERMILLE;
 
     @Test
-    void clocksAtTheVeryBoundServeNothingThatIsOld() {
+    void clocksAtTheDriftLimitServeNoStaleReads() {
         assertThat(cutOffLeader(TRUE - BOUND_PERMILLE, TRUE + BOUND_PERMILLE)).isEmpty();
         assertThat(cutOffLeader(TRUE + BOUND_PERMILLE, TRUE - BOUND_PERMILLE)).isEmpty();
     }
 
     @Test
-    void aLeaderWhoseClockIsSlowerThanThatServesWhatIsNotTrueAnyMore() {
+    void leaderClockBeyondTheDriftLimitServesStaleReads() {
         assertThat(cutOffLeader(TRUE / 4, TRUE))
                 .hasValueSatisfying(found -> assertThat(found).hasMessageContaining("LinearizableReads"));
     }
 
-    /** Nothing is served by lease then, so no clock can do harm. */
+    /** Without promises there is no lease, so clock drift does not matter. */
     @Test
-    void whereTheOthersPromiseNothingNoClockMakesAReadOld() {
-        int leader = new Script(options(Set.of())).steadyLeader().number();
+    void noStaleReadsWithoutFollowerPromises() {
+        int leader = new Scenario(options(Set.of())).steadyLeader().number();
         Set<Integer> others = new HashSet<>(Set.of(0, 1, 2));
         others.remove(leader);
         Run run = new Run(others);
@@ -50,30 +50,30 @@ class LeaseDriftTest {
         return found;
     }
 
-    /** @param leaseless the numbers of those whose settings have no lease reads */
+    /** @param leaseless the numbers of the replicas with lease reads off */
     private static RunOptions options(Set<Integer> leaseless) {
         return RunOptions.calm(3)
                 .with(new RunOptions.Cluster(3, 0, 0, Set.of(), true, leaseless, true))
                 .with(new RunOptions.Pace(T / 10, 0, T / 1000, RunOptions.QUICK_READ_NANOS, 0, T / 4, BOUND_PERMILLE));
     }
 
-    /** A cluster of three, and who led it first. */
+    /** A cluster of three and its first leader. */
     private static final class Run {
-        private final Script script;
+        private final Scenario script;
         private final SimulatedReplica old;
 
         Run(Set<Integer> leaseless) {
-            script = new Script(options(leaseless));
+            script = new Scenario(options(leaseless));
             script.simulation.replicas().forEach(replica -> replica.clockGoesAt(TRUE));
             old = script.steadyLeader();
         }
 
-        /** From here on clocks go at these rates; what was found wrong, if anything. */
+        /** Isolates the leader, runs the clocks at these rates and returns any violation. */
         Optional<InvariantViolation> cutOff(int leadersRate, int othersRate) {
             old.clockGoesAt(leadersRate);
             script.others(old).forEach(other -> other.clockGoesAt(othersRate));
             script.simulation.runFor(3 * T);
-            assertThat(script.leader()).as("it leads on").isSameAs(old);
+            assertThat(script.leader()).as("it is still leader").isSameAs(old);
             writeAndRead(T);
             script.isolate(old);
             try {

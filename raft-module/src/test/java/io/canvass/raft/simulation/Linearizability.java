@@ -18,22 +18,22 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whether a history of registers is linearizable: whether there is one order of all operations that agrees with real time and
- * with what clients were told. Key by key, as linearizability is local. The algorithm is that of Wing and Gong with Lowe's cache
- * of configurations already seen ("Testing for linearizability", 2017).
+ * Checks that a register history is linearizable: some order of its operations agrees with real time and with the
+ * results. Each key is checked separately. The algorithm is Wing and Gong's, with Lowe's cache of visited
+ * configurations ("Testing for linearizability", 2017).
  *
- * <p>Each value is written to a key at most once. So what is overwritten never comes back, and nothing may overwrite it while
- * somebody has yet to see it; without that rule some histories of a few hundred operations take for ever.
+ * <p>Each value is written to a key at most once, so the search never overwrites a value that a remaining operation has
+ * seen. Without this pruning, some histories of a few hundred operations would take too long.
  */
 public final class Linearizability {
     private Linearizability() {}
 
     /**
-     * A history without the operations that never returned and that no client saw the effect of. Values are written once, so an
-     * unanswered write was applied if a client saw its value. If none did, the history is the same with and without it.
+     * Removes operations that never returned and whose effect no client saw. Values are unique, so such writes cannot
+     * affect the result.
      *
-     * @param history in which a failed compare-and-set is a {@link Operation.Kind#READ} of the value that it found, and which has
-     *     for each value that a compare-and-set expects a read or an acknowledged write
+     * @param history must record a failed compare-and-set as a {@link Operation.Kind#READ} of the value found, and must
+     *     contain a read or acknowledged write of each value that a compare-and-set expects
      */
     public static List<Operation> withoutUnseen(Collection<Operation> history) {
         Set<Optional<String>> seen = new HashSet<>();
@@ -60,7 +60,7 @@ public final class Linearizability {
         return Optional.empty();
     }
 
-    /** A call or its return, in a list from which what is linearized is taken out and put back. */
+    /** A call or return in a linked list. The search unlinks events and restores them when it backtracks. */
     private static final class Event {
         final int operation;
         final boolean isCall;
@@ -107,7 +107,7 @@ public final class Linearizability {
         private final Deque<Choice> chosen = new ArrayDeque<>();
         private final BitSet linearized = new BitSet();
         private Optional<String> state = Optional.empty();
-        /** By value: how many that were told that they saw it are not in the order yet. */
+        /** For each value, the number of operations that saw it and are not linearized yet. */
         private final Map<Optional<String>, Integer> yetToSee = new HashMap<>();
 
         Search(List<Operation> operations) {
@@ -116,7 +116,7 @@ public final class Linearizability {
             operations.forEach(operation -> seen(operation, 1));
         }
 
-        /** What an operation was told that it saw. */
+        /** The value that the operation observed, if any. */
         private static Optional<Optional<String>> sawOf(Operation operation) {
             return switch (operation.kind()) {
                 case WRITE -> Optional.empty();
@@ -155,7 +155,7 @@ public final class Linearizability {
                 if (event.isCall) {
                     event = tried(event);
                 } else if (operations.get(event.operation).isPending()) {
-                    // Only what was never answered is left: it may all happen now, or never.
+                    // Only unanswered operations remain, and they need not take effect.
                     return true;
                 } else if (chosen.isEmpty()) {
                     return false;
@@ -166,7 +166,7 @@ public final class Linearizability {
             return true;
         }
 
-        /** Takes this operation as the next one if that can be, and answers where to look on. */
+        /** Linearizes this operation next if possible, and returns the event at which to continue. */
         private @Nullable Event tried(Event call) {
             Operation operation = operations.get(call.operation);
             if (canBeNext(operation)) {

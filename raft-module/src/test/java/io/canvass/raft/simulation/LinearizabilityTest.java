@@ -41,18 +41,18 @@ class LinearizabilityTest {
     }
 
     @Test
-    void nothingAtAllIsGood() {
+    void emptyHistoryIsLinearizable() {
         isGood();
     }
 
     @Test
-    void oneAfterTheOtherIsGood() {
+    void sequentialHistoryIsLinearizable() {
         read(1, 2, "").write(3, 4, "a").read(5, 6, "a").swap(7, 8, "a", "b", true).read(9, 10, "b").swap(11, 12, "a", "c", false);
         isGood();
     }
 
     @Test
-    void aReadThatMissesAWriteThatReturnedIsBad() {
+    void readMustSeeACompletedWrite() {
         write(1, 2, "a").read(3, 4, "");
         isBad();
     }
@@ -64,7 +64,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void butNoLaterReadMayGoBack() {
+    void laterReadMustNotReturnAnOlderValue() {
         write(1, 10, "a").read(2, 3, "a").read(4, 5, "");
         isBad();
     }
@@ -78,7 +78,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void whatNobodyWroteCannotBeRead() {
+    void unwrittenValueCannotBeRead() {
         write(1, 2, "a").read(3, 4, "b");
         isBad();
     }
@@ -90,7 +90,7 @@ class LinearizabilityTest {
     }
 
     @Test
-    void aSwapThatFailedFoundSomethingElse() {
+    void failedSwapMustHaveSeenAnotherValue() {
         write(1, 2, "a").swap(3, 4, "a", "b", false);
         isBad();
     }
@@ -102,15 +102,15 @@ class LinearizabilityTest {
     }
 
     @Test
-    void keysAreJudgedEachForItself() {
+    void keysAreCheckedIndependently() {
         write(1, 2, "a");
         history.add(new Operation("l", Kind.READ, 3, 4, Optional.of("x"), Optional.empty(), true));
         assertThat(Linearizability.violatedKey(history)).contains("l");
     }
 
-    /** Histories made by a register that is right, with times drawn around the moment at which each took effect. */
+    /** Generates histories from a correct register, with random call and return times around each operation. */
     @Test
-    void whatARegisterDidIsGoodAndAReadThatIsChangedIsBad() {
+    void correctHistoryPassesAndFailsOnceAReadIsAltered() {
         for (long seed = 1; seed <= 200; seed++) {
             Random random = new Random(seed);
             history.clear();

@@ -1,8 +1,8 @@
 package io.canvass.raft.simulation;
 
-/** A monotonic clock of one machine against virtual time: it runs a little fast or slow, and jumps ahead when told. */
+/** A machine's monotonic clock in virtual time. It can run fast or slow, and jump ahead. */
 final class LocalClock {
-    /** A clock that tells the truth goes at this rate. */
+    /** The rate of an accurate clock. */
     static final int TRUE_PERMILLE = 1000;
 
     private int permille;
@@ -13,13 +13,13 @@ final class LocalClock {
         this.permille = permille;
     }
 
-    /** From now on it counts from there, as after a boot. */
+    /** Resets the clock to this reading, as a reboot would. */
     void set(long nowNanos, long reading) {
         sinceNanos = nowNanos;
         readThen = reading;
     }
 
-    /** It goes on from what it reads, at another rate. */
+    /** Changes the rate without changing the current reading. */
     void goAt(long nowNanos, int rate) {
         set(nowNanos, read(nowNanos));
         permille = rate;
@@ -33,7 +33,7 @@ final class LocalClock {
         return readThen + (nowNanos - sinceNanos) * permille / TRUE_PERMILLE;
     }
 
-    /** The first moment of virtual time, not before now, at which it reads at least this. */
+    /** The earliest virtual time, not before now, at which the clock reaches this reading. */
     long whenReads(long reading, long nowNanos) {
         long left = Math.max(0, reading - readThen);
         return Math.max(nowNanos, sinceNanos + Math.ceilDiv(left * TRUE_PERMILLE, permille));

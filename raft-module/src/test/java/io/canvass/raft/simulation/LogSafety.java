@@ -15,17 +15,17 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
 
 /**
- * Log matching; committed entries are durable on a majority when they are committed, the same everywhere and for ever, and in the log
- * of every later leader; commit and apply never go back, and what is applied is committed and durable.
+ * Checks log safety. Logs match. A committed entry is durable on a majority, never changes, and is in every later
+ * leader's log. Commit and applied indexes never decrease, and only committed, durable entries are applied.
  */
 final class LogSafety implements Observer {
-    /** Entries are never equal in place and epoch and different in content or in what precedes them. */
+    /** Entries with the same index and epoch must have the same content and predecessor. */
     private record Known(Entry entry, long epochBefore) {}
 
     private final Simulation simulation;
     private final Map<LogPosition, Known> known = new HashMap<>();
     private final List<Entry> committed = new ArrayList<>();
-    /** In which epoch each of them was committed, which may be later than its own. */
+    /** The epoch in which each entry was committed, which may be later than the entry's own. */
     private final List<Long> committedIn = new ArrayList<>();
     private final Map<Integer, Long> commits = new HashMap<>();
 
@@ -64,7 +64,7 @@ final class LogSafety implements Observer {
                                 || received.message() instanceof Message.AppendResponse));
     }
 
-    /** By induction over all writes: if every entry agrees with its namesakes in what comes right before, so do whole logs. */
+    /** Checks only the entry and its predecessor's epoch. By induction, whole logs then match. */
     private void written(SimulatedReplica replica, Entry entry) {
         List<Entry> log = replica.memory();
         long before = entry.index() == 1 ? 0 : log.get((int) entry.index() - 2).epoch();
@@ -75,7 +75,9 @@ final class LogSafety implements Observer {
         }
     }
 
-    /** Late votes may elect a leader when a later one has committed already: only what earlier ones committed must be there. */
+    /**
+     * Late votes can elect a leader after a newer one has committed, so only commits of earlier epochs are required.
+     */
     private void elected(SimulatedReplica leader) {
         List<Entry> log = leader.memory();
         long epoch = leader.core().hardState().epoch();

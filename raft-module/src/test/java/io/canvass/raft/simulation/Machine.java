@@ -7,38 +7,38 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 
 /**
- * The state machine of one replica in one of its lives, as the simulator sees it: registers by key. {@link Registers} is the
- * quickest; a service runs its own under the same faults with {@link MachineRuns}.
+ * The simulator's view of a state machine: registers by key. Each process has its own instance. {@link Registers} is
+ * the fastest implementation; a service can test its own with {@link MachineRuns}.
  */
 public interface Machine extends AutoCloseable {
     long applied();
 
-    /** Takes up the next entries of the log. One answer for each. */
+    /** Applies the next entries and returns one answer for each. */
     List<Answer> apply(List<Entry> entries);
 
-    /** The same; it is so late by the monotonic clock of this replica. */
+    /** Like {@link #apply(List)}, with the replica's monotonic time. */
     default List<Answer> apply(List<Entry> entries, long nowNanos) {
         return apply(entries);
     }
 
-    /** What was applied so far stands for what was on the disk at a start, or for a snapshot that was installed. */
+    /** Called after replaying the entries that represent the stored state or an installed snapshot. */
     default void restored(long nowNanos) {}
 
     /** This replica leads from now on. */
     default void leads(long epoch, long nowNanos) {}
 
-    /** It does not lead any more, or never did. */
+    /** Called when this replica is not, or is no longer, the leader. */
     default void follows() {}
 
-    /** A client's command reached this replica, which leads, and is about to be proposed. */
+    /** Called on the leader just before it proposes a client's command. */
     default void received(Bytes command, long nowNanos) {}
 
-    /** What this replica, which leads, has to propose of its own accord; asked every {@link Kind#tickNanos}. */
+    /** The commands that the leader should propose itself. Polled every {@link Kind#tickNanos}. */
     default List<Bytes> due(long nowNanos) {
         return List.of();
     }
 
-    /** Of the whole state: the same on all replicas after the same entry. */
+    /** A hash of the whole state. It must be equal on all replicas after the same entry. */
     long hash();
 
     Optional<Seen> get(String key);
@@ -46,33 +46,33 @@ public interface Machine extends AutoCloseable {
     @Override
     void close();
 
-    /** @param version what a compare-and-set names, where values are not compared themselves */
+    /** @param version used by a compare-and-set that compares versions instead of values */
     record Seen(String value, long version) {}
 
     /**
-     * @param refused whether it was a compare-and-set that found something else
-     * @param found what it found
-     * @param result what else the client is told; only the service's own clients know what it means
+     * @param refused whether a compare-and-set failed
+     * @param found the value that it found
+     * @param result additional data for the service's own clients
      */
     record Answer(boolean refused, Optional<String> found, Bytes result) {
         public static final Answer DONE = new Answer(false, Optional.empty(), Bytes.EMPTY);
     }
 
-    /** How machines are made, and what they are told. */
+    /** Creates machines and their commands. */
     interface Kind {
-        /** An empty one. */
+        /** Creates an empty machine. */
         Machine make();
 
         Bytes write(String key, String value);
 
         Bytes compareAndSet(String key, Seen expected, String value);
 
-        /** What clients do with it in one run. */
+        /** Creates the client workload for one run. */
         default Workload workload(Workload.World world) {
             return new History(this);
         }
 
-        /** How often a leader is asked what it has to propose of its own accord; 0: never. */
+        /** How often to poll {@link Machine#due}; 0 for never. */
         default long tickNanos() {
             return 0;
         }

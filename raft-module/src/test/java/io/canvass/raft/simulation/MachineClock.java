@@ -6,31 +6,31 @@ import java.util.random.RandomGenerator;
 final class MachineClock {
     private static final long MAX_CLOCK_START_NANOS = 1_000_000_000_000L;
 
-    private final Agenda agenda;
-    /** This life's monotonic clock. */
+    private final EventQueue agenda;
+    /** The monotonic clock of the current process. */
     private final LocalClock clock;
-    /** The same machine's time since the beginning, whatever it started again. */
+    /** The machine's time since the run began, across restarts. */
     private final LocalClock sinceBeginning;
 
     private long started;
 
-    MachineClock(Agenda agenda, int permille) {
+    MachineClock(EventQueue agenda, int permille) {
         this.agenda = agenda;
         this.clock = new LocalClock(permille);
         this.sinceBeginning = new LocalClock(permille);
     }
 
     /**
-     * A new life, whose clock begins anywhere.
+     * Starts a new process with a random clock origin.
      *
-     * @param agoNanos since when the process is to believe to be up
+     * @param agoNanos how long the process should appear to have been running
      */
     void boot(RandomGenerator random, long agoNanos) {
         clock.set(agenda.now(), MAX_CLOCK_START_NANOS + random.nextLong(MAX_CLOCK_START_NANOS));
         started = read() - agoNanos;
     }
 
-    /** What it read when the process started. */
+    /** The clock reading when the process started. */
     long started() {
         return started;
     }
@@ -39,23 +39,23 @@ final class MachineClock {
         return clock.read(agenda.now());
     }
 
-    /** The first moment of virtual time, not before now, at which it reads at least this. */
+    /** The earliest virtual time, not before now, at which the clock reaches this reading. */
     long whenReads(long reading) {
         return clock.whenReads(reading, agenda.now());
     }
 
-    /** What has passed on this machine since the beginning. */
+    /** The time that this machine has measured since the run began. */
     long readSinceBeginning() {
         return sinceBeginning.read(agenda.now());
     }
 
-    /** From now on, and over restarts. */
+    /** Sets the clock rate, which persists across restarts. */
     void goAt(int permille) {
         clock.goAt(agenda.now(), permille);
         sinceBeginning.goAt(agenda.now(), permille);
     }
 
-    /** As after a time in which the machine did not run. */
+    /** Jumps ahead, as after a suspend. */
     void jump(long nanos) {
         clock.jump(agenda.now(), nanos);
         sinceBeginning.jump(agenda.now(), nanos);

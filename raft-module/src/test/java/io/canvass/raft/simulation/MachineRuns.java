@@ -5,8 +5,8 @@ public final class MachineRuns {
     private MachineRuns() {}
 
     /**
-     * @return how many commands were applied, on all replicas together
-     * @throws AssertionError if a promise breaks, with the story of the run
+     * @return the total number of commands applied on all replicas
+     * @throws AssertionError with the run's trace, if an invariant is violated
      */
     public static long run(long firstSeed, long seeds, Machine.Kind kind) {
         long applied = 0;

@@ -11,14 +11,14 @@ import io.canvass.raft.core.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Each change of the members is of one voter at most, comes after the one before is committed, and after an entry of
- * its leader's own epoch is; and a leader that is no voter any more leads until that is committed. Told from the log
- * and the commit index.
+ * Checks membership changes against the log and the commit index. A change affects at most one voter. It starts only
+ * after the previous change and an entry of the leader's epoch are committed. A removed leader keeps leading until its
+ * removal is committed.
  */
 final class MembershipSafety implements Observer {
     private static final String INVARIANT = "OneChangeAtATime";
 
-    /** What the leader had when it was asked. */
+    /** The leader's state when the change was requested. */
     private record Asked(@Nullable Entry configuration, long commitIndex, boolean ownEpochCommitted) {}
 
     private Asked asked = new Asked(null, 0, false);
@@ -77,7 +77,7 @@ final class MembershipSafety implements Observer {
         }
     }
 
-    /** How many voters of the one are none of the other. */
+    /** The number of voters in {@code one} that are not voters in {@code other}. */
     private static long lacking(Configuration one, Configuration other) {
         return one.voters().stream().filter(voter -> !other.isVoter(voter.key())).count();
     }

@@ -17,30 +17,29 @@ import io.canvass.raft.transport.StreamTable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A network without manners: each message takes its own time, so that later ones overtake it, is lost or arrives twice, a request
- * also after its sender or its receiver was restarted. Links are cut in one direction at a time. The one thing it keeps is what
- * the peer protocol promises: a response travels back on the stream of its request, so it reaches the process that asked or nobody;
- * on the control lane also a later life of that process.
+ * An unreliable network. Messages can be delayed, reordered, lost or duplicated, and requests can survive restarts.
+ * Links are cut per direction. As in the peer protocol, a response reaches only the process that sent the request,
+ * except that a control lane response may also reach its successor after a restart.
  */
 final class Network {
     /**
-     * @param delayNanos how long most messages take at most
-     * @param spikeNanos how long the others take at most
-     * @param spikes the share of the others
-     * @param lost the share of messages that are lost
-     * @param doubled the share that arrives twice
-     * @param inOrder whether messages of one lane never overtake each other. A run that begins so sends them on {@link Streams}
+     * @param delayNanos the maximum normal delay
+     * @param spikeNanos the maximum delay during a spike
+     * @param spikes the fraction of messages delayed by a spike
+     * @param lost the fraction that is lost
+     * @param doubled the fraction that is duplicated
+     * @param inOrder whether each lane preserves order; a run that starts this way uses {@link Streams}
      */
     record Weather(
             long delayNanos, long spikeNanos, double spikes, double lost, double doubled, boolean inOrder) {
         static final Weather CALM = steady(RunOptions.TIMEOUT_NANOS / 100);
 
-        /** Nothing is lost, doubled or late. */
+        /** No loss, duplication or delay spikes. */
         static Weather steady(long delayNanos) {
             return new Weather(delayNanos, 1, 0, 0, 0, false);
         }
 
-        /** As on streams that nothing disturbs. */
+        /** Reliable, ordered delivery. */
         static Weather settled(long delayNanos) {
             return new Weather(delayNanos, 1, 0, 0, 0, true);
         }
@@ -59,14 +58,14 @@ final class Network {
         }
     }
 
-    /** Where a request came from: which life of which replica, and its number there. */
+    /** The incarnation that sent a request, and its correlation ID. */
     private record Asked(long life, long correlation) {}
 
     private record Way(int from, int to, Lane lane) {}
 
     /**
-     * @param sender who it was when it sent this
-     * @param life of the sender
+     * @param sender the sender's identity at the time of sending
+     * @param life the sender's incarnation
      */
     record Envelope(
             SimulatedReplica from,
@@ -83,7 +82,7 @@ final class Network {
     private final boolean[][] cut;
     private final Map<Long, Asked> asked = new HashMap<>();
     private final Map<Way, Long> lastOnWay = new HashMap<>();
-    /** Whether messages travel on streams by the rules of production; else each finds its way alone, which is worse. */
+    /** Whether messages use streams, as in production. Otherwise each travels independently, which is harsher. */
     private final boolean onStreams;
 
     private Weather weather;
@@ -174,7 +173,7 @@ final class Network {
         }
     }
 
-    /** The process of this one is about to go: those who send it a snapshot, or have any stream to it, notice. */
+    /** Called before a crash, to notify the peers that have a stream to this replica. */
     void crashing(SimulatedReplica receiver) {
         if (onStreams) {
             receiver.streams().crashed(random);
@@ -183,13 +182,13 @@ final class Network {
         simulation.replicas().stream().filter(other -> other != receiver).forEach(other -> breakStream(other, receiver));
     }
 
-    /** Parts of a snapshot are not lost one by one: the stream breaks, and their sender learns it. */
+    /** Snapshot chunks are never lost silently: the stream breaks and the sender is notified. */
     private void breakStream(SimulatedReplica sender, SimulatedReplica receiver) {
         simulation.agenda().in(
                 1 + random.nextLong(RunOptions.TIMEOUT_NANOS), () -> sender.streamLost(receiver.key(), Lane.SNAPSHOT));
     }
 
-    /** Delivers it now, whatever is cut. */
+    /** Delivers the message now, even over a cut link. */
     void hand(SimulatedReplica from, Effect.Send send) {
         SimulatedReplica to = simulation.replica(send.to().nodeId());
         deliver(new Envelope(from, from.key(), from.life(), to, send.lane(), send.correlation(), send.message(), null));
@@ -227,7 +226,7 @@ final class Network {
         }
         switch (envelope.message()) {
             case Message.Request request -> {
-                // The receiver only gives this number back: it stands for the stream as well.
+                // The receiver only echoes this number, so it can identify the stream too.
                 long number = asked.size();
                 asked.put(number, new Asked(envelope.life(), envelope.correlation()));
                 deliver(envelope, number);
@@ -235,7 +234,7 @@ final class Network {
             case Message.Response response -> {
                 Asked request = asked.get(envelope.correlation());
                 if (request == null) {
-                    throw new InvariantViolation("AnswersBearTheirRequest", Words.of(response) + " answers no request");
+                    throw new InvariantViolation("AnswersBearTheirRequest", TraceText.of(response) + " answers no request");
                 }
                 if (request.life() == envelope.to().life() || envelope.lane() == Lane.CONTROL) {
                     deliver(envelope, request.correlation());
@@ -252,7 +251,7 @@ final class Network {
         return onStreams ? from.streams().isReady(to, lane) : isOpen(from, simulation.replica(to.nodeId()));
     }
 
-    /** Whether a stream from the one to the other would hold now. */
+    /** Whether a stream in this direction would work now. */
     boolean isOpen(SimulatedReplica from, SimulatedReplica to) {
         return to.isUp() && isLinked(from, to);
     }
@@ -298,17 +297,17 @@ final class Network {
         weather = next;
     }
 
-    /** Keeps such messages until they are let go: how a script puts events in its order. */
+    /** Holds matching messages until they are released, so that a test can control their order. */
     void detain(Predicate<Envelope> which) {
         detains = which;
     }
 
-    /** What is detained now, in its order. */
+    /** The held messages, in order. */
     List<Envelope> detained() {
         return List.copyOf(detained);
     }
 
-    /** Delivers those of the detained now, in their order. What else is detained stays so. */
+    /** Delivers the matching held messages in order, and keeps the rest. */
     void release(Predicate<Envelope> which) {
         List<Envelope> released = detained.stream().filter(which).toList();
         detained.removeAll(released);
@@ -316,7 +315,7 @@ final class Network {
         simulation.settle();
     }
 
-    /** Delivers now what was detained, in its order, and detains nothing more. */
+    /** Delivers all held messages in order, and stops holding new ones. */
     void letGo() {
         detains = envelope -> false;
         release(envelope -> true);
@@ -325,7 +324,7 @@ final class Network {
     private void trace(Envelope envelope, String fate) {
         if (simulation.trace().isOn()) {
             simulation.trace().add("", envelope.from().key().nodeId() + " -> " + envelope.to().key().nodeId() + " "
-                    + Words.of(envelope.message()) + " " + fate);
+                    + TraceText.of(envelope.message()) + " " + fate);
         }
     }
 }

@@ -3,9 +3,9 @@ package io.canvass.raft.simulation;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Input;
 
-/** Judges a run from outside. Each method throws {@link InvariantViolation} if what it sees must not be. */
+/** Watches a run and checks invariants. Each method may throw {@link InvariantViolation}. */
 interface Observer {
-    /** This replica was started, and has taken up its first role. */
+    /** A replica has started and has its initial role. */
     default void started(SimulatedReplica replica) {}
 
     /** A replica is about to step. */
@@ -14,7 +14,7 @@ interface Observer {
     /** A replica has stepped. */
     default void stepped(Step step) {}
 
-    /** A message leaves a replica: from here on the world may know. */
+    /** A replica has sent a message. */
     default void sent(SimulatedReplica from, Effect.Send send) {}
 
     /** The state of a replica was replaced by a snapshot's. */

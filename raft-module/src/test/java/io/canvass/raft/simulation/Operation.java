@@ -3,13 +3,13 @@ package io.canvass.raft.simulation;
 import java.util.Optional;
 
 /**
- * What a client asked of one key, and what it was told.
+ * A client's operation on one key, and its result.
  *
- * @param invoked when it asked, in a total order of all that clients did and heard
- * @param returned when it was told the outcome; {@link #NEVER} if it never was: then it may have happened at any time since, or not
- * @param value what is to be written; what was read, for a read
- * @param expected for {@link Kind#COMPARE_AND_SET}, what the key must hold
- * @param succeeded whether a compare-and-set that returned found it so
+ * @param invoked the call time, in a total order of all client events
+ * @param returned the return time, or {@link #NEVER} if the outcome is unknown
+ * @param value the value written or read
+ * @param expected the value that a {@link Kind#COMPARE_AND_SET} expects
+ * @param succeeded whether a completed compare-and-set found that value
  */
 public record Operation(
         String key,

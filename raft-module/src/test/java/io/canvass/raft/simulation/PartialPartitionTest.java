@@ -5,17 +5,17 @@ import java.util.List;
 import io.canvass.raft.core.RoleName;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.simulation.Script.T;
+import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Links that are down for long, around a leader that reaches a majority all the same. */
+/** Long partial partitions in which the leader still reaches a majority. */
 class PartialPartitionTest {
     private static final int WRITES = 20;
 
-    /** KIP-996's picture of five servers, as its text has it; the leader is its server 3. */
+    /** The five-server example of KIP-996, with the leader as server 3. */
     @Test
-    void inTheFullOmissionPictureTheLeaderGoesOnCommittingInItsEpoch() {
-        Script script = Script.ofVoters(5);
+    void leaderKeepsCommittingInItsEpochInTheFullOmissionScenario() {
+        Scenario script = Scenario.ofVoters(5);
         SimulatedReplica leader = script.steadyLeader();
         List<SimulatedReplica> others = script.others(leader);
         SimulatedReplica one = others.get(0);
@@ -23,7 +23,7 @@ class PartialPartitionTest {
         SimulatedReplica four = others.get(2);
         SimulatedReplica five = others.get(3);
         long epoch = script.highestEpoch();
-        // Four reaches two only, five reaches the leader only.
+        // Server 4 reaches only server 2, and server 5 reaches only the leader.
         script.cut(four, one);
         script.cut(four, leader);
         script.cut(four, five);
@@ -36,7 +36,7 @@ class PartialPartitionTest {
             assertThat(script.leader()).isSameAs(leader);
             assertThat(script.highestEpoch()).isEqualTo(epoch);
             assertThat(List.of(leader, one, two, five))
-                    .as("write %s is applied by all whom the leader reaches", write)
+                    .as("write %s is applied on every server that the leader reaches", write)
                     .allSatisfy(replica -> assertThat(replica.applied()).isEqualTo(leader.memory().size()));
         }
         assertThat(four.role()).isEqualTo(RoleName.PROSPECTIVE);

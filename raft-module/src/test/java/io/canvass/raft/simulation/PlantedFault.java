@@ -14,8 +14,8 @@ import io.canvass.raft.core.Round;
 import io.canvass.raft.core.StoredState;
 
 /**
- * Faults that a run can be given on purpose, between the core and the world, to show that the observers see them. Observers are
- * told what really happened; only the replica is lied to.
+ * Faults injected between the core and its environment, to show that the invariant checks work. The checks see the real
+ * events; only the replica sees the altered ones.
  */
 enum PlantedFault {
     NONE,
@@ -28,7 +28,7 @@ enum PlantedFault {
         }
     },
 
-    /** Answers of followers leave before what they vouch for is durable. */
+    /** Followers acknowledge entries before they are durable. */
     APPEND_NOT_AWAITED {
         @Override
         boolean leavesAtOnce(Effect.Send send) {
@@ -36,7 +36,7 @@ enum PlantedFault {
         }
     },
 
-    /** Every candidate's log passes for the longest. */
+    /** Every candidate's log is treated as up to date. */
     LOG_NOT_COMPARED {
         @Override
         Input tamper(SimulatedReplica replica, Input input) {
@@ -86,7 +86,7 @@ enum PlantedFault {
         }
     },
 
-    /** A restart does not know whom it voted for. */
+    /** A restart loses the vote. */
     VOTE_FORGOTTEN {
         @Override
         StoredState tamper(StoredState stored) {
@@ -103,7 +103,7 @@ enum PlantedFault {
         }
     },
 
-    /** A start does not remember that it may have promised its leader something. */
+    /** A restarted replica grants pre-votes without waiting for an election timeout. */
     START_GRANTS_AT_ONCE {
         @Override
         long startedAgoNanos() {
@@ -129,7 +129,7 @@ enum PlantedFault {
         }
     },
 
-    /** A follower vouches for its whole log instead of for what the message proved. */
+    /** A follower acknowledges its whole log instead of only the entries that the message matched. */
     MATCHED_BEYOND_THE_MESSAGE {
         @Override
         Message said(SimulatedReplica replica, Message message) {
@@ -156,7 +156,7 @@ enum PlantedFault {
         return input;
     }
 
-    /** What the node is told to do. */
+    /** Alters the effects before the node performs them. */
     final Outcome tamper(Outcome outcome) {
         if (outcome.effects().stream().noneMatch(effect -> effect instanceof Effect.Send send && leavesAtOnce(send))) {
             return outcome;
@@ -181,7 +181,7 @@ enum PlantedFault {
         return false;
     }
 
-    /** For how long a replica believes to be up when it starts. */
+    /** The uptime that a replica appears to have when it starts. */
     long startedAgoNanos() {
         return 0;
     }

@@ -6,43 +6,43 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A check that has never failed is not yet a check: each of these faults is found, by the observer that is there to find it. */
+/** Shows that the simulator's checks can fail: the expected check must detect each injected fault. */
 class PlantedFaultsTest {
     private static final long SEEDS = 200;
 
     @Test
-    void aVoteThatIsNotDurableIsHeard() {
+    void detectsAVoteSentBeforeItIsDurable() {
         assertFound(PlantedFault.VOTE_NOT_AWAITED, Set.of("SaidIsDurable"));
     }
 
     @Test
-    void anAnswerThatVouchesForUnsyncedEntriesIsHeard() {
+    void detectsAnAcknowledgementOfUnsyncedEntries() {
         assertFound(PlantedFault.APPEND_NOT_AWAITED, Set.of("SaidIsDurable"));
     }
 
     @Test
-    void aGrantForALogThatIsBehindIsHeard() {
+    void detectsAGrantToAnOutdatedLog() {
         assertFound(PlantedFault.LOG_NOT_COMPARED, Set.of("LogsAreCompared", "LeaderCompleteness"));
     }
 
     @Test
-    void aLeaderThatCountsItsUnsyncedLogCommitsWithoutAQuorum() {
+    void detectsACommitThatCountsTheLeadersUnsyncedLog() {
         assertFound(
                 PlantedFault.LEADER_COUNTS_UNSYNCED, Set.of("CommittedOnQuorum", "AppliedIsCommittedAndDurable"));
     }
 
     @Test
-    void aForgottenVoteIsGivenTwice() {
+    void detectsASecondVoteAfterARestart() {
         assertFound(PlantedFault.VOTE_FORGOTTEN, Set.of("VoteOncePerEpoch"));
     }
 
     @Test
-    void aFollowerThatVouchesForItsWholeLogIsHeard() {
+    void detectsAnAcknowledgementBeyondTheMatchedEntries() {
         assertFound(PlantedFault.MATCHED_BEYOND_THE_MESSAGE, Set.of("SaidIsDurable", "CommittedOnQuorum"));
     }
 
     @Test
-    void aRunThatFailsIsMadeSmaller() {
+    void failingRunIsShrunk() {
         RunPlan plan = RunPlan.of(1, PlantedFault.VOTE_FORGOTTEN, RunOptions.ANY_SIZE);
         long seed = 1;
         while (RandomRun.failure(plan) == null) {
@@ -52,7 +52,7 @@ class PlantedFaultsTest {
         RandomRun.Failure smaller = RandomRun.failure(shrunk.plan());
         assertThat(smaller).isNotNull();
         assertThat(shrunk.invariant()).isEqualTo("VoteOncePerEpoch");
-        // The death of a leader after all faults is enough by itself.
+        // The leader crash at the end of the run is enough to expose this fault.
         assertThat(shrunk.kept()).isLessThanOrEqualTo(4).isLessThan(shrunk.strikes());
     }
 

@@ -8,7 +8,7 @@ import io.canvass.raft.core.Role;
 import io.canvass.raft.core.RoleName;
 import org.jspecify.annotations.Nullable;
 
-/** A pre-vote request is a pure query: role, round, timer, epoch, vote, log and disk are the same after it (PREVOTE.md, 5). */
+/** Checks that a pre-vote request changes no role, round, timer, epoch, vote, log or disk. */
 final class PreVoteIsPure implements Observer {
     private @Nullable CoreStatus before;
 
@@ -17,7 +17,7 @@ final class PreVoteIsPure implements Observer {
         before = isPreVote(input) ? told(replica) : null;
     }
 
-    /** A leader that needs nobody's answer is in contact with itself, always now. */
+    /** Ignores the quorum contact of a sole voter, which is always the current time. */
     private static CoreStatus told(SimulatedReplica replica) {
         CoreStatus is = replica.core().status();
         if (is.role() != RoleName.LEADER || is.configuration().voters().size() > 1) {
@@ -49,14 +49,14 @@ final class PreVoteIsPure implements Observer {
 
     @Override
     public void stepped(Step step) {
-        // A leader that slept notices in every step, whatever it brings, that it leads no more.
+        // A paused leader resigns in its next step, whatever the input.
         boolean leftOffice = step.before() instanceof Role.Leader && step.after() instanceof Role.Resigned;
         if (before == null || leftOffice) {
             return;
         }
         CoreStatus after = told(step.replica());
         if (!step.before().equals(step.after()) || !before.equals(after)) {
-            throw new InvariantViolation("PreVoteIsPure", "a pre-vote made " + after + " of " + before);
+            throw new InvariantViolation("PreVoteIsPure", "a pre-vote changed the state to " + after + " from " + before);
         }
         for (Effect effect : step.outcome().effects()) {
             if (effect instanceof Effect.Persist) {

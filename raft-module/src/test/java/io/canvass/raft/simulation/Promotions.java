@@ -15,8 +15,8 @@ import io.canvass.raft.core.RoundId;
 import io.canvass.raft.core.VoteError;
 
 /**
- * Nobody becomes Candidate but out of a pre-vote round that is still open and was won by grants that were really given in that very
- * round and really arrived, without leader contact meanwhile; or by one of the named exceptions. Told from messages alone.
+ * Checks every promotion to Candidate, using only the messages. Apart from the listed exceptions, it requires an open
+ * pre-vote round, a majority of grants from that round, and no leader contact since the round began.
  */
 final class Promotions implements Observer {
     static final String INVARIANT = "NoCandidateWithoutGrantsOfItsRound";
@@ -35,7 +35,7 @@ final class Promotions implements Observer {
 
     private record RoundStart(RoundId id, long atClock, long contacts, int majority, Set<String> voters) {}
 
-    /** In this life, a replica was told by the leader of this epoch that it resigns. */
+    /** A resignation notice for this epoch, received by this incarnation of a replica. */
     private record Notice(int replica, long life, long epoch) {}
 
     private final Simulation simulation;
@@ -45,7 +45,7 @@ final class Promotions implements Observer {
     private final Map<Integer, RoundStart> open = new HashMap<>();
     private final Map<Integer, Long> contacts = new HashMap<>();
     private final Set<Notice> notices = new HashSet<>();
-    /** When a leader was last heard, or said that it resigns; by the replica's own clock. */
+    /** The local time of each replica's last leader contact or resignation notice. */
     private final Map<Integer, Long> lastWord = new HashMap<>();
     private final Set<Integer> installing = new HashSet<>();
 
@@ -58,7 +58,7 @@ final class Promotions implements Observer {
                 && (!(step.before() instanceof Role.Candidate) || step.stateAfter().epoch() > step.stateBefore().epoch());
     }
 
-    /** What this promotion must be by; whether it holds is another question. */
+    /** Classifies the promotion without checking that it is valid. */
     static Cause causeOf(Step step) {
         if (step.replica().config().protocolVersion() == 0) {
             return Cause.CAPPED;
@@ -99,7 +99,7 @@ final class Promotions implements Observer {
         }
     }
 
-    /** With another disk its rounds are numbered anew. */
+    /** Round numbers restart with a new disk. */
     @Override
     public void started(SimulatedReplica replica) {
         open.remove(replica.number());
@@ -107,7 +107,7 @@ final class Promotions implements Observer {
         installing.remove(replica.number());
     }
 
-    /** A replica of another disk, and one that is no voter, may say what it likes. */
+    /** Responses from non-voters and from unlisted disks do not count. */
     private boolean countsFor(SimulatedReplica from, ReplicaKey asker) {
         SimulatedReplica asking = simulation.replica(asker.nodeId());
         return asking.isUp() && asking.core().configuration().isVoter(from.key());

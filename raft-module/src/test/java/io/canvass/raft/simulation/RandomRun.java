@@ -8,11 +8,11 @@ import io.canvass.raft.core.Entry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One random run, wholly told by its plan: faults for a while, then none, and then the cluster must be well again within a bound;
- * and last, in peace, what a leader's death and an epoch left over cost.
+ * One random run, fully determined by its plan. It injects faults for a while, requires the cluster to recover within a
+ * time limit, and ends with the {@link Epilogue}.
  */
 final class RandomRun {
-    /** When the faults end, a leader, a new commit and equal logs must be there within this time. */
+    /** The time allowed after the last fault to elect a leader, commit an entry and make all logs equal. */
     static final long HEALED_WITHIN_NANOS = 20 * RunOptions.TIMEOUT_NANOS;
 
     private static final long LOOK_EVERY_NANOS = RunOptions.TIMEOUT_NANOS / 20;
@@ -34,10 +34,10 @@ final class RandomRun {
     }
 
     /**
-     * @param events how many events there were
-     * @param committedAfterNanos how long after the end of the faults a new write was acknowledged
-     * @param healedAfterNanos how long it took until all logs were equal, too
-     * @param epilogue what a leader's death and an epoch left over cost
+     * @param events the number of events
+     * @param committedAfterNanos the time from the last fault to an acknowledged write
+     * @param healedAfterNanos the time until all logs were also equal
+     * @param epilogue the measurements of the final phase
      */
     record Report(
             int voters,
@@ -51,7 +51,7 @@ final class RandomRun {
     /** How a run failed. */
     record Failure(InvariantViolation violation, int strikes) {}
 
-    /** Runs it, and once more with a trace if it fails. */
+    /** Runs the plan, and repeats it with tracing if it fails. */
     static Report run(RunPlan plan) {
         return run(plan, Registers.KIND);
     }
@@ -73,7 +73,7 @@ final class RandomRun {
                 run.simulation.tally());
     }
 
-    /** Which promise breaks, if any. */
+    /** Returns the violation, or null if the run passes. */
     static @Nullable Failure failure(RunPlan plan) {
         RandomRun run = new RandomRun(plan, Registers.KIND, false);
         try {
@@ -102,7 +102,7 @@ final class RandomRun {
         return lines;
     }
 
-    /** What a person needs who is to find the cause. */
+    /** A failure report for debugging. */
     static String story(RunPlan plan, int lines) {
         return story(plan, Registers.KIND, lines);
     }
@@ -141,7 +141,7 @@ final class RandomRun {
         epilogue.play();
     }
 
-    /** Writes, again if the write was lost with its leader, until it is applied everywhere and all logs are equal. */
+    /** Retries a write until it is applied everywhere and all logs are equal. */
     private void heal() {
         long end = simulation.now();
         Entry written = null;
@@ -153,7 +153,7 @@ final class RandomRun {
                         "HealsInTime", HEALED_WITHIN_NANOS + " ns after the faults ended; written: " + written);
             }
             SimulatedReplica leader = simulation.leader();
-            // Who led before may never learn what became of it: it may be removed, or have started again.
+            // The previous leader may never learn the outcome, because it may have been removed or restarted.
             if (leader != null
                     && (written == null || leader != through || leader.life() != life || !leader.memory().contains(written))) {
                 through = leader;

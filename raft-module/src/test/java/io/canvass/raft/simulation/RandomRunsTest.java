@@ -11,15 +11,15 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Random runs: each keeps every promise that the observers know of, and heals. {@code -Dsimulation.seeds=N} runs more of them,
- * {@code -Dsimulation.first=N} others, {@code -Dsimulation.seed=N} one, with its whole trace.
+ * Every random run must satisfy all invariants and recover. {@code -Dsimulation.seeds=N} sets the number of runs and
+ * {@code -Dsimulation.first=N} the first seed. {@code -Dsimulation.seed=N} runs one seed with a full trace.
  */
 class RandomRunsTest {
     private static final long SEEDS = 400;
     private static final long NO_SEED = -1;
 
     @Test
-    void everySeedKeepsEveryPromiseAndHeals() {
+    void everySeedSatisfiesAllInvariantsAndRecovers() {
         long one = Long.getLong("simulation.seed", NO_SEED);
         if (one != NO_SEED) {
             RandomRun.trace(RunPlan.of(one, RunOptions.ANY_SIZE)).forEach(System.out::println);
@@ -40,7 +40,7 @@ class RandomRunsTest {
         requireReached(tally, seeds);
     }
 
-    /** A run that never gets there proves nothing of it. */
+    /** Checks that the runs reached the rare situations that they are meant to test. */
     private static void requireReached(Tally tally, long seeds) {
         if (seeds >= SEEDS) {
             for (Tally.Count count : Tally.Count.values()) {
@@ -53,7 +53,7 @@ class RandomRunsTest {
     }
 
     @Test
-    void seedsThatOnceFailedDoSoNoMore() throws IOException {
+    void regressionSeedsPass() throws IOException {
         int runs = 0;
         for (String line : seedsThatFailed().lines().toList()) {
             if (!line.startsWith("#")) {

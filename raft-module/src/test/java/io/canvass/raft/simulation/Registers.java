@@ -11,7 +11,7 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 import org.jspecify.annotations.Nullable;
 
-/** A state machine of a few lines: a map, and a hash of all of it. */
+/** A minimal state machine: a map and its hash. */
 final class Registers implements Machine {
     private static final String PUT = "put";
     private static final String SWAP = "cas";

@@ -4,15 +4,15 @@ import io.canvass.raft.core.Message;
 import io.canvass.raft.core.RoleName;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.simulation.Script.T;
+import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Servers that come to a cluster with something of their own: the longest log, no log at all, a higher epoch. */
+/** Servers that return to a cluster with the longest log, an empty log or a higher epoch. */
 class ReturningServersTest {
     @Test
     void aCappedServerWithTheLongestLogIsElectedAndNothingIsLost() {
         int old = 2;
-        Script script = new Script(RunOptions.calm(3).withOldPeer(old));
+        Scenario script = new Scenario(RunOptions.calm(3).withOldPeer(old));
         SimulatedReplica capped = script.simulation.replica(old);
         SimulatedReplica leader = script.steadyLeaderOtherThan(capped);
         SimulatedReplica behind =
@@ -38,10 +38,10 @@ class ReturningServersTest {
                 .allSatisfy(replica -> assertThat(replica.memory()).isEqualTo(capped.memory()));
     }
 
-    /** The leader that it meets was elected while it was away, with a log of which it holds nothing. */
+    /** The leader was elected while this server was away, and the server has none of its entries. */
     @Test
     void aServerThatJoinsEmptyIsBroughtUpToDateAndDisturbsNobody() {
-        Script script = Script.ofVoters(3);
+        Scenario script = Scenario.ofVoters(3);
         SimulatedReplica empty = script.simulation.replica(2);
         empty.crash();
         SimulatedReplica first = writesThirtyTimes(script);
@@ -66,7 +66,7 @@ class ReturningServersTest {
         assertThat(empty.applied()).isEqualTo(leader.memory().size());
     }
 
-    private static SimulatedReplica writesThirtyTimes(Script script) {
+    private static SimulatedReplica writesThirtyTimes(Scenario script) {
         assertThat(script.simulation.runUntil(() -> script.simulation.leader() != null, 20 * T)).isTrue();
         SimulatedReplica leader = script.leader();
         for (int write = 0; write < 30; write++) {
@@ -76,10 +76,10 @@ class ReturningServersTest {
         return leader;
     }
 
-    /** HAZARDS A38: the server knows Pre-Vote, and stood twice without being heard. */
+    /** The server supports Pre-Vote, but campaigned twice while it was isolated. */
     @Test
     void aPreVoteOfAHigherEpochDeposesNobodyAndTheReturnOfItsSenderCostsOneElection() {
-        Script script = Script.ofVoters(3);
+        Scenario script = Scenario.ofVoters(3);
         SimulatedReplica first = script.steadyLeader();
         SimulatedReplica other = script.others(first).getFirst();
         SimulatedReplica higher = script.others(first).getLast();
@@ -95,7 +95,7 @@ class ReturningServersTest {
         script.network.mend(higher.number(), other.number());
         long asked = higher.core().status().preVoteRounds();
         script.simulation.runFor(100 * T);
-        assertThat(higher.core().status().preVoteRounds()).as("it asks on").isGreaterThan(asked + 40);
+        assertThat(higher.core().status().preVoteRounds()).as("it keeps sending pre-votes").isGreaterThan(asked + 40);
         assertThat(leader.leads()).isTrue();
         assertThat(script.epoch(first)).isEqualTo(epoch + 1);
         assertThat(script.epoch(other)).isEqualTo(epoch + 1);
@@ -111,9 +111,9 @@ class ReturningServersTest {
         assertThat(script.highestEpoch()).as("one election, and no more").isEqualTo(epoch + 3);
     }
 
-    /** Leaves it alone, two epochs above the one that is answered. */
+    /** Leaves the server isolated, two epochs above the returned epoch. */
     private static long standsTwiceUnheard(
-            Script script, SimulatedReplica leader, SimulatedReplica other, SimulatedReplica higher) {
+            Scenario script, SimulatedReplica leader, SimulatedReplica other, SimulatedReplica higher) {
         long epoch = script.highestEpoch();
         script.network.detain(envelope ->
                 envelope.message() instanceof Message.VoteRequest && !isPreVoteOf(higher, envelope));
@@ -126,10 +126,10 @@ class ReturningServersTest {
     }
 
     private static boolean isPreVoteOf(SimulatedReplica asker, Network.Envelope envelope) {
-        return envelope.from() == asker && Script.isPreVoteRequest(envelope);
+        return envelope.from() == asker && Scenario.isPreVoteRequest(envelope);
     }
 
-    private static boolean leads(Script script, SimulatedReplica replica) {
+    private static boolean leads(Scenario script, SimulatedReplica replica) {
         return replica.leads()
                 && script.others(replica).stream()
                         .anyMatch(one -> one.isUp() && script.epoch(one) == script.epoch(replica));

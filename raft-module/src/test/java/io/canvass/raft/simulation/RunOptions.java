@@ -12,11 +12,11 @@ import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 
 /**
- * What one run is made of. Each run draws only some of the faults, each with its own weight: what always happens together hides
- * what happens alone.
+ * The settings of one run. Each run uses a random subset of faults with random weights, because faults that always
+ * occur together can mask each other.
  *
- * @param harm how often each kind of fault strikes, against the others
- * @param faultyNanos how long faults strike
+ * @param harm the relative frequency of each kind of fault
+ * @param faultyNanos the duration of the fault phase
  */
 record RunOptions(
         Cluster cluster,
@@ -26,14 +26,14 @@ record RunOptions(
         Map<Faults.Kind, Integer> harm,
         long faultyNanos,
         PlantedFault planted) {
-    /** T of PREVOTE.md in every run. */
+    /** The election timeout, T, of every run. */
     static final long TIMEOUT_NANOS = 1_000_000_000;
-    /** A read of the log from a disk that is well. */
+    /** The duration of a log read on a healthy disk. */
     static final long QUICK_READ_NANOS = TIMEOUT_NANOS / 50;
 
     static final UUID CLUSTER = new UUID(0x0ca17a55L, 1);
 
-    /** As drawn. */
+    /** Picks the cluster size at random. */
     static final int ANY_SIZE = 0;
 
     static final int MAX_VOTERS = 7;
@@ -45,12 +45,12 @@ record RunOptions(
     static final int KEEPS_ALL = Integer.MAX_VALUE;
 
     /**
-     * Voters have the first numbers, observers those behind them, then those that are no members yet.
+     * Servers are numbered in this order: voters, observers, non-members.
      *
-     * @param oldPeers the numbers of those that are capped below Pre-Vote
-     * @param leaseReads whether replicas promise what lease reads need, and serve them
-     * @param leaseless the numbers of those that do not all the same: their settings differ
-     * @param knowsDirectories whether the configuration names the members' directories
+     * @param oldPeers the servers without Pre-Vote
+     * @param leaseReads whether lease reads are on
+     * @param leaseless the servers that have lease reads off regardless
+     * @param knowsDirectories whether the configuration contains directory IDs
      */
     record Cluster(
             int voters,
@@ -66,11 +66,11 @@ record RunOptions(
     }
 
     /**
-     * @param slowestSyncNanos how long a write takes at most while the disk is well
-     * @param slowestReadNanos how long a read of the log takes at most
-     * @param slowestApplyNanos how long the applier takes at most to take up what is committed; 0: at once
-     * @param clientPauseNanos how long clients wait at most from one request to the next
-     * @param driftPermille by how much the clocks of machines go wrong at most
+     * @param slowestSyncNanos the longest write on a healthy disk
+     * @param slowestReadNanos the longest log read
+     * @param slowestApplyNanos the longest delay before committed entries are applied
+     * @param clientPauseNanos the longest pause between client requests
+     * @param driftPermille the largest clock drift
      */
     record Pace(
             long heartbeatNanos,
@@ -82,8 +82,8 @@ record RunOptions(
             int driftPermille) {}
 
     /**
-     * @param maxTailBytes small: peers that are behind are served from the disk
-     * @param keptEntries how many applied entries a log keeps; few: peers that are behind need a snapshot
+     * @param maxTailBytes the log cache size; a small value forces disk reads for lagging peers
+     * @param keptEntries the applied entries to retain; a small value forces snapshots
      */
     record Bounds(
             int maxTailBytes, int maxAppendBytes, int maxUncommittedBytes, int maxPendingReads, int keptEntries) {
@@ -94,7 +94,7 @@ record RunOptions(
         harm = Map.copyOf(harm);
     }
 
-    /** A cluster on which nothing weighs: a script adds what it wants to see. */
+    /** A cluster without faults or load, for scripted scenarios. */
     static RunOptions calm(int voters) {
         return new RunOptions(
                 new Cluster(voters, 0, 0, Set.of(), false, Set.of(), true),
@@ -145,9 +145,9 @@ record RunOptions(
         return new RunOptions(cluster, pace, bounds, weather, harm, nanos, planted);
     }
 
-    // ---- drawing
+    // ---- random options
 
-    /** @param size how many voters there are to be, or {@link #ANY_SIZE} */
+    /** @param size the number of voters, or {@link #ANY_SIZE} */
     static RunOptions draw(RandomGenerator random, PlantedFault planted, int size) {
         Cluster cluster = drawCluster(random, size);
         return new RunOptions(
@@ -184,7 +184,7 @@ record RunOptions(
                 random.nextBoolean());
     }
 
-    /** Nobody in half of all runs; else every third server, or two of three, or all of them. */
+    /** Empty in half of the runs. Otherwise one third, two thirds or all of the servers. */
     private static Set<Integer> leaseless(int draw) {
         int thirds = draw < LEASELESS_DRAWS / 2 ? 0 : draw - LEASELESS_DRAWS / 2;
         Set<Integer> numbers = new HashSet<>();
@@ -196,7 +196,7 @@ record RunOptions(
         return numbers;
     }
 
-    /** Most disks are quick; one in sixteen takes up to 2 T for a sync, as one that is shared or worn out. */
+    /** Most disks are fast. One in sixteen takes up to 2T per sync, like a shared or worn disk. */
     private static long drawSlowestSync(int draw) {
         return switch (draw) {
             case 0 -> 2 * TIMEOUT_NANOS;
@@ -206,7 +206,7 @@ record RunOptions(
         };
     }
 
-    /** What makes writes slow makes reads slow as well; some disks are only read slowly. */
+    /** Disks with slow writes also have slow reads. Some others have only slow reads. */
     private static long drawSlowestRead(int draw) {
         return switch (draw) {
             case 0, 1 -> 2 * TIMEOUT_NANOS;
@@ -247,14 +247,14 @@ record RunOptions(
         for (Faults.Kind kind : Faults.Kind.values()) {
             int weight = weights[random.nextInt(weights.length)];
             if (weight > 0) {
-                // Servers come and go rather often where they do at all: each change is a step of a longer way.
+                // Membership changes get extra weight, because interesting cases need several in a row.
                 harm.put(kind, kind == Faults.Kind.MEMBERS ? 6 * weight : weight);
             }
         }
         return harm;
     }
 
-    // ---- what it means for one replica
+    // ---- settings per replica
 
     RaftConfig configOf(int number, ReplicaKey key) {
         RaftConfig config = new RaftConfig(
@@ -274,9 +274,9 @@ record RunOptions(
         return cluster.leaseReads() && !cluster.leaseless().contains(number) ? config.withLease(leaseNanos()) : config;
     }
 
-    /** How long leases last: as long as the clocks allow. One that jumps keeps to no bound, so where some do there are no leases. */
+    /** The longest lease that the clock drift allows. Runs with clock jumps have no leases. */
     private long leaseNanos() {
-        // A voter's T may be as short as T / (1 + d) in true time, and the leader may measure as little of it as (1 - d).
+        // With drift d, a voter's T can be as short as T / (1 + d), and the leader's clock can run at (1 - d).
         long drift = pace.driftPermille();
         return harm.containsKey(Faults.Kind.CLOCK_JUMP) ? 0 : TIMEOUT_NANOS * (1000 - drift) / (1000 + drift) - 1;
     }

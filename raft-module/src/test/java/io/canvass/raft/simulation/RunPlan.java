@@ -5,12 +5,12 @@ import java.util.SplittableRandom;
 import java.util.TreeSet;
 
 /**
- * What tells a run wholly: its seed, and what is left out of it to make it smaller.
+ * Fully determines a run: its seed, and the simplifications made while shrinking.
  *
- * @param size how many voters there are to be, or {@link RunOptions#ANY_SIZE}
- * @param leftOut strikes of faults, by number, that do not happen
- * @param calmWeather whether messages are neither lost nor doubled nor late
- * @param trueClocks whether clocks keep time, and disks and appliers are quick
+ * @param size the number of voters, or {@link RunOptions#ANY_SIZE}
+ * @param leftOut the numbers of the faults to omit
+ * @param calmWeather whether the network is reliable
+ * @param trueClocks whether clocks are accurate, and disks and state machines are fast
  */
 record RunPlan(
         long seed, PlantedFault planted, int size, Set<Integer> leftOut, boolean calmWeather, boolean trueClocks) {
@@ -40,7 +40,7 @@ record RunPlan(
         return new RunPlan(seed, planted, size, leftOut, calmWeather, true);
     }
 
-    /** The first draws of the generator of this seed. */
+    /** Draws the options. This must be the first use of the seed's generator. */
     RunOptions draw(SplittableRandom random) {
         RunOptions drawn = RunOptions.draw(random, planted, size);
         if (calmWeather) {

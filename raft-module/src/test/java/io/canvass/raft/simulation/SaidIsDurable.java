@@ -10,8 +10,8 @@ import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 
 /**
- * No message leaves before what it says is durable. The shell keeps the order by tokens; this looks at the disk itself, so that a
- * token that is too low is found too.
+ * Checks that no message is sent before the state that it reports is durable. It inspects the disk instead of trusting
+ * the write tokens, so it also detects a wrong token.
  */
 final class SaidIsDurable implements Observer {
     private static final String INVARIANT = "SaidIsDurable";
@@ -25,7 +25,7 @@ final class SaidIsDurable implements Observer {
         }
     }
 
-    /** A candidate offers only what a crash would leave it (HAZARDS A34). */
+    /** A vote request may advertise only entries that would survive a crash. */
     private static void requireOffered(SimulatedReplica replica, Message.VoteRequest request) {
         LogPosition offered = request.lastLog();
         List<Entry> log = replica.afterCrash();
@@ -53,7 +53,7 @@ final class SaidIsDurable implements Observer {
                 }
             }
             case Message.AppendResponse answer -> {
-                // Within one epoch nothing is cut off that its leader has matched.
+                // Entries that a leader has matched are never truncated within its epoch.
                 if (answer.result() instanceof Message.AppendResult.Matched matched
                         && durable.epoch() == answer.epoch()
                         && matched.index() > from.disk().log().size()) {
@@ -72,7 +72,7 @@ final class SaidIsDurable implements Observer {
     }
 
     private static InvariantViolation violation(SimulatedReplica from, Message message) {
-        return new InvariantViolation(INVARIANT, from.key() + " says " + Words.of(message) + "; durable is "
+        return new InvariantViolation(INVARIANT, from.key() + " sends " + TraceText.of(message) + ", but its disk has "
                 + from.disk().hardState() + " and a log of " + from.disk().log().size());
     }
 }

@@ -5,9 +5,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Makes a run that fails smaller, as long as the same promise breaks: fewer strikes of faults first, then gentler surroundings. */
+/**
+ * Simplifies a failing run while it still violates the same invariant. It removes faults first, then makes the network,
+ * clocks and disks reliable.
+ */
 final class Shrinker {
-    /** Runs that are tried at most; each is as long as the first. */
+    /** The maximum number of attempts. Each takes as long as the original run. */
     static final int MAX_TRIES = 1000;
 
     private final String invariant;
@@ -20,7 +23,7 @@ final class Shrinker {
     }
 
     /**
-     * @param strikes how many strikes of faults there were until the failure
+     * @param strikes the number of faults before the original failure
      * @param kept how many of them are still needed
      */
     record Shrunk(RunPlan plan, String invariant, int strikes, int kept, int tries) {}
@@ -29,7 +32,7 @@ final class Shrinker {
     static Shrunk shrink(RunPlan plan) {
         RandomRun.Failure failure = RandomRun.failure(plan);
         if (failure == null) {
-            throw new IllegalArgumentException("Seed " + plan.seed() + " breaks no promise");
+            throw new IllegalArgumentException("Seed " + plan.seed() + " violates no invariant");
         }
         Shrinker shrinker = new Shrinker(plan, failure.violation().invariant());
         int kept = shrinker.leaveOutStrikes(failure.strikes());

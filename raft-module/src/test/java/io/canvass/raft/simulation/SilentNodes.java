@@ -7,7 +7,7 @@ import ch.qos.logback.core.spi.FilterReply;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Marker;
 
-/** Simulated nodes log nothing: their traces tell more. */
+/** Suppresses the logs of simulated nodes, because traces are more informative. */
 public final class SilentNodes extends TurboFilter {
     @Override
     public FilterReply decide(

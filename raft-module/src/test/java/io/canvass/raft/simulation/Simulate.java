@@ -9,9 +9,9 @@ import java.util.TreeMap;
 
 import io.canvass.raft.core.RoundSummary;
 
-/** {@code bin/simulate}: as many random runs as there is time for, and a table of what they met. */
+/** {@code bin/simulate}: performs random runs up to a count or time limit, and prints a coverage table. */
 public final class Simulate {
-    /** From here on a fault or an edge that was never met is a failure: the runs prove nothing of it. */
+    /** With at least this many runs, every kind of fault and rare situation must occur. */
     private static final long MUST_MEET_ALL = 300;
 
     private static final long SAY_EVERY_NANOS = 5_000_000_000L;
@@ -21,12 +21,12 @@ public final class Simulate {
     private final int size;
     private final long untilNanos;
     private final Tally tally = new Tally();
-    /** By number of voters: how long after the end of all faults a new write was acknowledged. */
+    /** The times from the last fault to an acknowledged write, by number of voters. */
     private final Map<Integer, List<Long>> recoveries = new TreeMap<>();
-    /** By number of voters: how long after its leader's death a cluster in peace had another, and acknowledged a write. */
+    /** The failover times of a healthy cluster, to a new leader and to an acknowledged write, by number of voters. */
     private final Map<Integer, List<Long>> elected = new TreeMap<>();
     private final Map<Integer, List<Long>> written = new TreeMap<>();
-    /** By the number of elections that an epoch left over cost: in how many runs. */
+    /** A histogram of how many elections the return of an isolated candidate caused. */
     private final Map<Long, Long> leftOver = new TreeMap<>();
 
     private long done;
@@ -41,7 +41,10 @@ public final class Simulate {
         this.untilNanos = minutes == 0 ? Long.MAX_VALUE : minutes * 60_000_000_000L;
     }
 
-    /** Seeds, first seed, minutes (0: no limit), one seed to be told whole (-1: none), voters (0: as drawn), 1 to shrink it. */
+    /**
+     * Arguments: number of seeds, first seed, minutes (0 for no limit), a seed to trace (-1 for none), voters (0 for
+     * random), and 1 to shrink the traced run.
+     */
     public static void main(String[] arguments) {
         long[] numbers = Arrays.stream(arguments).mapToLong(Long::parseLong).toArray();
         int size = Math.toIntExact(numbers[4]);
@@ -57,14 +60,14 @@ public final class Simulate {
         System.exit(good ? 0 : 1);
     }
 
-    /** @return the plan itself if it breaks no promise */
+    /** @return the same plan if it violates no invariant */
     private static RunPlan shrunk(RunPlan plan) {
         if (RandomRun.failure(plan) == null) {
             return plan;
         }
         Shrinker.Shrunk shrunk = Shrinker.shrink(plan);
-        System.out.println(shrunk.invariant() + " breaks with " + shrunk.kept() + " of " + shrunk.strikes()
-                + " strikes of faults too, found in " + shrunk.tries() + " runs: " + shrunk.plan());
+        System.out.println(shrunk.invariant() + " is still violated with " + shrunk.kept() + " of " + shrunk.strikes()
+                + " faults, found in " + shrunk.tries() + " runs: " + shrunk.plan());
         return shrunk.plan();
     }
 
@@ -76,7 +79,8 @@ public final class Simulate {
             } catch (AssertionError e) {
                 System.out.println(e.getMessage() + "\n" + e.getCause());
                 String nodes = size == RunOptions.ANY_SIZE ? "" : " --nodes " + size;
-                System.out.println("bin/simulate --seed " + seed + nodes + " tells the whole of it, with --shrink a smaller one");
+                System.out.println("bin/simulate --seed " + seed + nodes + " prints the full trace; add --shrink for a"
+                        + " smaller run");
                 return false;
             }
             if (System.nanoTime() - said > SAY_EVERY_NANOS) {
@@ -113,11 +117,11 @@ public final class Simulate {
     private void print() {
         System.out.printf(Locale.ROOT, "%d seeds from %d, no violation; %d events, %.1f virtual hours, %.0f seeds a second%n%n",
                 done, first, events, virtualNanos / 3.6e12, perSecond());
-        System.out.println("| fault | how often it bit |\n|---|--:|");
+        System.out.println("| fault | times injected |\n|---|--:|");
         for (Faults.Kind kind : Faults.Kind.values()) {
             row(kind.name(), tally.bites(kind));
         }
-        System.out.println("\n| what was met | how often |\n|---|--:|");
+        System.out.println("\n| situation | times reached |\n|---|--:|");
         for (Tally.Count count : Tally.Count.values()) {
             row(count.name(), tally.of(count));
         }
@@ -127,7 +131,7 @@ public final class Simulate {
         table("A new write is acknowledged after the end of all faults", recoveries);
         table("Another leader after the death of a leader in peace", elected);
         table("A new write is acknowledged after the death of a leader in peace", written);
-        System.out.println("\nElections that an epoch left over from before cost:\n\n| elections | runs |\n|--:|--:|");
+        System.out.println("\nElections caused by the return of an isolated candidate:\n\n| elections | runs |\n|--:|--:|");
         leftOver.forEach((count, runs) -> row(Long.toString(count), runs));
     }
 
@@ -168,7 +172,7 @@ public final class Simulate {
 
     private static boolean met(String what, long count) {
         if (count == 0) {
-            System.out.println("\nNever met: " + what + ". The runs prove nothing of it.");
+            System.out.println("\nNever reached: " + what + ". These runs did not test it.");
         }
         return count > 0;
     }

@@ -9,9 +9,9 @@ import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.StoredState;
 
-/** A disk that takes its time, and may fail. Of a batch that a crash interrupts, all is there or nothing. */
+/** A disk that can be slow or fail. A batch interrupted by a crash is stored completely or not at all. */
 final class SimulatedDisk extends DiskModel {
-    /** Of a disk that is well. */
+    /** The longest sync on a healthy disk. */
     private static final long SLOWEST_SYNC_NANOS = RunOptions.TIMEOUT_NANOS / 5;
 
     private final Tally tally;
@@ -32,7 +32,7 @@ final class SimulatedDisk extends DiskModel {
         this.slowestReadNanos = simulation.options().pace().slowestReadNanos();
     }
 
-    /** An empty one, that was formatted to join the cluster of these. */
+    /** An empty disk, formatted to join a cluster with these members. */
     SimulatedDisk(Simulation simulation, RandomGenerator random, Configuration known) {
         super(base -> simulation.snapshot(base.position()), known);
         this.tally = simulation.tally();
@@ -49,12 +49,12 @@ final class SimulatedDisk extends DiskModel {
         return super.open(appliedIndex);
     }
 
-    /** Whether a write has failed: the owner has to end. */
+    /** Whether a write has failed, which must halt the node. */
     boolean isBroken() {
         return failed;
     }
 
-    /** A batch is being synced: until {@link #finish} nobody knows whether it is there. */
+    /** Starts syncing a batch. Its outcome is undecided until {@link #finish}. */
     void begin(List<Effect.Persist> batch) {
         syncing.addAll(batch);
     }
@@ -79,7 +79,7 @@ final class SimulatedDisk extends DiskModel {
         return stalledUntil;
     }
 
-    /** Returns whether the batch is durable; else the disk has failed. */
+    /** Returns true if the batch is durable, or false if the disk has failed. */
     boolean finish() {
         if (failing) {
             failing = false;
@@ -96,7 +96,7 @@ final class SimulatedDisk extends DiskModel {
         stalledUntil = Math.max(stalledUntil, nanos);
     }
 
-    /** From here on it is well. */
+    /** Makes the disk healthy again. */
     void mend() {
         failing = false;
         stalledUntil = 0;
@@ -105,7 +105,7 @@ final class SimulatedDisk extends DiskModel {
         slowestReadNanos = RunOptions.QUICK_READ_NANOS;
     }
 
-    /** The next sync fails: nobody can say whether it is there. Nothing is tried again. */
+    /** Makes the next sync fail with an unknown outcome. */
     void failNext() {
         failing = true;
     }

@@ -13,8 +13,8 @@ import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.runtime.StateMachine;
 
 /**
- * The state machine of one replica in one of its lives: sometimes quick, sometimes far behind the log. A crash leaves what was flushed,
- * and perhaps more. Its copies say only which state they are of: the simulation remembers what was committed up to there.
+ * The state machine of one process. It can lag far behind the log, and a crash preserves at least its flushed state. A
+ * checkpoint stores only its position; the simulation supplies the entries up to there.
  */
 final class SimulatedMachine implements StateMachine<Machine.Answer> {
     private static final String POSITION = "position";
@@ -26,7 +26,7 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
     private final RandomGenerator random;
     private Machine machine;
 
-    /** @param content what it holds at the start */
+    /** @param content the initial state */
     SimulatedMachine(
             Simulation simulation,
             SimulatedReplica replica,
@@ -61,7 +61,7 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
         return apply(entries, index -> true);
     }
 
-    /** Some of them, in one batch. */
+    /** Applies a prefix of the entries as one batch. */
     @Override
     public List<Machine.Answer> apply(List<Entry> entries, LongPredicate awaited) {
         long slowest = simulation.options().pace().slowestApplyNanos();
@@ -126,7 +126,7 @@ final class SimulatedMachine implements StateMachine<Machine.Answer> {
     @Override
     public void close() {}
 
-    /** The process is gone. */
+    /** Called when the process ends. */
     void drop() {
         machine.close();
     }

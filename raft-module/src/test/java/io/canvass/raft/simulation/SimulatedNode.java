@@ -22,7 +22,7 @@ import io.canvass.raft.runtime.RaftNode;
 import io.canvass.raft.runtime.RaftNodeConfig;
 import org.jspecify.annotations.Nullable;
 
-/** The node of production in one life of a replica: on a process, a store, a transport and a state machine of the simulator. */
+/** A production node that runs on a simulated process, store, transport and state machine. */
 final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
     private static final int MOST_KEPT_FOR_PEERS = 100;
 
@@ -34,7 +34,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
     private final SimulatedMachine machine;
     private final SimulatedTransport transport;
     private final SimulatedStore store;
-    /** The log as the core knows it, synced or not. */
+    /** The core's view of the log, including unsynced entries. */
     private final List<Entry> memory;
     private @Nullable RaftNode<Machine.Answer> raft;
     private @Nullable RaftCore core;
@@ -42,7 +42,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
     private long lastWrite;
     private long lastDurable;
 
-    /** @param log what the disk holds */
+    /** @param log the durable entries */
     SimulatedNode(
             Simulation simulation,
             SimulatedReplica replica,
@@ -83,7 +83,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         raft = process.start(config, store, transport, machine, this);
     }
 
-    /** Whether this is the first time. */
+    /** Returns true on the first call only. */
     boolean beginClose() {
         boolean first = !closing;
         closing = true;
@@ -145,7 +145,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         Role before = stepping.role();
         HardState stateBefore = stepping.hardState();
         if (simulation.trace().isOn()) {
-            replica.trace(Words.of(stepping, input));
+            replica.trace(TraceText.of(stepping, input));
         }
         simulation.observers().forEach(observer -> observer.stepping(replica, input));
         if (input instanceof Input.Persisted durable) {
@@ -172,7 +172,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         return planted.tamper(outcome);
     }
 
-    /** Keeps the log as the core knows it. */
+    /** Updates the copy of the core's log. */
     private void mirror(Outcome outcome) {
         for (Effect effect : outcome.effects()) {
             if (effect instanceof Effect.Persist write) {
@@ -182,7 +182,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         }
     }
 
-    /** In this world nobody is broken; but a replica with another disk is spoken to as the one that is no more. */
+    /** Simulated peers are never faulty. A refusal is expected only for a message that involves a replaced disk. */
     private void judge(Effect effect) {
         if (effect instanceof Effect.Refused refused
                 && !replica.isForeign()
@@ -192,7 +192,7 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         }
     }
 
-    // ---- what the node tells
+    // ---- listener
 
     @Override
     public void roleChanged(RoleName role, long epoch, ReplicaKey leader) {
@@ -211,7 +211,9 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         }
     }
 
-    /** Only a broken disk is a reason. All who wait for an answer have one then; some time later the process is started again. */
+    /**
+     * Only a failed disk may halt a node. All pending requests must then be answered, and the process restarts later.
+     */
     @Override
     public void halted(String reason) {
         simulation.guard(() -> {

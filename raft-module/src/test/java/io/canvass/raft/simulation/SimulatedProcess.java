@@ -23,16 +23,16 @@ import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.transport.Transport;
 
 /**
- * One life of a replica's process. Its threads are those of production; they take turns on the simulator's thread, in virtual time. A
- * pause keeps their turns for later, a crash drops them.
+ * One incarnation of a replica's process. Its production threads take turns on the simulator's thread, in virtual time.
+ * A pause defers their turns, and a crash drops them.
  */
 final class SimulatedProcess extends VirtualHost {
-    /** How the names of its threads begin. */
+    /** The prefix of its thread names. */
     static final String THREADS = "simulated-";
 
     private static final long NOT_SET = Long.MAX_VALUE;
 
-    /** Sees the steps of the core, and may change what goes in and out. */
+    /** Intercepts the core's steps, and may alter their inputs and outcomes. */
     interface Steps {
         Outcome start(RaftCore core, long nowNanos);
 
@@ -49,7 +49,7 @@ final class SimulatedProcess extends VirtualHost {
     private final Deque<Runnable> held = new ArrayDeque<>();
     private boolean asked;
     private boolean paused;
-    /** Also read by the JDK's own threads, which clean up what a life that ended has left. */
+    /** Volatile because the JDK's cleaner threads also read it. */
     private volatile boolean ended;
 
     SimulatedProcess(Simulation simulation, MachineClock clock, RandomGenerator random, Steps steps) {
@@ -72,7 +72,7 @@ final class SimulatedProcess extends VirtualHost {
         }
     }
 
-    /** Does this now, or when the process goes on; never if it has ended. */
+    /** Runs the task now, or after a pause ends. Drops it if the process has ended. */
     void run(Runnable turn) {
         if (ended) {
             return;
@@ -99,7 +99,7 @@ final class SimulatedProcess extends VirtualHost {
         return held.size();
     }
 
-    /** What came meanwhile goes first, in its order. */
+    /** Ends a pause. Deferred turns run first, in order. */
     void resume() {
         paused = false;
         while (!held.isEmpty()) {
@@ -120,7 +120,7 @@ final class SimulatedProcess extends VirtualHost {
 
     // ---- time
 
-    /** Wakes one thread when the machine's clock has come far enough. */
+    /** Wakes one thread at a given time on the machine's clock. */
     private final class Alarm {
         private final Thread thread;
         private long deadline = NOT_SET;
@@ -163,7 +163,7 @@ final class SimulatedProcess extends VirtualHost {
         }
     }
 
-    /** The machine's clock has jumped, or goes at another rate. */
+    /** Called when the machine's clock jumps or changes its rate. */
     void clockChanged() {
         alarms.values().forEach(alarm -> {
             alarm.wakeAt = NOT_SET;
@@ -177,7 +177,7 @@ final class SimulatedProcess extends VirtualHost {
         alarms.computeIfAbsent(thread, Alarm::new).await(clock.read() + nanos);
     }
 
-    /** Keeps the calling thread busy until then, in virtual time, as a disk does. */
+    /** Blocks the calling thread until this virtual time, to simulate disk I/O. */
     void busyUntil(LongSupplier atNanos) {
         Thread thread = Thread.currentThread();
         busy.add(thread);
@@ -188,7 +188,7 @@ final class SimulatedProcess extends VirtualHost {
         busy.remove(thread);
     }
 
-    /** What threads are busy with may be over earlier than it was said. */
+    /** Makes blocked threads recheck their end times, which may have moved earlier. */
     void reconsider() {
         busy.forEach(LockSupport::unpark);
     }

@@ -22,9 +22,12 @@ import io.canvass.raft.core.RoleName;
 import io.canvass.raft.runtime.RaftNode;
 import org.jspecify.annotations.Nullable;
 
-/** A server: a machine, a disk, and now and then a process with a real node in it. It sleeps, crashes and starts again when told. */
+/**
+ * A simulated server: a machine, a disk and, while it is up, a process with a real node. It can be paused, crashed and
+ * restarted.
+ */
 final class SimulatedReplica {
-    /** More than this held in one process is a leak. */
+    /** Holding more items than this in one process indicates a leak. */
     static final int MAX_HELD = 20_000;
 
     private final Simulation simulation;
@@ -34,14 +37,14 @@ final class SimulatedReplica {
     private final MachineClock clock;
     private RaftConfig config;
     private SimulatedDisk disk;
-    /** What its lost directories held when they were lost. */
+    /** The final logs of its lost directories. */
     private final Map<ReplicaKey, List<Entry>> lostLogs = new HashMap<>();
     private int directory;
     private long life;
-    /** Whether its directory is gone, and no other was formatted yet. */
+    /** Whether its directory was lost and no new one is formatted yet. */
     private boolean lost;
     private boolean looksForCluster;
-    /** What a crash leaves of the state. */
+    /** The applied index that survives a crash. */
     private long flushed;
     private long appliesNothingUntil;
 
@@ -73,7 +76,7 @@ final class SimulatedReplica {
         return disk;
     }
 
-    /** The log as the core knows it, synced or not. */
+    /** The core's view of the log, including unsynced entries. */
     List<Entry> memory() {
         return running().memory();
     }
@@ -90,7 +93,7 @@ final class SimulatedReplica {
         return running().machine();
     }
 
-    /** What a crash would leave of the state. */
+    /** The applied index that would survive a crash. */
     long flushed() {
         return flushed;
     }
@@ -103,7 +106,7 @@ final class SimulatedReplica {
         return appliesNothingUntil;
     }
 
-    /** The configuration in force by its log; by what is durable, if it is down. */
+    /** The latest configuration in its log, or in its durable log if it is down. */
     Configuration latestConfiguration() {
         List<Entry> log = isUp() ? memory() : afterCrash();
         for (int i = log.size() - 1; i >= 0; i--) {
@@ -114,7 +117,7 @@ final class SimulatedReplica {
         return disk.formattedWith();
     }
 
-    /** Whether this entry was ever durable in that directory of this server, or in any of its own, lost by now or not. */
+    /** Whether this entry was ever durable in a matching directory of this server, including lost ones. */
     boolean everHeld(ReplicaKey as, Entry entry) {
         if (!lost && as.matches(key()) && holds(afterCrash(), entry)) {
             return true;
@@ -127,7 +130,7 @@ final class SimulatedReplica {
         return entry.index() <= log.size() && log.get((int) entry.index() - 1).equals(entry);
     }
 
-    /** Whether it lost the directory by which the others know it: then it is nobody, until it is made a member again. */
+    /** Whether it lost the directory that the cluster knows, and has not become a member again. */
     boolean isForeign() {
         return directory > 0;
     }
@@ -140,13 +143,13 @@ final class SimulatedReplica {
         return isAmong(configuration.members());
     }
 
-    /** Who came back with another disk is not whom the name of its node alone means. */
+    /** After a disk loss, the server no longer matches a member that has only its node ID. */
     private boolean isAmong(List<Configuration.Member> members) {
         return members.stream()
                 .anyMatch(member -> isForeign() ? member.key().equals(key()) : member.key().matches(key()));
     }
 
-    /** Which of its lives this is, from 1. */
+    /** The incarnation number, from 1. */
     long life() {
         return life;
     }
@@ -167,7 +170,7 @@ final class SimulatedReplica {
         return node != null && node.process().isPaused();
     }
 
-    /** Whether a write is in progress, or the message that it is done waits for its turn. */
+    /** Whether a write is in progress or its completion is still queued. */
     boolean awaitsDisk() {
         return running().awaitsDisk();
     }
@@ -199,7 +202,7 @@ final class SimulatedReplica {
         return node;
     }
 
-    // ---- life and death
+    // ---- starting and stopping
 
     /** Starts its process. One with an empty disk looks for its cluster first. */
     void start() {
@@ -212,14 +215,14 @@ final class SimulatedReplica {
         }
     }
 
-    /** As its settings have it: names and addresses, no directories. */
+    /** The configured initial voters: IDs and addresses, without directory IDs. */
     private Configuration listOfTheBeginning() {
         return Configuration.ofVoters(Configuration.decode(bootstrap.data()).voters().stream()
                 .map(voter -> new Configuration.Member(ReplicaKey.ofNode(voter.key().nodeId()), voter.address()))
                 .toList());
     }
 
-    /** Its disk is formatted to join the cluster of these. */
+    /** Formats its disk to join a cluster with these members. */
     void joins(Configuration known) {
         disk = new SimulatedDisk(simulation, random, known);
         lost = false;
@@ -251,7 +254,7 @@ final class SimulatedReplica {
         simulation.clients().workload().crashed(number);
     }
 
-    /** Closes its node in good order. All that it was asked has an answer then. */
+    /** Closes its node gracefully, and checks that all requests were answered. */
     void close(Runnable then) {
         SimulatedNode closing = running();
         if (!closing.beginClose()) {
@@ -265,7 +268,7 @@ final class SimulatedReplica {
                     simulation.agenda().in(1, then);
                 })
                 .start();
-        // Asked when the close has begun, and before the node's loop has seen it.
+        // Submit requests after the close has begun but before the node's loop sees it.
         simulation.agenda().soon(() -> {
             simulation.clients().propose(this, 1);
             simulation.clients().read(this, 1);
@@ -273,17 +276,17 @@ final class SimulatedReplica {
         simulation.settle();
     }
 
-    /** The simulation is over. */
+    /** Called when the simulation ends. */
     void end() {
         running().end();
     }
 
-    /** What a crash would leave of its log. */
+    /** The entries that would survive a crash. */
     List<Entry> afterCrash() {
         return disk.afterCrash(flushed);
     }
 
-    /** Comes back with another disk, and so as another replica, that knows nothing. To be called while it is down. */
+    /** Replaces its disk with an empty one, which makes it a new replica. The server must be down. */
     void loseDisk() {
         trace("loses its disk");
         lostLogs.put(key(), List.copyOf(afterCrash()));
@@ -293,13 +296,13 @@ final class SimulatedReplica {
         lost = true;
     }
 
-    /** From now on, and over restarts. */
+    /** Sets the clock rate, which persists across restarts. */
     void clockGoesAt(int permille) {
         clock.goAt(permille);
         clockChanged();
     }
 
-    /** Its clock goes ahead, as after a time in which the machine did not run. */
+    /** Makes its clock jump ahead, as after a suspend. */
     void jump(long nanos) {
         trace("jumps ahead by " + (double) nanos / RunOptions.TIMEOUT_NANOS + "T");
         clock.jump(nanos);
@@ -323,12 +326,12 @@ final class SimulatedReplica {
         simulation.settle();
     }
 
-    /** Its state machine takes nothing up until then: a compaction, a slow disk. */
+    /** Stalls its state machine until this time, as a compaction or a slow disk would. */
     void applyNothingUntil(long nanos) {
         appliesNothingUntil = Math.max(appliesNothingUntil, nanos);
     }
 
-    /** From here on its disk and its state machine are well. */
+    /** Makes its disk and state machine healthy again. */
     void mend() {
         disk.mend();
         appliesNothingUntil = 0;
@@ -337,19 +340,19 @@ final class SimulatedReplica {
         }
     }
 
-    // ---- what others do with it
+    // ---- access from the simulation
 
-    /** The time by which its node goes. */
+    /** The node's current time. */
     long clock() {
         return clock.read() - clock.started();
     }
 
-    /** What has passed on this machine since the beginning. */
+    /** The time that this machine has measured since the run began. */
     long machineNanos() {
         return clock.readSinceBeginning();
     }
 
-    /** Asks its node for something, now or when it wakes up; not if it is down. */
+    /** Calls its node now, or after a pause ends. Does nothing if it is down. */
     void ask(Consumer<RaftNode<Machine.Answer>> request) {
         SimulatedNode asked = node;
         if (asked != null) {
@@ -378,7 +381,7 @@ final class SimulatedReplica {
         }
     }
 
-    /** A message of its node leaves it: from here on the world may know. */
+    /** Called when its node sends a message. */
     void leave(Effect.Send send) {
         Message said = simulation.options().planted().said(this, send.message());
         Effect.Send left = new Effect.Send(send.to(), send.lane(), send.correlation(), said, send.after());

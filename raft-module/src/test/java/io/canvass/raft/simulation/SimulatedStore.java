@@ -12,7 +12,7 @@ import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.StorageException;
 import io.canvass.raft.storage.StorageIdentity;
 
-/** The Raft store as one process has it open: it takes its time, and a crash may come at any moment of it. */
+/** One process's handle on the Raft store. Operations take virtual time, and a crash can interrupt them. */
 final class SimulatedStore implements RaftStore {
     private final SimulatedProcess process;
     private final SimulatedReplica replica;

@@ -8,7 +8,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
 
-/** The way of one process, in one of its lives, into the {@link Network}. */
+/** Connects one process to the {@link Network}. */
 final class SimulatedTransport extends TransportModel {
     private final Simulation simulation;
     private final SimulatedReplica replica;
@@ -38,7 +38,7 @@ final class SimulatedTransport extends TransportModel {
         return !isClosed() && simulation.network().isReady(replica, to, lane);
     }
 
-    /** Everybody reached says which versions it speaks. */
+    /** Every reachable peer reports its protocol versions. */
     @Override
     protected PeerConnection connectionTo(Configuration.Member member) {
         SimulatedReplica peer = simulation.replica(member.key().nodeId());

@@ -24,13 +24,13 @@ import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.ReplicaKey;
 import org.jspecify.annotations.Nullable;
 
-/** One cluster in virtual time, with everything that watches it. Replicas are named n0, n1, ... by their numbers. */
+/** One cluster in virtual time, with its invariant checks. Replicas are named n0, n1 and so on. */
 final class Simulation {
     private static final long SLOWEST_LEADER_NANOS = 2 * RunOptions.TIMEOUT_NANOS;
 
     private final RunOptions options;
     private final Machine.Kind machines;
-    private final Agenda agenda = new Agenda();
+    private final EventQueue agenda = new EventQueue();
     private final Trace trace;
     private final Network network;
     private final Clients clients;
@@ -60,7 +60,7 @@ final class Simulation {
         }
         observers = List.of(
                 tally,
-                new RareEdges(this),
+                new RareEvents(this),
                 new ElectionSafety(),
                 new Promotions(this),
                 new PreVoteIsPure(),
@@ -75,7 +75,7 @@ final class Simulation {
                 new Bounds());
     }
 
-    /** @param directory which of its directories, from 0 */
+    /** @param directory the number of the server's directory, from 0 */
     static ReplicaKey keyOf(int number, int directory) {
         return new ReplicaKey("n" + number, new UUID(0xd15cL + directory, number + 1));
     }
@@ -92,14 +92,14 @@ final class Simulation {
         return new Entry(1, 0, EntryKind.CONFIGURATION, 0, configuration.encode());
     }
 
-    /** Those who would be voters by this configuration as they are now: not with another disk. */
+    /** The servers that are voters in this configuration with their current disks. */
     List<SimulatedReplica> votersOf(Configuration configuration) {
         return replicas.stream()
                 .filter(r -> r.isVoterIn(configuration))
                 .toList();
     }
 
-    /** Whether a majority is left if these are gone, by every configuration that anybody has in its log. */
+    /** Whether every configuration in any log still has a majority without these servers. */
     boolean canDoWithout(Set<SimulatedReplica> gone) {
         for (SimulatedReplica any : replicas) {
             if (any.hasNoDirectory()) {
@@ -118,7 +118,7 @@ final class Simulation {
         return options;
     }
 
-    /** Notes what a snapshot up to this place holds. What is committed is the same everywhere. */
+    /** Records the entries of a snapshot. They are committed, so they are the same on all replicas. */
     void keepSnapshot(LogPosition position, List<Entry> log) {
         snapshots.computeIfAbsent(position, at -> List.copyOf(log.subList(0, (int) at.index())));
     }
@@ -131,7 +131,7 @@ final class Simulation {
         return kept;
     }
 
-    /** Where a server keeps the snapshots that come and go: in memory. */
+    /** A server's snapshot directory, on an in-memory file system. */
     Path directoryOf(int number) {
         if (files == null) {
             files = Jimfs.newFileSystem(com.google.common.jimfs.Configuration.unix());
@@ -139,11 +139,11 @@ final class Simulation {
         return files.getPath("/n" + number);
     }
 
-    // ---- judging
+    // ---- checking
 
     /**
-     * What a judge finds in the middle of a node's work must reach who runs the simulation, whatever that node does about exceptions: the
-     * thread that was found waits for good.
+     * Runs a check on a node's thread. On a violation, it reports to the simulation and blocks the thread permanently,
+     * so that the node cannot swallow the exception.
      */
     <T> T judged(Supplier<T> work) {
         try {
@@ -181,7 +181,7 @@ final class Simulation {
         return machines;
     }
 
-    /** Closes what the replicas hold. */
+    /** Releases the replicas' resources. */
     void end() {
         replicas.stream().filter(SimulatedReplica::isUp).forEach(SimulatedReplica::end);
         if (files != null) {
@@ -193,7 +193,7 @@ final class Simulation {
         }
     }
 
-    Agenda agenda() {
+    EventQueue agenda() {
         return agenda;
     }
 
@@ -233,7 +233,7 @@ final class Simulation {
         return agenda.now();
     }
 
-    /** As it was in the beginning. */
+    /** The majority of the initial voters. */
     int majority() {
         return options.voters() / 2 + 1;
     }
@@ -247,7 +247,7 @@ final class Simulation {
         }
     }
 
-    /** A leader looks now and then what it has to propose of its own accord; its thread may be slow to do so. */
+    /** Periodically proposes the leader's own commands, with random delays. */
     private void tick(SimulatedReplica replica, SplittableRandom pace) {
         if (replica.isRunning() && replica.leads()) {
             long epoch = epochOf(replica);
@@ -275,7 +275,7 @@ final class Simulation {
         }
     }
 
-    /** Runs until this is true, looked at after every event; answers whether it became true in time. */
+    /** Runs until the condition holds, checking after each event. Returns false on timeout. */
     boolean runUntil(BooleanSupplier reached, long withinNanos) {
         long until = now() + withinNanos;
         while (!reached.getAsBoolean()) {
@@ -287,7 +287,7 @@ final class Simulation {
         return true;
     }
 
-    /** The leader of the highest epoch among those that are up and lead, if any does. */
+    /** The running leader with the highest epoch, if any. */
     @Nullable SimulatedReplica leader() {
         SimulatedReplica best = null;
         for (SimulatedReplica replica : replicas) {

@@ -7,19 +7,19 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Every disk takes up to 2 T for each read of the log, and for each sync where nothing else is said. Time is that of the simulator. */
+/** Every log read takes up to 2T of virtual time. So does every sync, unless a test says otherwise. */
 class SlowDiskScenariosTest {
     private static final long T = RunOptions.TIMEOUT_NANOS;
-    /** What waits for the sync before, and for its own, on a majority. */
+    /** A write waits for the previous sync and for its own, on a majority. */
     private static final long CONFIRMED_WITHIN_NANOS = 2 * 2 * T + T / 10;
 
-    private static Script ofThreeWithSlowDisks(RunOptions.Bounds bounds) {
+    private static Scenario ofThreeWithSlowDisks(RunOptions.Bounds bounds) {
         return ofThree(2 * T, bounds);
     }
 
-    private static Script ofThree(long slowestSyncNanos, RunOptions.Bounds bounds) {
+    private static Scenario ofThree(long slowestSyncNanos, RunOptions.Bounds bounds) {
         RunOptions calm = RunOptions.calm(3);
-        return new Script(new RunOptions(
+        return new Scenario(new RunOptions(
                 calm.cluster(),
                 new RunOptions.Pace(T / 10, 0, slowestSyncNanos, 2 * T, 0, T / 4, 0),
                 bounds,
@@ -31,7 +31,7 @@ class SlowDiskScenariosTest {
 
     @Test
     void theLeaderStaysAndWritesAreConfirmedAsTheDisksAllow() {
-        Script script = ofThreeWithSlowDisks(RunOptions.Bounds.PLENTY);
+        Scenario script = ofThreeWithSlowDisks(RunOptions.Bounds.PLENTY);
         SimulatedReplica leader = script.steadyLeader();
         long epoch = script.highestEpoch();
 
@@ -47,11 +47,11 @@ class SlowDiskScenariosTest {
         assertThat(script.highestEpoch()).isEqualTo(epoch);
     }
 
-    /** Its log is read from the leader's disk, in small parts. */
+    /** The entries are read from the leader's disk in small batches. */
     @Test
     void aFollowerThatIsBehindCatchesUp() {
         RunOptions.Bounds small = new RunOptions.Bounds(400, 150, 1 << 20, 1000, RunOptions.KEEPS_ALL);
-        Script script = ofThreeWithSlowDisks(small);
+        Scenario script = ofThreeWithSlowDisks(small);
         SimulatedReplica leader = script.steadyLeader();
         SimulatedReplica behind = script.others(leader).getFirst();
         long epoch = script.highestEpoch();
@@ -68,10 +68,10 @@ class SlowDiskScenariosTest {
         assertThat(script.leader()).isSameAs(leader);
     }
 
-    /** After a restart it has to read from its disk what only it holds; the next leader does not have that. */
+    /** A restarted leader reads uncommitted entries from disk. The next leader lacks them and truncates them. */
     @Test
-    void aReplicaWhoseEntriesAreTruncatedWhileItReadsThemGoesOn() {
-        Script script = ofThree(T / 1000, RunOptions.Bounds.PLENTY);
+    void replicaSurvivesTruncationOfTheEntriesItIsReading() {
+        Scenario script = ofThree(T / 1000, RunOptions.Bounds.PLENTY);
         SimulatedReplica longest = script.steadyLeader();
         SimulatedReplica follower = script.others(longest).getFirst();
         SimulatedReplica third = script.others(longest).getLast();

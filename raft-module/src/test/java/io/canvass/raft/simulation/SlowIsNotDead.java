@@ -13,15 +13,15 @@ import io.canvass.raft.core.Message;
 import io.canvass.raft.core.Role;
 
 /**
- * No leader resigns for want of a quorum while a majority answers its heartbeats and is merely syncing. An answer that a follower
- * holds back for the sake of its disk counts as given, if the epoch that it speaks of is durable there.
+ * Checks that a leader never loses its quorum only because followers are syncing. A heartbeat response that waits for
+ * the follower's disk counts as sent, provided that its epoch is durable.
  */
 final class SlowIsNotDead implements Observer {
-    /** An answer to a heartbeat, by the time at which that was sent by its leader's clock. */
+    /** A heartbeat response, with the heartbeat's send time on the leader's clock. */
     private record Answer(int follower, long life, long epoch, long sentAtNanos) {}
 
     private final List<Answer> heldBack = new ArrayList<>();
-    /** What reached the leader of an epoch: the newest answer of each follower. */
+    /** For each epoch, the newest response that the leader received from each follower. */
     private final Map<Long, Map<Integer, Long>> arrived = new HashMap<>();
 
     private final Simulation simulation;
@@ -37,7 +37,7 @@ final class SlowIsNotDead implements Observer {
 
     @Override
     public void stepped(Step step) {
-        // First, as the core does: a leader that slept finds answers waiting that came too late.
+        // Check before recording this input, as the core does: responses queued during a pause are too late.
         if (step.before() instanceof Role.Leader
                 && !(step.after() instanceof Role.Leader)
                 && isForWantOfAQuorum(step)) {

@@ -11,12 +11,12 @@ import io.canvass.raft.core.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The promise of Pre-Vote (PREVOTE.md, Stable leadership): once one fixed majority of voters, the leader among them, has been in contact
- * with it for 2T without a gap of T, and nobody bears a higher epoch, no replica becomes Candidate, whatever the rest of the
- * network does.
+ * Checks stable leadership (see {@code docs/design/elections.md}). Suppose a fixed majority, including the leader, has
+ * been in contact for 2T with no gap of T, and no higher epoch exists. Then no replica may become Candidate, whatever
+ * happens in the rest of the network.
  */
 final class StableLeadership implements Observer {
-    /** Contact of one replica with the leader of an epoch, without a gap of T by its own clock. */
+    /** A period of leader contact with no gap of T on the replica's clock. */
     private record Contact(long epoch, long sinceNanos, long lastNanos) {}
 
     private record Office(long epoch, long sinceNanos, long life) {}
@@ -24,7 +24,7 @@ final class StableLeadership implements Observer {
     private final Simulation simulation;
     private final Map<Integer, Contact> contacts = new HashMap<>();
     private final Map<Integer, Office> offices = new HashMap<>();
-    /** No replica and no message bears more than the highest epoch there ever was. */
+    /** The highest epoch so far, in any replica or message. */
     private long highestEpoch;
 
     StableLeadership(Simulation simulation) {

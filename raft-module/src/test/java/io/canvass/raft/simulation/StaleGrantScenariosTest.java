@@ -10,22 +10,25 @@ import io.canvass.raft.core.RoundId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.simulation.Script.T;
+import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The stale grant, in both orders: one of five is a grant short; a heartbeat and that grant are under way to it. */
+/**
+ * One of five voters needs one more grant. That grant and a heartbeat are in flight, and the tests deliver them in both
+ * orders.
+ */
 class StaleGrantScenariosTest {
-    private final Script script = Script.ofVoters(5);
+    private final Scenario script = Scenario.ofVoters(5);
     private final SimulatedReplica leader = script.steadyLeader();
     private final SimulatedReplica asker = script.others(leader).getFirst();
     private final long epoch = script.highestEpoch();
     private long stood;
 
-    /** The leader is dead; heartbeats of it and grants of the others are on their way to the asker. */
+    /** Crashes the leader while its heartbeats and the other voters' grants are in flight. */
     @BeforeEach
     void oneGrantIsMissing() {
         stood = script.candidacies();
-        script.network.detain(envelope -> isHeartbeat(envelope) || Script.isPreVoteGrant(envelope));
+        script.network.detain(envelope -> isHeartbeat(envelope) || Scenario.isPreVoteGrant(envelope));
         script.simulation.runFor(T / 2);
         leader.crash();
         assertThat(script.simulation.runUntil(() -> grants().size() >= 3, 20 * T)).isTrue();
@@ -35,7 +38,7 @@ class StaleGrantScenariosTest {
     }
 
     @Test
-    void theHeartbeatFirstEndsTheRoundAndTheGrantsStartNothing() {
+    void heartbeatBeforeTheGrantsEndsTheRound() {
         List<Network.Envelope> late = grants();
         script.network.release(this::isHeartbeat);
         assertThat(asker.role()).isEqualTo(RoleName.FOLLOWER);
@@ -53,7 +56,7 @@ class StaleGrantScenariosTest {
     }
 
     @Test
-    void theGrantFirstPromotesAndTheHeartbeatIsOfAnEpochThatIsOver() {
+    void grantBeforeTheHeartbeatPromotes() {
         deliver(grants().getFirst());
         assertThat(asker.role()).isEqualTo(RoleName.CANDIDATE);
         assertThat(script.candidacies()).isEqualTo(stood + 1);
@@ -71,7 +74,7 @@ class StaleGrantScenariosTest {
                 && append.epoch() == epoch;
     }
 
-    /** Those of the round that the asker asks now, in their order. */
+    /** The held grants of the current round, in order. */
     private List<Network.Envelope> grants() {
         RoundId open = asker.core().role() instanceof Role.Prospective prospective
                 ? prospective.round().id()

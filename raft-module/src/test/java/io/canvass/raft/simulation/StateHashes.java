@@ -3,9 +3,9 @@ package io.canvass.raft.simulation;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The same log makes the same state: at each index at which two of them stop, state machines have the same hash, whatever way they took there. */
+/** Checks that state machines have the same hash at the same index, however they reached it. */
 final class StateHashes implements Observer {
-    /** By index: what the first that stopped there had. */
+    /** The first hash seen at each index. */
     private final Map<Long, Long> hashes = new HashMap<>();
 
     @Override

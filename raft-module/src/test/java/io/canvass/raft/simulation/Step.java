@@ -6,10 +6,10 @@ import io.canvass.raft.core.Outcome;
 import io.canvass.raft.core.Role;
 
 /**
- * One step of one replica, as an observer sees it: after the core made it, before its effects were done.
+ * One step of a replica, after the core ran and before its effects are performed.
  *
  * @param nowNanos virtual time
- * @param input what really happened, whatever a planted fault made of it
+ * @param input the real input, before any injected fault altered it
  */
 record Step(
         SimulatedReplica replica,

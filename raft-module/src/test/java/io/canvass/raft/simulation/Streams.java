@@ -16,11 +16,11 @@ import io.canvass.raft.transport.StreamTable;
 import io.canvass.raft.transport.Welcome;
 
 /**
- * The streams of one process, by the rules of production ({@link StreamTable}): what one brings, which one takes another's place, and
- * where an answer goes. A stream is dialled when something is to be sent, and is there at once or not at all.
+ * The streams of one process, managed by the production {@link StreamTable}. A stream is opened on demand, and
+ * connecting succeeds or fails immediately.
  */
 final class Streams {
-    /** One stream, as both of its ends know it. */
+    /** A stream, shared by its two ends. */
     static final class Stream {
         private final Streams dialler;
         private final Streams acceptor;
@@ -53,7 +53,7 @@ final class Streams {
                 random);
     }
 
-    /** On which stream this message of the core leaves, and its number there; empty if there is none. */
+    /** The stream and correlation ID for this message; empty if there is no stream. */
     Optional<StreamTable.Route<Stream>> route(Effect.Send send) {
         if (send.message() instanceof Message.Response) {
             return table.response(send.to(), send.lane(), send.correlation());
@@ -65,7 +65,7 @@ final class Streams {
         return route;
     }
 
-    /** Whether there is a stream of this lane to that peer, if need be a new one. */
+    /** Whether a stream to this peer exists on this lane, after trying to open one. */
     boolean isReady(ReplicaKey to, Lane lane) {
         SimulatedReplica peer = simulation.replica(to.nodeId());
         return open.stream().anyMatch(one -> one.dialler == this && one.lane == lane && one.acceptor.replica == peer)
@@ -119,7 +119,7 @@ final class Streams {
         };
     }
 
-    /** What the core's answer to a request, or the core itself, has to know a message by that has arrived; empty: it is dropped. */
+    /** The correlation ID to give the core with an incoming message; empty to drop the message. */
     OptionalLong arrived(Stream stream, long number, Message message) {
         return message instanceof Message.Request
                 ? table.requestArrived(stream, number)
@@ -143,7 +143,7 @@ final class Streams {
         }
     }
 
-    /** All streams of this lane between the two break. */
+    /** Breaks all streams to and from this peer on this lane. */
     void breakWith(SimulatedReplica other, Lane lane) {
         for (Stream stream : List.copyOf(open)) {
             if (stream.lane == lane && (stream.dialler.replica == other || stream.acceptor.replica == other)) {
@@ -152,7 +152,7 @@ final class Streams {
         }
     }
 
-    /** This process is gone. The others notice it each in its own time. */
+    /** Called when this process crashes. Each peer notices after a random delay. */
     void crashed(RandomGenerator random) {
         for (Stream stream : open) {
             Streams other = stream.dialler == this ? stream.acceptor : stream.dialler;

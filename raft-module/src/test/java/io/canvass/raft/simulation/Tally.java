@@ -8,7 +8,7 @@ import io.canvass.raft.core.Input;
 import io.canvass.raft.core.Role;
 import io.canvass.raft.core.RoundSummary;
 
-/** Counts what happened: a simulation that never reaches a state proves nothing of it. */
+/** Counts events, to show which situations the runs covered. */
 final class Tally implements Observer {
     enum Count {
         STEPS,
@@ -68,7 +68,7 @@ final class Tally implements Observer {
 
     private final Map<Faults.Kind, Long> bites = new EnumMap<>(Faults.Kind.class);
 
-    /** A fault that did some harm. */
+    /** Counts a fault that took effect. */
     void bit(Faults.Kind kind) {
         bites.merge(kind, 1L, Long::sum);
     }

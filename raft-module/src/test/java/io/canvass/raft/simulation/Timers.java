@@ -10,8 +10,8 @@ import io.canvass.raft.core.Outcome;
 import io.canvass.raft.core.Role;
 
 /**
- * No timer is armed without need and none is missing: who could be waited for always has a time at which it goes on by itself, and
- * who has nothing to wait for is not woken (HAZARDS H4). Told after each step from role and deadline.
+ * Checks each step's role and deadline. A replica that may need to act on its own must have a timer, and any other
+ * replica must have none.
  */
 final class Timers implements Observer {
     private static final String INVARIANT = "TimersAsNeeded";
@@ -57,7 +57,7 @@ final class Timers implements Observer {
         }
     }
 
-    /** A voter, or one that the last change removed, if that is not committed yet: all changes before it are. */
+    /** Whether the replica is a voter, or was removed by the latest change and that change is uncommitted. */
     private static boolean mayCampaign(SimulatedReplica replica) {
         long commit = replica.core().status().commitIndex();
         int seen = 0;

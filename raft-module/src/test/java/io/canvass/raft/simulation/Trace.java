@@ -4,13 +4,13 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** The story of a run, for people. Written only on request: a run that fails is run again with it. */
+/** A readable log of a run. It is off by default; a failing run is repeated with it on. */
 final class Trace {
     private final boolean on;
-    private final Agenda agenda;
+    private final EventQueue agenda;
     private final List<String> lines = new ArrayList<>();
 
-    Trace(boolean on, Agenda agenda) {
+    Trace(boolean on, EventQueue agenda) {
         this.on = on;
         this.agenda = agenda;
     }

@@ -11,7 +11,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
 
-/** A transport without sockets, of one process. Messages arrive when the test delivers them. */
+/** One process's transport, without sockets. Messages arrive when the test delivers them. */
 public abstract class TransportModel implements Transport {
     private @Nullable Listener listener;
     private Configuration configuration;
@@ -26,7 +26,7 @@ public abstract class TransportModel implements Transport {
         public void release() {}
     }
 
-    /** What is seen of a member: who answers at its address, and whether it does now. */
+    /** Which replica is at this member's address, and whether it is reachable. */
     protected abstract PeerConnection connectionTo(Configuration.Member member);
 
     protected static PeerConnection connection(

@@ -4,8 +4,8 @@ import java.lang.reflect.Constructor;
 import java.util.concurrent.Executor;
 
 /**
- * Virtual threads whose turns are run by an executor of ours, so that the simulator decides which thread goes on, and when. The JDK has
- * such a constructor for its own tests only: it takes {@code --add-opens java.base/java.lang=ALL-UNNAMED}.
+ * Creates virtual threads on a custom scheduler, so that the simulator decides which thread runs when. This uses an
+ * internal JDK constructor and needs {@code --add-opens java.base/java.lang=ALL-UNNAMED}.
  */
 public final class Turns {
     private static final Constructor<?> BUILDER = constructor();
@@ -24,12 +24,12 @@ public final class Turns {
         }
     }
 
-    /** @param turns is handed a thread each time it can go on, and runs it until it waits */
+    /** @param turns receives each runnable thread and runs it until it blocks */
     public static Thread.Builder.OfVirtual threads(Executor turns) {
         try {
             return (Thread.Builder.OfVirtual) BUILDER.newInstance(turns);
         } catch (ReflectiveOperationException e) {
-            throw new IllegalStateException("No virtual threads of our own", e);
+            throw new IllegalStateException("Cannot create virtual threads with a custom scheduler", e);
         }
     }
 }

@@ -6,42 +6,42 @@ import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 
 /**
- * What clients ask of a state machine in one run, and the judgement of what they were told. Draws nothing but from the numbers of
- * the requests: the same requests are the same commands.
+ * Generates the client commands of a run and checks their results. Commands depend only on the request numbers, so runs
+ * are repeatable.
  */
 public interface Workload {
-    /** What a judge may know of the world, and no client does. */
+    /** Global information that checks may use but clients do not have. */
     interface World {
-        /** How much time has passed by the clock of each machine, by number; whatever it started again. */
+        /** The time that each machine has measured since the run began, across restarts. */
         List<Long> machineNanos();
     }
 
-    /** A write is asked for. */
+    /** Returns the command for a new write. */
     Bytes write(long request);
 
     void read(long request);
 
-    /** The entry of this write was applied, and the client is told so. */
+    /** Called when the client receives the result of its write. */
     void answered(long request, Entry entry, Machine.Answer answer);
 
-    /** The read is answered from this machine, as it stands. */
+    /** Serves the read from this machine's current state. */
     void haveRead(long request, Machine machine);
 
-    /** It surely did not happen, or nobody was told what it read. */
+    /** Discards a write that was definitely not applied, or a read that returned no result. */
     void forget(long request);
 
-    /** A leader found that it has to propose this of its own accord, now. */
+    /** Called when a leader proposes a command of its own. */
     default void due(int replica, long epoch, Bytes command) {}
 
-    /** A replica, by its number, took up an entry. Called for each replica, and again after a restart. */
+    /** Called whenever any replica applies an entry, including replays after a restart. */
     default void applied(int replica, Entry entry, Machine.Answer answer) {}
 
-    /** A replica's state is now this one: it started, or installed a snapshot, or has applied a batch. */
+    /** Called with a replica's state after a start, a snapshot installation or an applied batch. */
     default void stands(int replica, long life, Machine machine) {}
 
-    /** A replica's process is gone, and its last machine with it; {@link #stands} tells of the next one. */
+    /** Called when a replica's process and its machine end. {@link #stands} reports the next machine. */
     default void crashed(int replica) {}
 
-    /** @throws InvariantViolation if what clients were told has no explanation */
+    /** @throws InvariantViolation if the clients' results are inconsistent */
     void requireKept();
 }

@@ -1,9 +1,10 @@
 /**
- * A whole cluster of real cores in one thread, in virtual time, under one seed: disks that lose what was not synced, a network
- * that delays, loses, repeats and reorders, processes that sleep and crash. Observers judge every event from outside, by what was
- * said and written, not by what the core thinks of itself.
+ * Deterministic simulation of a whole cluster on one thread, in virtual time. Disks lose unsynced writes, the network
+ * delays, loses, duplicates and reorders messages, and processes pause and crash. Observers check the messages and
+ * writes instead of trusting the core's own state.
  *
- * <p>No wall clock, no thread and no unseeded randomness may live here: the same seed gives the same run, line by line.
+ * <p>Code here must not use the wall clock, free-running threads or unseeded randomness: the same seed must give
+ * exactly the same run.
  */
 @NullMarked
 package io.canvass.raft.simulation;

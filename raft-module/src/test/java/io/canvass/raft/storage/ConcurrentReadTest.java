@@ -25,7 +25,10 @@ class ConcurrentReadTest {
     @TempDir
     Path parent;
 
-    /** HAZARDS F9: each write replaces the whole tail with one of its own epoch; no read may see two epochs in it. */
+    /**
+     * Each write replaces the log's tail with entries of a new epoch. A concurrent read must never see a mix of two
+     * epochs.
+     */
     @Test
     void aReadNeverMixesTwoHistories() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
@@ -43,7 +46,7 @@ class ConcurrentReadTest {
                 }));
             }
             try {
-                // Also until each reader had its turn, however slow the machine is.
+                // Continue until the readers have run too, however slow the machine is.
                 for (long epoch = 2; epoch <= WRITES || reads.get() < READERS * 10; epoch++) {
                     store.write(List.of(Stores.persist(Stores.epoch(epoch), 2, tail(epoch))));
                     failFast(running);
@@ -57,9 +60,9 @@ class ConcurrentReadTest {
         }
     }
 
-    /** Each write appends and drops: a read gives just what was asked for, or says that it is gone; never damage. */
+    /** Each write appends and compacts. A read must return its range or nothing, and never report corruption. */
     @Test
-    void aReadThatRacesWithABaseGivesAllOrNothing() throws Exception {
+    void readThatRacesWithCompactionReturnsAllOrNothing() throws Exception {
         AtomicBoolean done = new AtomicBoolean();
         AtomicLong gone = new AtomicLong();
         AtomicLong base = new AtomicLong(1);

@@ -17,8 +17,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /**
- * Real processes. A killed process loses no page of the operating system's cache, so this shows that nothing
- * acknowledged is still inside the process; that it is on the disk too is shown where syncs are counted.
+ * Kills real processes. The page cache survives a kill, so this shows only that acknowledged writes have left the
+ * process. The tests that count syncs show that they reach the disk.
  */
 @Timeout(300)
 class CrashedProcessTest {
@@ -33,7 +33,7 @@ class CrashedProcessTest {
     }
 
     @Test
-    void everythingThatAKilledProcessAcknowledgedIsThere() throws Exception {
+    void acknowledgedWritesSurviveAKill() throws Exception {
         for (int round = 1; round <= ROUNDS; round++) {
             long acknowledged = 0;
             try (StoreProcess process = StoreProcess.start(StoreProcess.Task.APPEND, directory())) {
@@ -43,12 +43,12 @@ class CrashedProcessTest {
                 List<Long> rest = process.killAndDrain();
                 acknowledged = rest.isEmpty() ? acknowledged : rest.getLast();
             }
-            // Each round is two starts: the process' and this one.
+            // Each round opens the store twice: once in the child process and once here.
             assertLogHolds(acknowledged, 2L * round);
         }
     }
 
-    /** All of it, or one more: the last write may have been on the disk before it was acknowledged. */
+    /** The log may have one extra entry, written but not yet acknowledged. */
     private void assertLogHolds(long acknowledged, long boot) {
         try (RocksRaftStore store = Stores.open(directory())) {
             long last = store.recovered(0).lastIndex();
@@ -72,9 +72,9 @@ class CrashedProcessTest {
         assertThat(temporary).isEmptyDirectory();
     }
 
-    /** With a state machine that switched as soon as a snapshot was noted, in every other round. */
+    /** In every other round, the state machine acts as if it had already installed the pending snapshot. */
     @Test
-    void aKilledProcessLeavesALogThatBeginsWhereItWasDroppedAndEndsWhereItWasAcknowledged() throws Exception {
+    void logBaseAndEndSurviveAKill() throws Exception {
         for (int round = 1; round <= ROUNDS; round++) {
             long acknowledged = 0;
             try (StoreProcess process = StoreProcess.start(StoreProcess.Task.APPEND_AND_DROP, directory())) {

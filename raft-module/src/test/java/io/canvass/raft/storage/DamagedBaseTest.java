@@ -10,7 +10,7 @@ import org.rocksdb.RocksDBException;
 
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Damage where a log begins stops a node as any other damage does (HAZARDS E1, E3). */
+/** A corrupt log base stops a node from starting, like any other corruption. */
 class DamagedBaseTest {
     private static final long LAST = 6;
 
@@ -25,7 +25,7 @@ class DamagedBaseTest {
         return parent.resolve("raft");
     }
 
-    /** Begins after 3 of epoch 3; holds 4 to 6, each of its own epoch. */
+    /** A log with base 3@3 and entries 4 to 6, each in its own epoch. */
     @BeforeEach
     void writeALogThatBeginsLater() {
         try (RocksRaftStore store = Stores.open(directory())) {
@@ -78,7 +78,7 @@ class DamagedBaseTest {
     }
 
     @Test
-    void aFlippedBitInTheNoteOfAnInstallationIsRefused() throws Exception {
+    void flippedBitInTheInstallationRecordIsRefused() throws Exception {
         damage(database -> {
             byte[] stored = database.db().get(database.meta(), MetaKey.INSTALLING.bytes());
             stored[0] ^= 1;
@@ -106,13 +106,13 @@ class DamagedBaseTest {
     }
 
     @Test
-    void aBaseThatIsSaidNotToBeIsRefused() throws Exception {
+    void emptyBaseRecordInACompactedLogIsRefused() throws Exception {
         damage(database -> put(database, MetaKey.LOG_BASE, MetaCodec.noBase(MetaKey.LOG_BASE)));
         assertRefused("log entry 4 where 1 was expected");
     }
 
     @Test
-    void anEntryThatWasDroppedAndIsThereAgainIsRefused() throws Exception {
+    void reappearingCompactedEntryIsRefused() throws Exception {
         for (long index : new long[] {1, 3}) {
             damage(database -> database.db().put(database.log(), EntryCodec.key(index),
                     EntryCodec.value(Stores.command(index, index, "again"))));
@@ -142,7 +142,7 @@ class DamagedBaseTest {
     }
 
     @Test
-    void aNoteOfAnInstallationThatTheBaseHasReachedIsRefused() throws Exception {
+    void installationRecordAtOrBelowTheBaseIsRefused() throws Exception {
         damage(database -> put(
                 database, MetaKey.INSTALLING, MetaCodec.base(MetaKey.INSTALLING, Stores.base(3, 3))));
         assertRefused("a pending installation of a snapshot up to index 3, but a log that begins after"

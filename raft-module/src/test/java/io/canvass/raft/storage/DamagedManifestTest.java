@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** RocksDB's list of files, which has the format of a write-ahead log. */
+/** Corruption in RocksDB's manifest, which uses the write-ahead log format. */
 class DamagedManifestTest {
     @TempDir
     Path parent;
@@ -51,10 +51,10 @@ class DamagedManifestTest {
         }
     }
 
-    /** RocksDB alone reads such a manifest without an end. */
+    /** Without this check, RocksDB would loop forever on such a manifest. */
     @Test
     @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
-    void aStartWithAChangedTypeIsRefused() throws Exception {
+    void changedRecordTypeIsRefusedAtStartup() throws Exception {
         flip(6 * Byte.SIZE + 2);
         assertThatThrownBy(() -> Stores.open(parent.resolve("raft")))
                 .isInstanceOf(StorageException.class)
@@ -62,16 +62,16 @@ class DamagedManifestTest {
     }
 
     @Test
-    void anUnfinishedLastRecordIsNoDamage() throws Exception {
+    void anUnfinishedLastRecordIsNotDamage() throws Exception {
         for (int length = lastRecord(); length <= written.length; length++) {
             Files.write(manifest, Arrays.copyOf(written, length));
             assertThat(RocksManifest.damageIn(database)).as("cut to %d bytes", length).isEmpty();
         }
     }
 
-    /** As after a power cut: the file has grown, and what was written to it has not arrived. */
+    /** After a power cut, a file can have its new size without its new content. */
     @Test
-    void zerosAtTheEndAreNoDamage() throws Exception {
+    void zerosAtTheEndAreNotDamage() throws Exception {
         for (int zeros : new int[] {3, WalBlock.HEADER_BYTES, 4096, 2 * WalBlock.MAX_BYTES}) {
             Files.write(manifest, Arrays.copyOf(written, written.length + zeros));
             assertThat(RocksManifest.damageIn(database)).as("%d zeros", zeros).isEmpty();

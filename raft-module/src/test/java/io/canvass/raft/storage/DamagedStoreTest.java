@@ -15,7 +15,7 @@ import org.rocksdb.RocksDBException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Damage to what was acknowledged stops a node: it never starts with less than it promised (HAZARDS E1, E3, E11). */
+/** A node refuses to start if acknowledged data is damaged. Otherwise it could vote twice or lose committed entries. */
 class DamagedStoreTest {
     private static final long LAST = 6;
 
@@ -78,7 +78,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void aFlippedBitInAnEntryIsNoticedByAReaderOfARunningNode() throws Exception {
+    void aFlippedBitInAnEntryIsDetectedByAReaderOfARunningNode() throws Exception {
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThat(store.read(4, 4, Stores.NO_LIMIT)).hasSize(1);
         }
@@ -116,7 +116,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void anEpochThatFallsIsRefused() throws Exception {
+    void anEpochThatDecreasesIsRefused() throws Exception {
         damage(database -> database.db().put(
                 database.log(), EntryCodec.key(5), EntryCodec.value(Stores.command(5, 3, "old"))));
         assertRefused("log entry 5 of epoch 3 after one of epoch 4");
@@ -177,7 +177,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void anEntryOfANewerFormatIsNotCalledDamage() throws Exception {
+    void entryInANewerFormatIsNotReportedAsDamage() throws Exception {
         byte[] value = EntryCodec.value(Stores.command(4, 4, "x"));
         value[0] = 2;
         TestRecords.reseal(4, value);
@@ -188,7 +188,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void aDatabaseDirectoryThatLostItsFilesIsNotFormattedAnew() throws Exception {
+    void aDatabaseDirectoryThatLostItsFilesIsNotFormattedAgain() throws Exception {
         try (var files = Files.list(directory().resolve(DataDirectory.DATABASE))) {
             for (Path file : files.toList()) {
                 Files.delete(file);

@@ -23,8 +23,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * The end of the write-ahead log in use. The length of a record is not in its checksum, so one changed bit there looks like a record
- * that a crash cut short.
+ * Damage at the end of the current write-ahead log. A record's checksum does not cover its length, so a flipped bit
+ * there looks like a write torn by a crash.
  */
 class DamagedWalTest {
     private static final long LAST = 60;
@@ -39,7 +39,7 @@ class DamagedWalTest {
     private byte[] written;
     /** Where each record begins. */
     private List<Integer> records;
-    /** What is noted while the last write is in progress. */
+    /** The content of the acknowledgement file during the last write. */
     private byte[] notedBefore;
 
     @BeforeEach
@@ -48,7 +48,7 @@ class DamagedWalTest {
         database = directory.resolve(DataDirectory.DATABASE);
         try (RocksRaftStore store = Stores.open(directory)) {
             for (long index = 2; index <= LAST; index++) {
-                // Every tenth takes more than one block.
+                // Every tenth write spans several blocks.
                 store.write(List.of(Stores.append(Stores.epoch(1), Stores.command(index, 1, index % 10 == 0 ? 40_000 : 700))));
             }
             notedBefore = Files.readAllBytes(database.resolve(AcknowledgedWrites.FILE));
@@ -97,7 +97,7 @@ class DamagedWalTest {
         change(bytes -> bytes[(int) (bit / Byte.SIZE)] ^= (byte) (1 << (bit % Byte.SIZE)));
     }
 
-    /** As after a power cut, or after an earlier version, which notes nothing. */
+    /** Simulates a power cut, or an earlier release without the acknowledgement file. */
     private void forgetWhatWasAcknowledged() throws IOException {
         Files.delete(database.resolve(AcknowledgedWrites.FILE));
     }
@@ -156,7 +156,7 @@ class DamagedWalTest {
     }
 
     @Test
-    void anAcknowledgedLastWriteThatIsGoneIsMissed() throws Exception {
+    void lossOfTheLastAcknowledgedWriteIsDetected() throws Exception {
         int last = records.getLast();
         change(bytes -> Arrays.fill(bytes, last, bytes.length, (byte) 0));
         assertThatThrownBy(() -> WriteAheadLog.check(database)).hasMessageContaining("it was acknowledged");
@@ -167,7 +167,7 @@ class DamagedWalTest {
     }
 
     @Test
-    void anUnfinishedLastWriteIsCutWhateverIsInItsPlace() throws Exception {
+    void unfinishedLastWriteIsRemovedWhateverItsContent() throws Exception {
         Files.write(database.resolve(AcknowledgedWrites.FILE), notedBefore);
         int last = records.getLast();
         for (int from = last; from < written.length; from++) {

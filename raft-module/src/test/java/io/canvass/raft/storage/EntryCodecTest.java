@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class EntryCodecTest {
     @Property(tries = 300)
-    void anEntryIsReadAsItWasWritten(
+    void anEntryRoundTrips(
             @ForAll @LongRange(min = 1) long index,
             @ForAll @LongRange(min = 0) long epoch,
             @ForAll EntryKind kind,
@@ -32,7 +32,7 @@ class EntryCodecTest {
     }
 
     @Property(tries = 500)
-    void anySingleFlippedBitIsNoticed(@ForAll @Size(max = 40) byte[] data, @ForAll @IntRange(max = 1 << 20) int bit) {
+    void anySingleFlippedBitIsDetected(@ForAll @Size(max = 40) byte[] data, @ForAll @IntRange(max = 1 << 20) int bit) {
         byte[] value = EntryCodec.value(new Entry(5, 3, EntryKind.COMMAND, 9, Bytes.wrap(data)));
         int at = bit % (value.length * 8);
         value[at / 8] ^= (byte) (1 << at % 8);
@@ -43,14 +43,14 @@ class EntryCodecTest {
     }
 
     @Test
-    void anEntryInAnothersPlaceIsNoticed() {
+    void entryUnderTheWrongIndexIsDetected() {
         byte[] value = EntryCodec.value(Stores.command(5, 3, "x"));
 
         assertThatThrownBy(() -> EntryCodec.decode(6, value, value.length)).hasMessageContaining("checksum");
     }
 
     @Test
-    void anEntryThatIsCutShortIsNoticed() {
+    void anEntryThatIsTruncatedIsDetected() {
         byte[] value = EntryCodec.value(Stores.command(5, 3, "x"));
 
         for (int length = 0; length < value.length; length++) {
@@ -60,7 +60,7 @@ class EntryCodecTest {
     }
 
     @Test
-    void theLayoutIsTheOneThatIsStoredForEver() {
+    void storedLayoutNeverChanges() {
         byte[] value = EntryCodec.value(new Entry(5, 3, EntryKind.COMMAND, 9, Bytes.ofUtf8("x")));
 
         assertThat(ByteBuffer.wrap(value).slice(0, 19)).isEqualTo(

@@ -10,14 +10,11 @@ import io.canvass.raft.core.StoredState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A store whose disk fails, hangs or loses a write when told to; otherwise the store that it wraps. As with a real
- * one, the first failure is final. Faults may be planned and released from any thread.
+ * Wraps a store and makes writes fail, hang or get lost on request. As in a real store, the first failure is permanent.
+ * Thread-safe.
  */
 public final class FaultyRaftStore implements RaftStore {
-    /**
-     * What became of a write that was not acknowledged: after a crash or a failed sync it is there whole, or not at
-     * all.
-     */
+    /** Whether an unacknowledged write survives. It is stored completely or not at all. */
     public enum Fate {
         WRITTEN,
         LOST
@@ -49,19 +46,19 @@ public final class FaultyRaftStore implements RaftStore {
     }
 
     /**
-     * Lets a write fail, and all after it.
+     * Makes a write and all later ones fail.
      *
-     * @param nth counted from now, from 1
-     * @param fate whether the failed batch is there after a restart
+     * @param nth 1 for the next write
+     * @param fate whether the failed batch survives a restart
      */
     public synchronized void failWrite(long nth, Fate fate) {
         plan(writes + nth, Fault.failing(fate));
     }
 
     /**
-     * Lets a write block.
+     * Makes a write block.
      *
-     * @param nth counted from now, from 1
+     * @param nth 1 for the next write
      */
     public synchronized void hangWrite(long nth) {
         plan(writes + nth, Fault.HANGS);
@@ -74,13 +71,13 @@ public final class FaultyRaftStore implements RaftStore {
         }
     }
 
-    /** Lets the hanging write go on and succeed. Does nothing if none hangs. */
+    /** Lets the blocked write, if any, succeed. */
     public synchronized void release() {
         hanging = false;
         notifyAll();
     }
 
-    /** Lets the hanging write fail: a disk that is gone, or a crash in the midst of it. Does nothing if none hangs. */
+    /** Makes the blocked write, if any, fail. */
     public synchronized void releaseByFailing(Fate fate) {
         if (hanging) {
             plan(writes, Fault.failing(fate));
@@ -186,7 +183,7 @@ public final class FaultyRaftStore implements RaftStore {
         return store.sizeBytes();
     }
 
-    /** Closes the store behind it, too. A write that hangs is released by failing, and lost. */
+    /** Also closes the wrapped store. A blocked write fails and is lost. */
     @Override
     public void close() {
         releaseByFailing(Fate.LOST);

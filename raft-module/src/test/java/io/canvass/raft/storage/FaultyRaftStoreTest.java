@@ -37,7 +37,7 @@ class FaultyRaftStoreTest {
 
     @ParameterizedTest
     @EnumSource
-    void theNthWriteFailsAndAllAfterIt(FaultyRaftStore.Fate fate) {
+    void nthWriteAndAllLaterWritesFail(FaultyRaftStore.Fate fate) {
         try (FaultyRaftStore store = open()) {
             store.failWrite(2, fate);
             store.write(entry(2));

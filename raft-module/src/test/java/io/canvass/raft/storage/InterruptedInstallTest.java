@@ -16,14 +16,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * A crash at each point between the note of a snapshot and the log that begins after it (HAZARDS G1). All writes are
- * synced, so that a store that is closed is one that crashed.
+ * Crashes at each point between recording a snapshot installation and writing the new log base. All writes are synced,
+ * so closing the store is equivalent to a crash.
  */
 class InterruptedInstallTest {
     private static final long LAST = 6;
     private static final long APPLIED = 2;
 
-    /** How the log stands to the snapshot. */
+    /** How the log relates to the snapshot's position. */
     enum Relation {
         LOG_IS_SHORTER(20, 3),
         LOG_IS_OF_ANOTHER_HISTORY(4, 3),
@@ -115,7 +115,7 @@ class InterruptedInstallTest {
 
     @ParameterizedTest
     @EnumSource
-    void aCrashAfterTheSwitchLetsTheLogBeginThere(Relation relation) throws Exception {
+    void crashAfterTheSwitchMovesTheLogBaseToTheSnapshot(Relation relation) throws Exception {
         note(relation.base());
         assertBeginsAfter(relation, recover(relation.index));
         assertNoNote();
@@ -124,7 +124,7 @@ class InterruptedInstallTest {
 
     @ParameterizedTest
     @EnumSource
-    void aCrashAfterTheWriteFindsTheSameAsOneBeforeIt(Relation relation) throws Exception {
+    void crashesBeforeAndAfterTheBaseWriteRecoverTheSameState(Relation relation) throws Exception {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.installing(relation.base());
             store.write(List.of(relation.isHeld()
@@ -145,7 +145,7 @@ class InterruptedInstallTest {
 
     @ParameterizedTest
     @EnumSource
-    void theLogGoesOnAfterARecoveredInstallation(Relation relation) {
+    void theLogContinuesAfterARecoveredInstallation(Relation relation) {
         note(relation.base());
         try (RocksRaftStore store = Stores.open(directory())) {
             long next = store.recovered(relation.index).lastIndex() + 1;
@@ -157,7 +157,7 @@ class InterruptedInstallTest {
     }
 
     @Test
-    void whatFollowsASnapshotThatTheLogHoldsMayBeAppliedAlready() {
+    void entriesAfterASnapshotWithinTheLogMayAlreadyBeApplied() {
         note(Relation.LOG_HOLDS_THE_PLACE.base());
         StoredState state = recover(LAST);
         assertThat(state.base()).isEqualTo(Relation.LOG_HOLDS_THE_PLACE.base());
@@ -166,7 +166,7 @@ class InterruptedInstallTest {
     }
 
     @Test
-    void aStateMachineBeyondTheSnapshotThatTheLogDoesNotHoldIsRefusedAndTheNoteKept() {
+    void stateBeyondBothSnapshotAndLogIsRefusedAndTheRecordIsKept() {
         note(Relation.LOG_IS_OF_ANOTHER_HISTORY.base());
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThatThrownBy(() -> store.recovered(5)).isInstanceOf(StorageException.class)
@@ -175,9 +175,9 @@ class InterruptedInstallTest {
         }
     }
 
-    /** kvctl heal refuses then, so it is not what to type. */
+    /** {@code kvctl heal} refuses such a directory, so the error must not recommend it. */
     @Test
-    void aStateThatIsLostWhileASnapshotIsNotedIsNoneToHeal() {
+    void stateLostDuringAnInstallationCannotBeHealed() {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.write(List.of(Stores.compact(Stores.epoch(3), Stores.base(4, 2))));
             store.installing(Stores.base(20, 3));
@@ -191,7 +191,7 @@ class InterruptedInstallTest {
     }
 
     @Test
-    void anEpochThatWasNotYetDurableRisesToThatOfTheSnapshot() {
+    void recoveryRaisesTheEpochToThatOfTheSnapshot() {
         note(Stores.base(20, 7));
         StoredState state = recover(20);
         assertThat(state.hardState()).isEqualTo(Stores.epoch(7));
@@ -200,7 +200,7 @@ class InterruptedInstallTest {
     }
 
     @Test
-    void onlyABaseAtOrAboveTheSnapshotTakesTheNoteBack() throws Exception {
+    void onlyABaseAtOrAboveTheSnapshotClearsTheInstallationRecord() throws Exception {
         LogBase noted = Stores.base(5, 2);
         try (RocksRaftStore store = Stores.open(directory())) {
             store.installing(noted);
@@ -218,7 +218,7 @@ class InterruptedInstallTest {
     }
 
     @Test
-    void aLaterNoteReplacesAnEarlierOne() {
+    void laterInstallationRecordReplacesAnEarlierOne() {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.installing(Stores.base(4, 3));
             store.installing(Stores.base(9, 3));
@@ -227,7 +227,7 @@ class InterruptedInstallTest {
     }
 
     @Test
-    void aNoteIsOneSync() {
+    void recordingAnInstallationTakesOneSync() {
         try (RocksRaftStore store = Stores.open(directory())) {
             long before = store.walSyncs();
             store.installing(Stores.base(20, 3));
@@ -236,7 +236,7 @@ class InterruptedInstallTest {
     }
 
     @Test
-    void aFailedNoteIsFinalAsAnyWrite() {
+    void failingToRecordAnInstallationStopsAllWrites() {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.write(List.of(Stores.compact(Stores.epoch(3), Stores.base(4, 2))));
             assertThatThrownBy(() -> store.installing(Stores.base(4, 2))).isInstanceOf(StorageException.class)
@@ -249,7 +249,7 @@ class InterruptedInstallTest {
     }
 
     @Test
-    void nothingIsWrittenBeforeAnInterruptedInstallationIsBroughtToItsEnd() {
+    void writesAreRefusedUntilAnInterruptedInstallationIsResolved() {
         note(Stores.base(20, 3));
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThatThrownBy(() -> store.write(List.of(Stores.append(Stores.epoch(4)))))

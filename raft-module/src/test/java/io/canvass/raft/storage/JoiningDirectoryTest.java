@@ -19,7 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** The directory of d, which joins the cluster of a, b and c: what is in it before it got anything, and after. */
+/** The directory of node d, which joins the cluster of a, b and c, before and after it receives data. */
 class JoiningDirectoryTest {
     private static final Configuration KNOWN = Stores.voters("a", "b", "c");
     private static final LogBase NOTHING = new LogBase(LogPosition.ZERO, KNOWN);
@@ -46,7 +46,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void itBeginsWithWhatItWasToldAndAnEmptyLogAndIsTheSameAtEachStart() {
+    void startsWithTheReportedMembersAndAnEmptyLogEveryTime() {
         try (RocksRaftStore store = join()) {
             StoredState state = store.recovered(0);
             assertThat(state).isEqualTo(new StoredState(1, HardState.INITIAL, NOTHING, List.of(), 0, List.of(), 0, true));
@@ -60,7 +60,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void itHasTheDirectoryIdThatWasChosenForIt() {
+    void usesTheChosenDirectoryId() {
         UUID chosen = new UUID(5, 5);
         Formation formation = Formation.joining("d", Stores.CLUSTER, KNOWN, Optional.of(chosen));
         try (RocksRaftStore store = RocksRaftStore.open(directory(), formation)) {
@@ -69,7 +69,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void theOneOfItsOwnNameIsLeftOutOfWhatItWasTold() {
+    void ownNodeIsRemovedFromTheReportedMembers() {
         Formation formation = Formation.joining("c", Stores.CLUSTER, KNOWN);
         assertThat(formation).isEqualTo(new Formation.Joining("c", Stores.CLUSTER, Stores.voters("a", "b")));
         assertThatIllegalArgumentException()
@@ -78,7 +78,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void theLogComesFromItsFirstEntryOn() {
+    void acceptsTheLogFromItsFirstEntry() {
         Entry second = Stores.command(2, 3, "two");
         try (RocksRaftStore store = join()) {
             store.recovered(0);
@@ -102,7 +102,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void orItComesAsASnapshotAndACrashOnTheWayLeavesOneOrTheOther() {
+    void crashDuringTheFirstSnapshotLeavesTheEmptyLogOrTheSnapshot() {
         LogBase snapshot = Stores.base(20, 3);
         try (RocksRaftStore store = join()) {
             store.recovered(0);
@@ -123,7 +123,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void aSnapshotTakesTheEmptyLogsPlace() {
+    void snapshotReplacesTheEmptyLog() {
         try (RocksRaftStore store = join()) {
             store.recovered(0);
             store.installing(Stores.base(20, 3));
@@ -141,7 +141,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void aCrashWhileItIsFormattedLeavesAnEmptyDirectory() throws Exception {
+    void crashDuringFormattingLeavesAnEmptyDirectory() throws Exception {
         Files.createDirectories(directory().resolve(DataDirectory.UNFINISHED).resolve("half"));
         assertThat(RocksRaftStore.isFormatted(directory())).isFalse();
         join().close();
@@ -150,7 +150,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void onlyAFormattedDirectoryIsGoneOnWith() {
+    void reopeningRequiresAFormattedDirectory() {
         assertThat(RocksRaftStore.isFormatted(directory())).isFalse();
         assertThatThrownBy(this::reopen).isInstanceOf(StorageException.class).hasMessageContaining("an empty directory");
         assertThat(RocksRaftStore.isFormatted(directory())).isFalse();
@@ -169,7 +169,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void aBaseThatIsSaidNotToBeIsRefused() throws Exception {
+    void emptyBaseRecordIsRefused() throws Exception {
         join().close();
         try (LogDatabase database = LogDatabase.open(directory().resolve(DataDirectory.DATABASE))) {
             database.db().put(
@@ -181,7 +181,7 @@ class JoiningDirectoryTest {
     }
 
     @Test
-    void oneThatFoundsItsClusterIsFormedOnceItsLogHoldsMoreThanItsFirstEntry() {
+    void initialMemberCountsAsFormedOnceItsLogGrowsBeyondTheFirstEntry() {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.recovered(0);
             assertThat(store.formed()).isFalse();

@@ -14,9 +14,9 @@ import org.junit.jupiter.api.Test;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Bases among the writes of one merge. */
+/** Merging writes that move the log base. */
 class MergedBaseTest {
-    /** Begins after 2 of epoch 1; holds 3 of epoch 1, 4 to 6 of epoch 2. */
+    /** A log with base 2@1, entry 3 in epoch 1, and entries 4 to 6 in epoch 2. */
     private final LogShape shape = new LogShape(new LogPosition(1, 2));
 
     MergedBaseTest() {
@@ -52,7 +52,7 @@ class MergedBaseTest {
     }
 
     @Test
-    void aBaseDropsWhatIsStoredUpToItAndNoMore() {
+    void baseDeletesExactlyTheEntriesUpToIt() {
         MergedWrite merged = merge(compact(4, 2));
 
         assertThat(merged.purged()).isEqualTo(new IndexRange(3, 4));
@@ -82,7 +82,7 @@ class MergedBaseTest {
     }
 
     @Test
-    void anEntryThatReplacesATruncatedOneAndIsDroppedLeavesNoneOfBoth() {
+    void compactingAReplacedEntryDeletesBothVersions() {
         MergedWrite merged = merge(Stores.persist(Stores.epoch(2), 4, entry(4, 2)), compact(4, 2));
 
         assertThat(merged.puts()).isEmpty();
@@ -113,7 +113,7 @@ class MergedBaseTest {
     }
 
     @Test
-    void aSnapshotInTheMiddleOfAnotherHistoryLeavesNothingOfItBehind() {
+    void conflictingSnapshotDeletesTheWholeLog() {
         MergedWrite merged = merge(Stores.replace(Stores.epoch(3), Stores.base(4, 3)),
                 Stores.append(Stores.epoch(3), entry(5, 3)));
 
@@ -124,7 +124,7 @@ class MergedBaseTest {
     }
 
     @Test
-    void aBaseAfterASnapshotIsTheBase() {
+    void compactionAfterASnapshotSetsTheFinalBase() {
         MergedWrite merged = merge(replace(20, 2), append(entry(21, 2), entry(22, 2)), compact(21, 2));
 
         assertThat(merged.base()).isEqualTo(Stores.base(21, 2));
@@ -152,7 +152,6 @@ class MergedBaseTest {
         assertContradicts("a base at 1@1 after one at 2@1", replace(1, 1));
     }
 
-    /** HAZARDS G1. */
     @Test
     void aSnapshotThatWouldDropAnAcknowledgedTailIsRefused() {
         assertContradicts("a log which already contains that entry", replace(5, 2));
@@ -164,13 +163,11 @@ class MergedBaseTest {
                 new Effect.LogWrite(1, List.of(entry(21, 2)), Stores.base(20, 2))));
     }
 
-    /** HAZARDS F5. */
     @Test
     void aTruncationAtOrBelowTheBaseIsRefused() {
         assertContradicts("a truncation from 2 in a log that begins after 2", Stores.persist(Stores.epoch(2), 2));
     }
 
-    /** HAZARDS E5. */
     @Test
     void aSnapshotOfAnEpochThatIsNotYetStoredIsRefused() {
         assertContradicts("epoch 2 below epoch 3", replace(20, 3));

@@ -56,7 +56,7 @@ class MergedWriteTest {
     }
 
     @Test
-    void theStateIsThatOfTheLastWrite() {
+    void lastWriteDeterminesTheHardState() {
         HardState voted = new HardState(4, ReplicaKey.ofNode("b"), ReplicaKey.NONE);
 
         assertThat(merge(Stores.append(Stores.epoch(3)), Stores.append(voted)).state()).isEqualTo(voted);
@@ -76,7 +76,7 @@ class MergedWriteTest {
     }
 
     @Test
-    void anEpochThatFallsInTheLogIsRefused() {
+    void anEpochThatDecreasesInTheLogIsRefused() {
         assertThatThrownBy(() -> merge(Stores.append(Stores.epoch(2), entry(6, 1))))
                 .hasMessageContaining("epoch 1 after one of epoch 2");
     }
@@ -88,7 +88,7 @@ class MergedWriteTest {
     }
 
     @Test
-    void anEpochThatFallsInTheStateIsRefused() {
+    void anEpochThatDecreasesInTheStateIsRefused() {
         assertThatThrownBy(() -> merge(Stores.append(Stores.epoch(1)))).hasMessageContaining("epoch 1 after epoch 2");
     }
 

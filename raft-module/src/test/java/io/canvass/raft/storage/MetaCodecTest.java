@@ -16,7 +16,7 @@ class MetaCodecTest {
             new HardState(7, new ReplicaKey("knoten-ä", new UUID(1, 2)), ReplicaKey.ofNode("b"));
 
     @Test
-    void eachRecordIsReadAsItWasWritten() throws UnreadableException {
+    void eachRecordRoundTrips() throws UnreadableException {
         StorageIdentity identity = new StorageIdentity(Stores.CLUSTER, "a", new UUID(3, 4));
         StoreFormat format = new StoreFormat(9, "Canvass 9.1");
 
@@ -31,7 +31,7 @@ class MetaCodecTest {
     }
 
     @Test
-    void aBaseOrThatThereIsNoneIsReadAsItWasWritten() throws UnreadableException {
+    void presentAndAbsentBasesRoundTrip() throws UnreadableException {
         for (MetaKey key : List.of(MetaKey.LOG_BASE, MetaKey.INSTALLING)) {
             assertThat(MetaCodec.base(key, MetaCodec.base(key, Stores.base(8, 3)))).isEqualTo(Stores.base(8, 3));
             assertThat(MetaCodec.base(key, MetaCodec.noBase(key))).isNull();
@@ -39,7 +39,7 @@ class MetaCodecTest {
     }
 
     @Test
-    void anySingleFlippedBitOfABaseIsNoticed() {
+    void anySingleFlippedBitOfABaseIsDetected() {
         byte[] stored = MetaCodec.base(MetaKey.LOG_BASE, Stores.base(8, 3));
         for (int bit = 0; bit < stored.length * 8; bit++) {
             byte[] flipped = stored.clone();
@@ -51,7 +51,7 @@ class MetaCodecTest {
     }
 
     @Test
-    void anySingleFlippedBitOfTheVoteIsNoticed() {
+    void anySingleFlippedBitOfTheVoteIsDetected() {
         byte[] stored = MetaCodec.hardState(STATE);
         for (int bit = 0; bit < stored.length * 8; bit++) {
             byte[] flipped = stored.clone();
@@ -63,7 +63,7 @@ class MetaCodecTest {
     }
 
     @Test
-    void aRecordUnderAnothersKeyIsNoticed() {
+    void recordUnderTheWrongKeyIsDetected() {
         assertThatThrownBy(() -> MetaCodec.logEnd(MetaCodec.boot(1))).hasMessageContaining("checksum");
     }
 }

@@ -29,7 +29,7 @@ class OfflineRaftStoreTest {
         return temporary.resolve("raft");
     }
 
-    /** A store of node a whose log holds six entries, the last two of epoch 3. */
+    /** Creates node a's store with six entries, the last two in epoch 3. */
     private StorageIdentity write() {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.recovered(0);
@@ -41,7 +41,7 @@ class OfflineRaftStoreTest {
     }
 
     @Test
-    void aLookTellsWhatIsThereAndLeavesItAsItIs() throws Exception {
+    void lookReportsTheContentsWithoutChangingThem() throws Exception {
         StorageIdentity identity = write();
         StoredMeta before = Stores.metaOf(directory());
         OfflineRaftStore.Contents found = OfflineRaftStore.look(directory());
@@ -71,7 +71,7 @@ class OfflineRaftStoreTest {
     }
 
     @Test
-    void anInspectionTellsTheLatestMembersAndKeepsNodesAwayUntilItsUseEnds() {
+    void inspectionReportsTheLatestMembersAndHoldsTheLockUntilClosed() {
         write();
         Configuration latest = Stores.voters("a", "d");
         try (RocksRaftStore store = Stores.open(directory())) {
@@ -89,7 +89,7 @@ class OfflineRaftStoreTest {
     }
 
     @Test
-    void nodesThatBeginWithTheSameStateHaveTheSameLogAndEachItsOwnDirectory() {
+    void nodesRestoredFromOneStateHaveEqualLogsAndDistinctDirectoryIds() {
         List<StorageIdentity> identities = List.of(begin("a"), begin("b"));
         assertThat(identities.get(0).directoryId()).isNotEqualTo(identities.get(1).directoryId());
         for (String id : List.of("a", "b")) {
@@ -112,7 +112,7 @@ class OfflineRaftStoreTest {
     }
 
     @Test
-    void aStateOfAnotherTimeDoesNotFitTheLogThatBeginsWithOne() {
+    void restoredLogRefusesAStateWithAnotherIndex() {
         begin("a");
         Formation formation = Formation.founding("a", OTHER_CLUSTER, true, Stores.voters("a", "b"));
         try (RocksRaftStore store = RocksRaftStore.open(temporary.resolve("a"), formation)) {
@@ -121,7 +121,7 @@ class OfflineRaftStoreTest {
     }
 
     @Test
-    void nothingBeginsInADirectoryThatIsNotEmptyNorForANodeThatIsNoVoter() throws Exception {
+    void restoreRequiresAnEmptyDirectoryAndAListedVoter() throws Exception {
         write();
         StoredMeta before = Stores.metaOf(directory());
         assertThatThrownBy(() -> OfflineRaftStore.begin(
@@ -140,7 +140,7 @@ class OfflineRaftStoreTest {
     }
 
     @Test
-    void whoGoesOnAloneKeepsItsWholeLogAndIsTheOnlyVoterOfAnotherCluster() {
+    void recoveredSurvivorKeepsItsLogAndIsTheSoleVoterOfANewCluster() {
         StorageIdentity before = write();
         OfflineRaftStore.goOnAlone(directory(), OTHER_CLUSTER, 3, COMMAND, 77);
 
@@ -165,7 +165,7 @@ class OfflineRaftStoreTest {
     }
 
     @Test
-    void aStateThatTheLogDoesNotReachIsRefusedAndNothingIsChanged() {
+    void stateAheadOfTheLogIsRefusedWithoutChanges() {
         write();
         OfflineRaftStore.Contents before = OfflineRaftStore.look(directory());
         assertThatThrownBy(() -> OfflineRaftStore.goOnAlone(directory(), OTHER_CLUSTER, 6, COMMAND, 77))
@@ -174,7 +174,7 @@ class OfflineRaftStoreTest {
     }
 
     @Test
-    void aSnapshotWhoseInstallationWasInterruptedIsBroughtToItsEndFirst() {
+    void interruptedInstallationIsCompletedFirst() {
         write();
         try (RocksRaftStore store = Stores.open(directory())) {
             store.recovered(0);

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A directory that the version before bases has written: {@code format-1.zip}, with entries 2 to 6 of half their
- * index's epoch, started once.
+ * Opens {@code format-1.zip}, a directory written by a version without log compaction. It was started once and has
+ * entries 2 to 6, each with an epoch of half its index.
  */
 class OldFormatTest {
     private static final long LAST = 6;
@@ -61,7 +61,7 @@ class OldFormatTest {
     }
 
     @Test
-    void itOpensAsBeforeAndStaysOfItsFormat() throws Exception {
+    void openingKeepsTheOldFormat() throws Exception {
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThat(store.recovered(4)).isEqualTo(new StoredState(2, Stores.epoch(3), null,
                     List.of(new EpochStart(0, 1), new EpochStart(1, 2), new EpochStart(2, 4), new EpochStart(3, 6)),
@@ -73,7 +73,7 @@ class OldFormatTest {
     }
 
     @Test
-    void itTakesABaseAndIsOfTheNewFormatThen() throws Exception {
+    void compactionUpgradesTheFormat() throws Exception {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.write(List.of(Stores.compact(Stores.epoch(3), Stores.base(4, 2))));
         }
@@ -85,7 +85,7 @@ class OldFormatTest {
     }
 
     @Test
-    void itTakesTheNoteOfASnapshotAndIsOfTheNewFormatThen() throws Exception {
+    void recordingAnInstallationUpgradesTheFormat() throws Exception {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.installing(Stores.base(20, 3));
         }
@@ -94,7 +94,7 @@ class OldFormatTest {
         assertThat(meta().base()).isNull();
     }
 
-    /** So an older version can take back what this one has formatted, until there is a base. */
+    /** This allows a downgrade until the first compaction. */
     @Test
     void aNewDirectoryHasTheRecordsOfTheOldFormatAndNoMore() throws Exception {
         Path fresh = parent.resolve("fresh");

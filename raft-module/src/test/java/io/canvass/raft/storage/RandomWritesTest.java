@@ -28,25 +28,25 @@ import org.jspecify.annotations.Nullable;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The store against a list and a variable. */
+/** Compares the store with an in-memory model. */
 class RandomWritesTest {
     /**
-     * One write, relative to what is there.
+     * One write, relative to the current state.
      *
-     * @param epochRise how far the epoch rises before it
-     * @param vote whom to vote for, if no vote was given in this epoch
-     * @param truncate how many entries to drop, at most those that may be dropped
-     * @param append how many to append
-     * @param drop how many to drop from the beginning, at most all
+     * @param epochRise how much to raise the epoch first
+     * @param vote the vote to cast, if the epoch has none
+     * @param truncate how many entries to remove from the end, as far as allowed
+     * @param append how many entries to append
+     * @param drop how many entries to compact, at most all
      */
     record Step(int epochRise, String vote, int truncate, int append, int dataBytes, int drop) {}
 
     /**
-     * Several writes at once.
+     * Several writes in one batch.
      *
-     * @param snapshot after how many of them a snapshot replaces the log; more than there are for never
-     * @param snapshotAt where, from the end of the log on; below it, it is of another history
-     * @param reopens whether the store is closed and opened after it
+     * @param snapshot the number of steps before a snapshot replaces the log; a larger number means no snapshot
+     * @param snapshotAt the snapshot's index relative to the log's end; a snapshot inside the log conflicts with it
+     * @param reopens whether to reopen the store afterwards
      */
     record Batch(List<Step> steps, int snapshot, int snapshotAt, boolean reopens) {}
 
@@ -59,7 +59,7 @@ class RandomWritesTest {
                         Arbitraries.frequency(Tuple.of(3, 0), Tuple.of(1, 1),
                                 Tuple.of(1, 4)),
                         Arbitraries.integers().between(0, 4),
-                        // Few large ones: beyond the buffer that small ones are encoded in.
+                        // Include a few entries that exceed the encoding buffer.
                         Arbitraries.frequency(Tuple.of(8, 0), Tuple.of(8, 1), Tuple.of(8, 40), Tuple.of(8, 5_000),
                                 Tuple.of(1, 1_100_000)),
                         Arbitraries.frequency(Tuple.of(5, 0), Tuple.of(1, 1), Tuple.of(1, 3), Tuple.of(1, 50)))

@@ -16,21 +16,21 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-/** What is dropped costs neither disk space nor time at a start. The timeout only ends a test that has failed. */
+/** Compacted entries use no disk space and no startup time. The timeout only stops a test that hangs. */
 @Timeout(300)
 class ReclaimedSpaceTest {
     private static final int MIB = 1 << 20;
     private static final int ENTRY_BYTES = MIB - 200;
-    /** Several memtables: most of it is in tables. */
+    /** Enough entries for several memtables, so that most end up in table files. */
     private static final long LAST = 120;
     private static final LogBase NEAR_THE_END = Stores.base(LAST - 4, 1);
-    /** What is left is small: tables that are worth no compaction, memtables, and the write-ahead log beside. */
+    /** Allows for tables too small to compact, the memtables and the write-ahead log. */
     private static final long LEFT_BYTES_AT_MOST = LogReclaimer.WORTHWHILE_BYTES + 10 * MIB;
 
-    /** What is left, and a read-ahead in each dropped table that is still there, is less; one such table read is more. */
+    /** More than the remaining log plus read-ahead, but less than one whole compacted table. */
     private static final long HALF_A_TABLE = LogDatabaseOptions.LOG_MEMTABLE_BYTES / 2;
 
-    /** By read calls, also from the page cache. */
+    /** Counts the bytes of all read calls, including page cache hits. */
     private static final String READ = "rchar: ";
 
     private static final Path IO_OF_THIS_THREAD = Path.of("/proc/thread-self/io");
@@ -65,7 +65,7 @@ class ReclaimedSpaceTest {
     }
 
     @Test
-    void theSpaceOfADroppedLogComesBackByItself() throws Exception {
+    void spaceOfCompactedEntriesIsFreedAutomatically() throws Exception {
         try (RocksRaftStore store = Stores.open(directory())) {
             for (long index = 2; index <= LAST; index++) {
                 store.write(List.of(large(index)));
@@ -80,7 +80,7 @@ class ReclaimedSpaceTest {
     }
 
     @Test
-    void theSpaceOfALogThatASnapshotReplacedComesBackByItself() throws Exception {
+    void spaceOfALogReplacedByASnapshotIsFreedAutomatically() throws Exception {
         try (RocksRaftStore store = Stores.open(directory())) {
             for (long index = 2; index <= LAST; index++) {
                 store.write(List.of(large(index)));
@@ -94,7 +94,7 @@ class ReclaimedSpaceTest {
         }
     }
 
-    /** A compaction beside is not counted; what RocksDB reads ahead, and its own counters leave out, is. */
+    /** Excludes background compactions. Includes read-ahead, which RocksDB's own counters omit. */
     private static long bytesReadByThisThread() throws IOException {
         try (Stream<String> lines = Files.lines(IO_OF_THIS_THREAD)) {
             return lines.filter(line -> line.startsWith(READ))
@@ -105,7 +105,7 @@ class ReclaimedSpaceTest {
     }
 
     @Test
-    void afterACrashBeforeTheSpaceCameBackTheNextStartReadsOnlyWhatIsLeftAndGivesItBack() throws Exception {
+    void startAfterACrashSkipsCompactedEntriesAndFreesTheirSpace() throws Exception {
         assumeTrue(Files.isReadable(IO_OF_THIS_THREAD), "no Linux, or one that does not count what a thread reads");
         Stores.open(directory()).close();
         Path database = directory().resolve(DataDirectory.DATABASE);
@@ -117,7 +117,7 @@ class ReclaimedSpaceTest {
             }
             writer.write(List.of(drop()));
         }
-        // Before it is opened again: then compaction begins, and may be done at any moment.
+        // Check before reopening, which starts a background compaction.
         assertThat(bytesOnDisk(".sst")).as("dropped, and still there").isGreaterThan(50 * MIB);
         try (LogDatabase open = LogDatabase.open(database)) {
             long readBefore = bytesReadByThisThread();
@@ -135,7 +135,7 @@ class ReclaimedSpaceTest {
     }
 
     @Test
-    void aCloseEndsACompactionThatIsUnderWay() throws Exception {
+    void aCloseEndsACompactionInProgress() throws Exception {
         for (int round = 0; round < 3; round++) {
             Path own = parent.resolve("round" + round);
             try (RocksRaftStore store = RocksRaftStore.open(own, Stores.formation())) {

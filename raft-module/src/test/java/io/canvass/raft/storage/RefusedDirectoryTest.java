@@ -35,7 +35,7 @@ class RefusedDirectoryTest {
                 .hasMessageContainingAll(parts);
     }
 
-    /** A refusal neither counts a start nor keeps the lock. */
+    /** A refusal must not increment the boot counter or keep the lock. */
     private void assertUntouched() {
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThat(store.recovered(0).boot()).isEqualTo(2);
@@ -60,7 +60,7 @@ class RefusedDirectoryTest {
     }
 
     @Test
-    void aClusterIdThatNobodyChoseYieldsToTheStoredOne() {
+    void storedClusterIdOverridesADerivedOne() {
         format();
         Formation derived = Formation.founding("a", new UUID(8, 8), false, Stores.voters("a", "b", "c"));
         try (RocksRaftStore store = RocksRaftStore.open(directory(), derived)) {
@@ -89,7 +89,7 @@ class RefusedDirectoryTest {
     }
 
     @Test
-    void aNewerFormatWithAColumnFamilyMoreIsRefusedWithTheVersionThatWroteIt() throws Exception {
+    void newerFormatWithAnExtraColumnFamilyIsRefusedWithItsVersion() throws Exception {
         format();
         try (LogDatabase database = LogDatabase.open(directory().resolve(DataDirectory.DATABASE))) {
             database.db().createColumnFamily(new ColumnFamilyDescriptor("more".getBytes(UTF_8))).close();
@@ -187,7 +187,7 @@ class RefusedDirectoryTest {
     }
 
     @Test
-    void whatAFileSystemPutsAtItsRootIsNotForeign() throws Exception {
+    void fileSystemEntriesAtAVolumeRootAreAccepted() throws Exception {
         Files.createDirectories(directory().resolve("lost+found"));
         format();
         assertUntouched();

@@ -100,7 +100,7 @@ class RocksRaftStoreTest {
     }
 
     @Test
-    void aWriteOfManyIsOneSyncAndAWriteOfNothingIsNone() {
+    void batchTakesOneSyncAndAnEmptyBatchTakesNone() {
         try (RocksRaftStore store = Stores.open(directory())) {
             long before = store.walSyncs();
             store.write(List.of(
@@ -182,7 +182,7 @@ class RocksRaftStoreTest {
     }
 
     @Test
-    void aClosedStoreAnswersWithASentenceAndMayBeClosedAgain() {
+    void closedStoreThrowsAClearErrorAndCanBeClosedAgain() {
         RocksRaftStore store = Stores.open(directory());
         store.close();
         store.close();
@@ -225,7 +225,7 @@ class RocksRaftStoreTest {
     }
 
     @Test
-    void aFormationNamesItsOwnNodeAmongTheMembers() {
+    void formationMustListItsOwnNode() {
         Configuration others = Stores.voters("b", "c");
         assertThatThrownBy(() -> Formation.founding("a", Stores.CLUSTER, true, others))
                 .isInstanceOf(IllegalArgumentException.class).hasMessageContaining("[b, c]");

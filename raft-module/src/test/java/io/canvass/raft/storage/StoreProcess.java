@@ -12,10 +12,7 @@ import io.canvass.raft.core.LogBase;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/**
- * A JVM of its own that opens a store and does a {@link Task} with it, to be killed; it says on its output what it
- * has done.
- */
+/** A child JVM that opens a store and runs a {@link Task} until it is killed. It prints its progress. */
 final class StoreProcess implements AutoCloseable {
     static final String OPEN = "open";
     static final String ACKNOWLEDGED = "acknowledged ";
@@ -25,7 +22,7 @@ final class StoreProcess implements AutoCloseable {
     static final long SNAPSHOT_EVERY = 20;
     static final long KEPT = 5;
 
-    /** Below it fits what RocksDB writes when it opens; no write-ahead log with the large entry does. */
+    /** Enough for RocksDB to open, but not for a write-ahead log with the large entry. */
     private static final long FILE_SIZE_LIMIT_BYTES = 1 << 20;
 
     enum Task {
@@ -33,7 +30,7 @@ final class StoreProcess implements AutoCloseable {
         HOLD,
         /** Append one entry after the other. */
         APPEND,
-        /** Append one entry after the other; each write drops all but the newest few, sometimes a snapshot all. */
+        /** Append entries and compact all but the newest few. Sometimes replace the log with a snapshot. */
         APPEND_AND_DROP,
         /** Append until the operating system refuses to let a file grow; then try once more. */
         APPEND_TO_FULL_DISK
@@ -82,7 +79,7 @@ final class StoreProcess implements AutoCloseable {
         return indexOf(awaitLine(ACKNOWLEDGED));
     }
 
-    /** SIGKILL; then what it had still said, complete lines only. */
+    /** Sends SIGKILL, then reads the remaining complete lines. */
     List<Long> killAndDrain() throws IOException {
         kill();
         StringBuilder rest = new StringBuilder();
@@ -99,8 +96,7 @@ final class StoreProcess implements AutoCloseable {
     }
 
     void kill() {
-        // Through the handle: Process.destroyForcibly would close the output, too, and what was said last would be
-        // lost.
+        // Use the handle, because Process.destroyForcibly also closes the output and would lose the last lines.
         process.toHandle().destroyForcibly();
         process.onExit().join();
     }
@@ -110,7 +106,7 @@ final class StoreProcess implements AutoCloseable {
         kill();
     }
 
-    /** The process itself: {@code task directory}. */
+    /** The child's entry point. Arguments: {@code task directory}. */
     public static void main(String[] args) throws Exception {
         Path directory = Path.of(args[1]);
         StoredMeta meta = Stores.metaOf(directory);

@@ -22,7 +22,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Token;
 import org.jspecify.annotations.Nullable;
 
-/** What the tests of this package build on: a cluster of a, b and c, seen from a. */
+/** Shared fixtures: the store of node a in a cluster of a, b and c. */
 final class Stores {
     static final UUID CLUSTER = new UUID(7, 7);
     static final int NO_LIMIT = Integer.MAX_VALUE;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Entries without a vote, a vote without entries, and a write that RocksDB itself refuses. */
+/** Syncing of entries without a vote and of a vote without entries, and a write that RocksDB rejects. */
 class SyncedWritesTest {
     private static final ReplicaKey PEER = new ReplicaKey("b", new UUID(1, 2));
 
@@ -33,7 +33,7 @@ class SyncedWritesTest {
     }
 
     @Test
-    void aVoteInAnEpochThatIsStoredAlreadyIsStored() {
+    void voteWithoutAnEpochChangeIsStored() {
         HardState voted = new HardState(4, PEER, ReplicaKey.NONE);
         try (RocksRaftStore store = Stores.open(parent.resolve("raft"))) {
             store.write(List.of(Stores.append(Stores.epoch(4))));
@@ -44,9 +44,9 @@ class SyncedWritesTest {
         }
     }
 
-    /** HAZARDS E9. */
+    /** After a failed write the disk's state is unknown, so a retry could hide data loss. */
     @Test
-    void afterAWriteThatRocksDbRefusedNothingIsWrittenThoughItCouldBe() throws Exception {
+    void allWritesFailAfterRocksDbRejectsOne() throws Exception {
         RocksLibrary.load();
         Path directory = parent.resolve("db");
         StoredMeta meta = new StoredMeta(

@@ -3,11 +3,11 @@ package io.canvass.raft.storage;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** Makes records that this version does not write, and that are whole. */
+/** Creates records with valid checksums that this version would never write. */
 final class TestRecords {
     private TestRecords() {}
 
-    /** Gives an encoded entry the checksum of what it now is. */
+    /** Recomputes the checksum of a modified entry. */
     static void reseal(long index, byte[] value) {
         int crcAt = value.length - Integer.BYTES;
         CRC32C crc = new CRC32C();

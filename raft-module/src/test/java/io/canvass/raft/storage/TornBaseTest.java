@@ -20,8 +20,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A write with a base, torn at every seventh of its bytes, or at each by {@code -Dtorn.every=1}: the log, its base, the state and the note of an installation are
- * those before it, all of them; only where nothing is missing they are those after it (HAZARDS E11, G1).
+ * Tears a write that moves the log base at every seventh byte, or at every byte with {@code -Dtorn.every=1}. The log,
+ * base, hard state and installation record must all change together or not at all.
  */
 @Timeout(300)
 class TornBaseTest {
@@ -30,7 +30,7 @@ class TornBaseTest {
     @TempDir
     Path parent;
 
-    /** All that a write with a base changes. */
+    /** Everything that such a write changes. */
     private record Stored(StoreFormat format, HardState state, @Nullable LogBase base, @Nullable LogBase noted,
             List<EpochStart> epochs, long lastIndex) {
         static Stored read(Path database) throws Exception {
@@ -55,26 +55,26 @@ class TornBaseTest {
     }
 
     @Test
-    void aBaseIsThereWithWhatItDropsOrNotAtAll() throws Exception {
+    void compactionIsAtomic() throws Exception {
         assertWholeOrNotAtAll(NOTHING, NOTHING, of(
                 Stores.append(Stores.epoch(2), Stores.command(5, 2, "new")),
                 Stores.compact(Stores.epoch(3), Stores.base(3, 1))));
     }
 
     @Test
-    void aSnapshotReplacesTheLogWholeOrNotAtAllAndTheNoteGoesWithIt() throws Exception {
+    void replacingTheLogAndClearingTheInstallationRecordIsAtomic() throws Exception {
         assertWholeOrNotAtAll(NOTHING, store -> store.installing(Stores.base(9, 3)), of(
                 Stores.replace(Stores.epoch(3), Stores.base(9, 3)),
                 Stores.append(Stores.epoch(3), Stores.command(10, 3, "new"))));
     }
 
     @Test
-    void aNoteIsThereOrNot() throws Exception {
+    void recordingAnInstallationIsAtomic() throws Exception {
         assertWholeOrNotAtAll(NOTHING, NOTHING, store -> store.installing(Stores.base(3, 1)));
     }
 
     @Test
-    void theEndOfAnInterruptedInstallationIsThereWholeOrNotAtAll() throws Exception {
+    void completingAnInterruptedInstallationIsAtomic() throws Exception {
         LogBase noted = Stores.base(9, 5);
         assertWholeOrNotAtAll(
                 store -> store.installing(noted), NOTHING, store -> store.recovered(noted.position().index()));
@@ -96,7 +96,7 @@ class TornBaseTest {
             acknowledged = Files.readAllBytes(database.resolve(AcknowledgedWrites.FILE));
             torn.to(store);
         }
-        // As a crash leaves it that comes before the write is acknowledged.
+        // Simulate a crash before the write is acknowledged.
         Files.write(database.resolve(AcknowledgedWrites.FILE), acknowledged);
         long end = Files.size(newestLog(database));
         assertThat(end).isGreaterThan(begin);
@@ -108,12 +108,12 @@ class TornBaseTest {
         assertThat(readCut(database, end)).isNotEqualTo(old);
     }
 
-    /** What is found in a copy whose write-ahead log has this length. */
+    /** Reads a copy of the database whose write-ahead log is cut to this length. */
     private Stored readCut(Path database, long length) throws Exception {
         Path copy = Files.createDirectory(parent.resolve("copy"));
         try {
             for (Path file : files(database)) {
-                // A RocksDB that opens needs neither its own chatter nor what options it was opened with.
+                // RocksDB does not need its info log or options files to open.
                 String name = String.valueOf(file.getFileName());
                 if (!name.startsWith("LOG") && !name.startsWith("OPTIONS")) {
                     Files.copy(file, copy.resolve(name));

@@ -20,10 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/**
- * The write-ahead log after a crash: a last record that is cut short is dropped, everything before it is there
- * (HAZARDS E11).
- */
+/** After a crash, a torn last record of the write-ahead log is dropped and all earlier records survive. */
 class TornLogTest {
     private static final int LAST_RECORD_DATA_BYTES = 200;
     private static final long FIRST_EPOCH = 3;
@@ -44,7 +41,7 @@ class TornLogTest {
             acknowledged = Files.readAllBytes(note());
             store.write(List.of(Stores.append(Stores.epoch(2), Stores.command(4, 2, LAST_RECORD_DATA_BYTES))));
         }
-        // As a crash leaves it that comes before the last write is acknowledged.
+        // Simulate a crash before the last write is acknowledged.
         Files.write(note(), acknowledged);
     }
 
@@ -106,11 +103,11 @@ class TornLogTest {
     }
 
     /**
-     * Two WAL files exist only while a flush is under way. The older is then complete: its end is no torn tail. What it
-     * loses here is a vote and nothing else, so that only the recorded size of the file can tell.
+     * Two WAL files exist only during a flush. The older one is complete, so a short tail there is damage. This test
+     * cuts off only a vote, which nothing but the recorded file size can reveal.
      */
     @Test
-    void aFinishedLogFileThatWasCutShortStopsTheNode() throws Exception {
+    void aFinishedLogFileThatWasTruncatedStopsTheNode() throws Exception {
         Path image = parent.resolve("image");
         crashWhileAFlushIsUnderWay(image);
         Path finished = logs(image).getFirst();
@@ -123,7 +120,7 @@ class TornLogTest {
     }
 
     @Test
-    void aCrashWhileAFlushIsUnderWayLosesNothing() throws Exception {
+    void aCrashWhileAFlushIsInProgressLosesNothing() throws Exception {
         Path image = parent.resolve("image");
         long epoch = crashWhileAFlushIsUnderWay(image);
         try (RocksRaftStore store = Stores.open(image)) {
@@ -133,8 +130,8 @@ class TornLogTest {
     }
 
     /**
-     * Makes a copy of the directory as a crash would leave it, when all writes are synced, a full memtable is not
-     * flushed, and the last record of the older WAL file is a vote.
+     * Copies the directory as a crash would leave it: all writes are synced, a full memtable is not flushed, and the
+     * older WAL file ends with a vote.
      *
      * @return the epoch of that vote
      */

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which connections count as such that ended without a call. */
+/** Counting of connections that close without making a call. */
 class CallWatchTest {
     private static final SocketAddress CALLER = new InetSocketAddress(TestNode.LOOPBACK, 4711);
     private static final Attributes CONNECTION =
@@ -39,9 +39,9 @@ class CallWatchTest {
         assertThat(counted()).isZero();
     }
 
-    /** It is no fault: the nodes of a new cluster do it to each other. */
+    /** This is normal while a new cluster starts. */
     @Test
-    void aConnectionThatMadeNoneBringsNoWarning() {
+    void connectionWithoutACallLogsNoWarning() {
         Logger logger = (Logger) LoggerFactory.getLogger(Refusals.class);
         ListAppender<ILoggingEvent> lines = new ListAppender<>();
         lines.start();
@@ -61,7 +61,7 @@ class CallWatchTest {
     }
 
     @Test
-    void aConnectionThatMadeNoneIsCountedOnce() {
+    void connectionWithoutACallIsCountedOnce() {
         calls.greeted(CALLER);
         calls.gone(CALLER);
         calls.gone(CALLER);

@@ -93,7 +93,7 @@ class CopiedDirectoryTest {
     }
 
     @Test
-    void aRestartIsNoCopy() {
+    void restartIsNotMistakenForACopy() {
         for (long starts = 1; starts <= 5; starts++) {
             try (TestNode node = joined(starts)) {
                 assertThat(node.withdrawn).isEmpty();
@@ -103,7 +103,7 @@ class CopiedDirectoryTest {
     }
 
     @Test
-    void anAlarmLastsUntilAnOperatorHasSeenIt() {
+    void alarmLastsUntilAnOperatorClearsIt() {
         try (TestNode original = joined(3);
                 TestNode copy = join(3)) {
             assertRefused(copy, original);
@@ -113,7 +113,7 @@ class CopiedDirectoryTest {
     }
 
     @Test
-    void theRefusedDirectoryIsAcceptedOnceTheOtherProcessIsStoppedAndAnOperatorHasSeenIt() {
+    void refusedDirectoryIsAcceptedAfterTheOtherProcessStopsAndTheAlarmIsCleared() {
         try (TestNode stopped = joined(20);
                 TestNode kept = join(6)) {
             assertRefused(kept, stopped);

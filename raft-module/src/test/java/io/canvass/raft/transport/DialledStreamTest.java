@@ -16,7 +16,7 @@ import static io.canvass.proto.raft.v1.Lane.DATA;
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Streams that this replica dials, against a peer that answers as no sound peer would. */
+/** Outgoing streams to a misbehaving peer. */
 class DialledStreamTest {
     private static final ReplicaKey PEER = TestNode.key("n2");
     private static final Message ANSWER = Messages.voteResponse(ReplicaKey.NONE);
@@ -59,7 +59,7 @@ class DialledStreamTest {
     }
 
     @Test
-    void aResponseToNothingThatWasAskedIsNotDelivered() {
+    void unsolicitedResponseIsNotDelivered() {
         try (FakePeer peer = FakePeer.sound("n2")) {
             join(peer);
             FakePeer.Stream stream = peer.stream(CONTROL, 1).read(10);
@@ -114,7 +114,7 @@ class DialledStreamTest {
     }
 
     @Test
-    void sessionsRiseOverStreamsAndReconnects() {
+    void sessionIdsIncreaseAcrossStreamsAndReconnects() {
         try (FakePeer peer = FakePeer.sound("n2")) {
             join(peer);
             FakePeer.Stream first = peer.stream(CONTROL, 1);
@@ -127,13 +127,13 @@ class DialledStreamTest {
     }
 
     @Test
-    void aGreetingCountsOnlyWhenItIsAnswered() {
+    void aHandshakeCountsOnlyWhenItIsAnswered() {
         try (FakePeer silent = new FakePeer("n2", ack -> Frame.getDefaultInstance())) {
             node.dial(silent.member());
             silent.stream(CONTROL, 1);
             ask(1);
             assertThat(node.drops(DropReason.NOT_CONNECTED)).isEqualTo(1);
-            // Given up after the deadline, and dialled again.
+            // The handshake times out and the node reconnects.
             silent.stream(CONTROL, 2);
             assertThat(node.isConnectedTo("n2")).isFalse();
             await().until(() -> node.detail("n2").contains("No answer within"));
@@ -162,7 +162,7 @@ class DialledStreamTest {
     }
 
     @Test
-    void anAnswerThatIsNoneToAGreetingIsRefused() {
+    void wrongFrameInPlaceOfTheHandshakeResponseIsRefused() {
         assertAckInvalid(new FakePeer("n2", ack -> MessageEncoder.encode(0, ANSWER)));
     }
 
@@ -206,7 +206,7 @@ class DialledStreamTest {
     }
 
     @Test
-    void aPeerThatReadsNothingCostsNoMoreThanTheBoundOfItsLane() {
+    void queueForAStalledPeerStaysWithinTheLaneLimit() {
         try (FakePeer peer = FakePeer.sound("n2")) {
             join(peer);
             int megabyte = 1 << 20;
@@ -218,7 +218,7 @@ class DialledStreamTest {
                 }
                 return node.drops(DropReason.QUEUE_FULL) >= fits;
             });
-            // The other lane is not touched by it.
+            // The other lane is unaffected.
             ask(7);
             FakePeer.Stream control = peer.stream(CONTROL, 1).read(1);
             await().until(() -> control.received.size() == 1);
@@ -226,7 +226,7 @@ class DialledStreamTest {
     }
 
     @Test
-    void theControlLaneQueuesLittle() {
+    void controlLaneHasASmallQueue() {
         try (FakePeer peer = FakePeer.sound("n2")) {
             join(peer);
             Message big = Messages.append(PEER, StreamBounds.WINDOW_BYTES + StreamBounds.CONTROL_QUEUE_BYTES);

@@ -30,7 +30,7 @@ import io.grpc.stub.StreamObserver;
 
 import static io.canvass.raft.transport.TestNode.await;
 
-/** A peer that is dialled and answers exactly what a test wants answered. */
+/** A peer server whose responses the test controls. */
 final class FakePeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
     final List<Stream> streams = new CopyOnWriteArrayList<>();
     final List<SocketAddress> remoteAddresses = new CopyOnWriteArrayList<>();
@@ -38,12 +38,12 @@ final class FakePeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
     private final BinaryOperator<Frame> answer;
     private final Server server;
 
-    /** @param answer from the right answer to a greeting to the one that is given; an empty frame for none */
+    /** @param answer maps the correct handshake response to the one to send; an empty frame sends none */
     FakePeer(String nodeId, UnaryOperator<Frame> answer) {
         this(nodeId, (hello, ack) -> answer.apply(ack));
     }
 
-    /** @param answer from a greeting and the right answer to it to the one that is given */
+    /** @param answer maps the handshake and its correct response to the response to send */
     private FakePeer(String nodeId, BinaryOperator<Frame> answer) {
         this.key = TestNode.key(nodeId);
         this.answer = answer;
@@ -62,7 +62,7 @@ final class FakePeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
         return new FakePeer(nodeId, UnaryOperator.identity());
     }
 
-    /** One of a version that knows no lane for snapshots: it refuses the greeting and ends the stream. */
+    /** An older peer without a snapshot lane. It refuses that handshake and closes the stream. */
     static FakePeer withoutSnapshots(String nodeId) {
         return new FakePeer(nodeId, (hello, ack) -> {
             if (hello.getHello().getLane() != Lane.SNAPSHOT) {
@@ -78,7 +78,7 @@ final class FakePeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
         return new Member(key, TestNode.HOST + ":" + server.getPort());
     }
 
-    /** The newest stream of that lane, once there are so many. */
+    /** Waits until the lane has had {@code count} streams, and returns the newest. */
     Stream stream(Lane lane, int count) {
         await().until(() -> ofLane(lane).size() >= count);
         return ofLane(lane).get(count - 1);
@@ -129,12 +129,12 @@ final class FakePeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
             return this;
         }
 
-        /** @param number any number, whether a request bore it or not */
+        /** @param number the correlation ID, which need not match a request */
         synchronized void respond(long number, Message message) {
             out.onNext(MessageEncoder.encode(number, message));
         }
 
-        /** @param request its place among the requests of this stream, from 0 */
+        /** @param request the request's position on this stream, from 0 */
         void answer(int request, Message message) {
             respond(received.get(request).getCorrelation(), message);
         }

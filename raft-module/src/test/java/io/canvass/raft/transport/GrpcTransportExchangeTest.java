@@ -78,7 +78,7 @@ class GrpcTransportExchangeTest {
     }
 
     @Test
-    void aSnapshotThatNobodyTakesInDelaysNeitherAHeartbeatNorAnotherFollower() {
+    void stalledSnapshotDelaysNeitherHeartbeatsNorOtherFollowers() {
         try (TestNode slow = TestNode.startSlow("n3")) {
             one.dial(slow.member(), two.member());
             one.awaitConnectedTo(slow);
@@ -91,7 +91,7 @@ class GrpcTransportExchangeTest {
             await().until(() -> slow.received.stream().anyMatch(it -> it.lane() == Lane.CONTROL));
             await().until(() -> slow.received.stream().anyMatch(it -> it.lane() == Lane.DATA));
             await().until(() -> two.received.size() == 1);
-            // No more of it than its lane may hold is in the receiver's memory: the last message may go beyond.
+            // The receiver buffers at most the lane's limit plus one message.
             assertThat(slow.received.stream().filter(it -> it.lane() == Lane.SNAPSHOT))
                     .hasSizeLessThanOrEqualTo(StreamBounds.SNAPSHOT_QUEUE_BYTES / (1 << 20));
         }
@@ -125,7 +125,7 @@ class GrpcTransportExchangeTest {
                 one.transport.send(slow.key, Lane.DATA, i, Messages.heartbeat(slow.key));
             }
             await().until(() -> slow.received.size() == InboundCredit.MAX_UNRELEASED_MESSAGES);
-            // The other lane has a credit of its own; once its message is here, more on this one would be too.
+            // The other lane has its own credit. By the time its message arrives, any excess here would have too.
             one.transport.send(slow.key, Lane.CONTROL, 999, Messages.heartbeat(slow.key));
             await().until(() -> slow.received.stream().anyMatch(it -> it.lane() == Lane.CONTROL));
             assertThat(slow.received).hasSize(InboundCredit.MAX_UNRELEASED_MESSAGES + 1);
@@ -154,7 +154,7 @@ class GrpcTransportExchangeTest {
     }
 
     @Test
-    void aResponseToANodeThatDialledNothingIsDropped() {
+    void responseWithoutAnIncomingStreamIsDropped() {
         one.transport.send(TestNode.key("n7"), Lane.CONTROL, 1, Messages.voteResponse(one.key));
         assertThat(one.drops(DropReason.NOT_CONNECTED)).isEqualTo(1);
     }

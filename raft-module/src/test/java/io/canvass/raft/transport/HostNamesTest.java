@@ -17,7 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Names that networks have and that are no host names of DNS, such as those of containers with an underscore. */
+/** Names that resolve but are not valid DNS host names, such as container names with an underscore. */
 class HostNamesTest {
     private static final Frame FRAME = MessageEncoder.encode(3, Messages.voteRequest(TestNode.key("n2")));
     private static final CallOptions PATIENT = CallOptions.DEFAULT.withWaitForReady();
@@ -37,8 +37,8 @@ class HostNamesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kv_1", "_kv-1_", "project_kv_1.network_name", "kv-1.example.net.", "kv-", "KV", "[::ffff:127.0.0.1]"})
-    void aMemberIsReachedAndItsServicesToo(String host) {
-        // As the system answers: the address knows its name.
+    void memberAndItsServicesAreReachable(String host) {
+        // Like the system resolver, return an address that carries its host name.
         HostResolver resolver = name -> List.of(InetAddress.getByAddress(name, TestNode.LOOPBACK.getAddress()));
         TestAuthority authority = new TestAuthority("ours");
         reach(host, resolver, PeerSecurity.plain(), PeerSecurity.plain());

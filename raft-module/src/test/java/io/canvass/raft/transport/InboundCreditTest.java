@@ -9,7 +9,7 @@ class InboundCreditTest {
     private final InboundCredit credit = new InboundCredit(InboundCredit.MAX_UNRELEASED_BYTES);
 
     @Test
-    void messagesAreAskedForUntilTheirBoundAndAgainOnceOneIsReleased() {
+    void messagesAreRequestedUpToTheLimitAndAgainAfterARelease() {
         for (int i = 1; i < InboundCredit.MAX_UNRELEASED_MESSAGES; i++) {
             assertThat(credit.hold(1)).isTrue();
         }
@@ -19,7 +19,7 @@ class InboundCreditTest {
     }
 
     @Test
-    void bytesAreBoundedToo() {
+    void bytesAreLimitedToo() {
         int half = (int) (InboundCredit.MAX_UNRELEASED_BYTES / 2);
         assertThat(credit.hold(half)).isTrue();
         assertThat(credit.hold(half)).isFalse();
@@ -27,13 +27,13 @@ class InboundCreditTest {
     }
 
     @Test
-    void aMessageThatWasNotAskedForIsAFault() {
+    void unrequestedMessageThrows() {
         assertThat(credit.hold(Integer.MAX_VALUE)).isFalse();
         assertThatThrownBy(() -> credit.hold(1)).isInstanceOf(IllegalStateException.class);
     }
 
     @Test
-    void releasingMoreThanWasDeliveredIsAFault() {
+    void releasingMoreThanWasDeliveredThrows() {
         assertThatThrownBy(() -> credit.release(0)).isInstanceOf(IllegalStateException.class);
         credit.hold(1);
         assertThatThrownBy(() -> credit.release(2)).isInstanceOf(IllegalStateException.class);

@@ -37,7 +37,7 @@ class MessageCodecTest {
     private static final ReplicaKey TO = TestNode.key("n2");
 
     @Property(tries = 2000)
-    void everyMessageComesBackAsItWas(@ForAll("messages") Message message, @ForAll("naturals") long correlation)
+    void everyMessageRoundTrips(@ForAll("messages") Message message, @ForAll("naturals") long correlation)
             throws MalformedFrameException, InvalidProtocolBufferException {
         Frame frame = Frame.parseFrom(MessageEncoder.encode(correlation, message).toByteArray());
         assertThat(MessageDecoder.decode(frame)).isEqualTo(message);
@@ -63,7 +63,7 @@ class MessageCodecTest {
         try {
             decodesOrIsMalformed(Frame.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            // Not even protobuf: the marshaller makes an empty frame of it.
+            // Invalid protobuf, which the marshaller turns into an empty frame.
         }
     }
 
@@ -87,7 +87,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void theBytesOfASnapshotAreNotCopiedEither() {
+    void snapshotBytesAreNotCopied() {
         Message.SnapshotRequest part = Messages.snapshot(TO, 3);
         Frame frame = MessageEncoder.encode(1, part);
         part.data().array()[0] = 9;
@@ -99,7 +99,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void theParsersArrayIsTakenOverAndAPartOfALargerOneIsCopied() {
+    void wholeParserArrayIsReusedButASliceIsCopied() {
         ByteString whole = ByteString.copyFromUtf8("whole");
         assertThat(WireValues.data(whole).array()).isSameAs(WireValues.data(whole).array());
         ByteString part = whole.substring(1, 3);
@@ -141,7 +141,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void namesThatThisVersionDoesNotKnowAreMalformed() {
+    void unknownEnumValuesAreMalformed() {
         assertMalformed(frame -> frame.getAppendRequestBuilder().getEntriesBuilder(0).setKindValue(9), "kind of entry");
         assertMalformed(frame -> frame.getAppendResponseBuilder().setOutcomeValue(9), "outcome");
         assertMalformed(frame -> frame.getVoteResponseBuilder().setErrorValue(99), "vote error");
@@ -151,7 +151,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void aBaseThatIsNoneIsMalformed() {
+    void invalidBaseIsMalformed() {
         assertMalformedSnapshot(base -> base.setIndex(0), "Invalid log base");
         assertMalformedSnapshot(base -> base.setIndex(-1), "index of the base");
         assertMalformedSnapshot(base -> base.setEpoch(-1), "epoch of the base");
@@ -165,7 +165,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void anAnswerToASnapshotThatThisVersionDoesNotKnowIsMalformed() {
+    void unknownSnapshotResultIsMalformed() {
         Message response = Messages.snapshotResponse(Message.SnapshotResult.BUSY);
         Frame.Builder frame = MessageEncoder.encode(1, response).toBuilder();
         frame.getSnapshotResponseBuilder().setResultValue(9);
@@ -200,7 +200,7 @@ class MessageCodecTest {
         return Arbitraries.longs().between(0, Long.MAX_VALUE);
     }
 
-    /** Room for entries after it. */
+    /** Leaves enough index range for entries to follow. */
     private Arbitrary<LogPosition> positions() {
         return Combinators.combine(naturals(), Arbitraries.longs().between(0, Long.MAX_VALUE - 100))
                 .as(LogPosition::new);

@@ -16,7 +16,7 @@ import io.canvass.raft.core.RoundId;
 import io.canvass.raft.core.VoteError;
 import io.canvass.raft.core.VoteRefusal;
 
-/** One message of each kind, with each field told from its neighbours. */
+/** One message of each kind, with distinct field values so that mix-ups show. */
 final class Messages {
     private Messages() {}
 
@@ -37,7 +37,7 @@ final class Messages {
         return new Message.AppendRequest(TestNode.CLUSTER, to, 7, 2, new LogPosition(6, 41), entries, 40, 11, -5);
     }
 
-    /** An append of one command of so many bytes. */
+    /** An append with one command of this size. */
     static Message.AppendRequest append(ReplicaKey to, int dataBytes) {
         return append(to, List.of(new Entry(42, 7, EntryKind.COMMAND, 1, Bytes.wrap(new byte[dataBytes]))));
     }
@@ -46,7 +46,7 @@ final class Messages {
         return new Message.AppendResponse(7, TestNode.key("n9"), 2, 11, -5, result, 1_000_000_000);
     }
 
-    /** One part of a snapshot, with so many bytes of data. */
+    /** A snapshot chunk with this much data. */
     static Message.SnapshotRequest snapshot(ReplicaKey to, int dataBytes) {
         Configuration.Member voter = new Configuration.Member(TestNode.key("n3"), "n3:7000");
         Configuration.Member observer = new Configuration.Member(ReplicaKey.ofNode("n4"), "n4:7000");

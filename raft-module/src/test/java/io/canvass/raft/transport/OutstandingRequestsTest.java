@@ -49,7 +49,7 @@ class OutstandingRequestsTest {
     }
 
     @Test
-    void tenThousandReadsASecondOverALinkOfASecondAreAllAnswered() {
+    void tenThousandRequestsCanBeOutstanding() {
         OutstandingRequests reads = new OutstandingRequests(FIRST, StreamBounds.outstandingRequests(Lane.CONTROL));
         for (int i = 0; i < 10_000; i++) {
             reads.add(i);
@@ -60,13 +60,13 @@ class OutstandingRequestsTest {
     }
 
     @Test
-    void aNegativeCorrelationIsAFault() {
+    void negativeCorrelationIdThrows() {
         assertThatThrownBy(() -> outstanding.add(-1)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** Each even number adds half of itself as a value; each odd number answers the request that many places back. */
+    /** An even number n adds the value n / 2. An odd number n answers the request n places back. */
     @Property(tries = 200)
-    void itIsAMapAsLongAsItsLimitIsNotReached(@ForAll List<@IntRange(min = 0, max = 100) Integer> steps) {
+    void behavesLikeAMapBelowItsLimit(@ForAll List<@IntRange(min = 0, max = 100) Integer> steps) {
         OutstandingRequests tested = new OutstandingRequests(FIRST, 1 << 16);
         Map<Long, Long> model = new HashMap<>();
         long next = FIRST;

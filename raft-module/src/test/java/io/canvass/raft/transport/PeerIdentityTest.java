@@ -22,7 +22,7 @@ class PeerIdentityTest {
     }
 
     @Test
-    void aSuffixIsNoPartOfTheNodeId() {
+    void aSuffixIsNotPartOfTheNodeId() {
         PeerIdentity identity = identity("dns:{id}.kv.example.net");
         Issued issued = authority.issue("kv-1.kv.example.net", "kv-2", ".kv.example.net", "kv-3.example.net");
         assertThat(identity.nodeIds(issued.certificate()))
@@ -30,7 +30,7 @@ class PeerIdentityTest {
     }
 
     @Test
-    void aUriNamesANodeAndADnsNameOfTheSameLettersDoesNot() {
+    void uriPatternDoesNotMatchADnsNameWithTheSameText() {
         PeerIdentity identity = identity("uri:spiffe://example.net/kv/{id}");
         Issued issued = authority.issueForUris("spiffe://example.net/kv/kv-1", "spiffe://example.net/other/kv-2");
         assertThat(identity.nodeIds(issued.certificate()))
@@ -39,15 +39,15 @@ class PeerIdentityTest {
     }
 
     @Test
-    void anyOfSeveralFormsCounts() {
+    void anyOfSeveralPatternsCanMatch() {
         PeerIdentity identity = identity("dns:{id}.old.net", "dns:{id}.new.net");
         assertThat(identity.nodeIds(authority.issue("kv-1.new.net", "kv-2.old.net").certificate()))
                 .containsExactly("kv-1", "kv-2");
     }
 
-    /** A certificate for all hosts of a domain would else speak for every node. */
+    /** Otherwise a wildcard certificate could impersonate every node. */
     @Test
-    void aWildcardStandsForNoNode() {
+    void wildcardMatchesNoNode() {
         Issued issued = authority.issue("*.kv.example.net");
         PeerCertificate shown = PeerCertificate.of(issued.certificate(), identity("dns:{id}.kv.example.net"));
         assertThat(shown.speaksFor("kv-1")).isFalse();
@@ -61,12 +61,12 @@ class PeerIdentityTest {
     }
 
     @Test
-    void aCertificateWithoutAlternativeNamesIsNobodys() {
+    void certificateWithoutAlternativeNamesMatchesNoNode() {
         assertThat(identity("dns:{id}").nodeIds(authority.issue().certificate())).isEmpty();
     }
 
     @Test
-    void whatIsNoFormIsRefused() {
+    void invalidPatternIsRefused() {
         for (String wrong : List.of("{id}", "dns:kv", "ip:{id}", "dns:{id}.{id}", "")) {
             assertThatThrownBy(() -> identity(wrong))
                     .isInstanceOf(IllegalArgumentException.class)

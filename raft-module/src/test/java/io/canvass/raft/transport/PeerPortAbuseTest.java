@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Test;
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Bytes at the peer port that no peer sends, and that the node goes on regardless. */
+/** The node refuses garbage on its peer port and keeps working. */
 class PeerPortAbuseTest {
     private static final int PATIENCE_MILLIS = 60_000;
 
@@ -60,7 +60,7 @@ class PeerPortAbuseTest {
         return new Socket(TestNode.LOOPBACK, node.port());
     }
 
-    /** Returns once the other side has ended the connection; what it said before, HTTP/2 settings, is passed over. */
+    /** Discards incoming data, such as HTTP/2 settings, until the node closes the connection. */
     private static void awaitEnd(Socket socket) throws IOException {
         socket.setSoTimeout(PATIENCE_MILLIS);
         try {
@@ -105,7 +105,7 @@ class PeerPortAbuseTest {
     }
 
     @Test
-    void aFrameLargerThanAnyoneMaySendEndsTheConnectionAndIsCounted() throws IOException {
+    void oversizedFrameClosesTheConnectionAndIsCounted() throws IOException {
         try (Socket socket = connect()) {
             OutputStream out = socket.getOutputStream();
             out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
@@ -119,7 +119,7 @@ class PeerPortAbuseTest {
     }
 
     @Test
-    void aCallOfWhatIsNotServedIsCountedWhenItsConnectionEnds() {
+    void callToAnUnknownServiceIsCountedWhenItsConnectionCloses() {
         MethodDescriptor<Frame, Frame> unknown =
                 FrameMarshaller.EXCHANGE.toBuilder().setFullMethodName("nobody.Home/Knock").build();
         ManagedChannel channel =
@@ -142,7 +142,7 @@ class PeerPortAbuseTest {
     }
 
     @Test
-    void aFloodOfConnectionsIsBounded() throws IOException {
+    void aFloodOfConnectionsIsLimited() throws IOException {
         List<Socket> flood = new ArrayList<>();
         try {
             for (int i = 0; i < ConnectionGate.MAX_CONNECTIONS + 20; i++) {
@@ -157,7 +157,7 @@ class PeerPortAbuseTest {
     }
 
     @Test
-    void aFloodOfStreamsIsBounded() {
+    void aFloodOfStreamsIsLimited() {
         ManagedChannel channel =
                 NettyChannelBuilder.forAddress(TestNode.HOST, node.port()).usePlaintext().build();
         try {
@@ -182,7 +182,7 @@ class PeerPortAbuseTest {
     }
 
     @Test
-    void aPartOfASnapshotBeyondTheLargestMessageIsRefusedAndCounted() {
+    void oversizedSnapshotChunkIsRefusedAndCounted() {
         try (RawPeer peer = RawPeer.greeted(node, "n3", Lane.SNAPSHOT)) {
             peer.send(MessageEncoder.encode(1, Messages.snapshot(node.key, TransportConfig.MIN_MESSAGE_BYTES)));
             assertThat(peer.end().getCode()).isNotEqualTo(Status.Code.OK);
@@ -192,7 +192,7 @@ class PeerPortAbuseTest {
     }
 
     @Test
-    void bytesThatAreNoProtobufAreRefusedAsAMalformedFrame() {
+    void invalidProtobufIsRefusedAsAMalformedFrame() {
         MethodDescriptor<String, Frame> text = FrameMarshaller.EXCHANGE.toBuilder(
                         new TextMarshaller(), new FrameMarshaller())
                 .build();
@@ -209,7 +209,7 @@ class PeerPortAbuseTest {
     }
 
     @Test
-    void aRequestToAnAdditionalServiceThatIsNoProtobufIsRefusedAndCountedAndItsStreamIsOver() {
+    void invalidProtobufForAnAdditionalServiceIsRefusedAndCountedAndClosesTheStream() {
         MethodDescriptor<Frame, Frame> method = MethodDescriptor.<Frame, Frame>newBuilder(
                         ProtoUtils.marshaller(Frame.getDefaultInstance()), ProtoUtils.marshaller(Frame.getDefaultInstance()))
                 .setFullMethodName("test.Sink/Pour")

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the peer port refuses in gRPC that is well-formed, and that the node goes on regardless. */
+/** The node refuses valid gRPC calls that violate the peer protocol, and keeps working. */
 class PeerPortRefusalsTest {
     private final TestNode node = TestNode.start("n1");
 
@@ -53,7 +53,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aGreetingMeantForAnotherNodeIsRefused() {
+    void aHandshakeMeantForAnotherNodeIsRefused() {
         assertHelloRefused(
                 RawPeer.hello(node, "n3").setTo(WireValues.key(ReplicaKey.ofNode("n7"))),
                 RefusalReason.INVALID_VOTER_KEY,
@@ -61,7 +61,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aGreetingMeantForAnotherDirectoryOfThisNodeIsRefused() {
+    void aHandshakeMeantForAnotherDirectoryOfThisNodeIsRefused() {
         assertHelloRefused(
                 RawPeer.hello(node, "n3").setTo(WireValues.key(new ReplicaKey("n1", new UUID(6, 6)))),
                 RefusalReason.INVALID_VOTER_KEY,
@@ -69,7 +69,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aGreetingFromThisNodeItselfIsRefused() {
+    void aHandshakeFromThisNodeItselfIsRefused() {
         assertHelloRefused(
                 RawPeer.hello(node, "n1").setFrom(WireValues.key(new ReplicaKey("n1", new UUID(6, 6)))),
                 RefusalReason.INVALID_SENDER,
@@ -77,7 +77,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aGreetingFromACopyOfThisDirectoryIsRefused() {
+    void aHandshakeFromACopyOfThisDirectoryIsRefused() {
         assertHelloRefused(
                 RawPeer.hello(node, "n3").setFrom(WireValues.key(new ReplicaKey("n3", node.key.directoryId()))),
                 RefusalReason.INVALID_SENDER,
@@ -85,7 +85,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aGreetingWithoutADirectoryIsRefused() {
+    void aHandshakeWithoutADirectoryIsRefused() {
         assertHelloRefused(
                 RawPeer.hello(node, "n3").setFrom(WireValues.key(ReplicaKey.ofNode("n3"))),
                 RefusalReason.INVALID_SENDER,
@@ -101,7 +101,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aGreetingWithAClusterIdOfTheWrongLengthIsRefused() {
+    void aHandshakeWithAClusterIdOfTheWrongLengthIsRefused() {
         assertHelloRefused(
                 RawPeer.hello(node, "n3").setClusterId(ByteString.copyFromUtf8("short")),
                 RefusalReason.MALFORMED_FRAME,
@@ -109,7 +109,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aGreetingForAnUnknownLaneIsRefused() {
+    void aHandshakeForAnUnknownLaneIsRefused() {
         assertHelloRefused(
                 RawPeer.hello(node, "n3").setLaneValue(9),
                 RefusalReason.MALFORMED_FRAME,
@@ -117,7 +117,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aStreamThatDoesNotBeginWithAGreetingIsRefused() {
+    void aStreamThatDoesNotBeginWithAHandshakeIsRefused() {
         try (RawPeer peer = RawPeer.dial(node).send(MessageEncoder.encode(1, Messages.heartbeat(node.key)))) {
             assertThat(peer.end().getCode()).isEqualTo(Status.Code.FAILED_PRECONDITION);
             assertThat(node.refusals(RefusalReason.HELLO_MISSING)).isEqualTo(1);
@@ -126,7 +126,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aStreamThatNeverGreetsIsClosed() {
+    void aStreamThatSendsNoHandshakeIsClosed() {
         try (RawPeer peer = RawPeer.dial(node)) {
             assertThat(peer.end().getCode()).isEqualTo(Status.Code.DEADLINE_EXCEEDED);
             assertThat(node.refusals(RefusalReason.HELLO_OVERDUE)).isEqualTo(1);
@@ -134,7 +134,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aSecondGreetingOnOneStreamIsRefused() {
+    void aSecondHandshakeOnOneStreamIsRefused() {
         assertGreetedThenRefused(
                 RawPeer.frame(RawPeer.hello(node, "n3")), RefusalReason.HELLO_REPEATED, "second handshake");
     }
@@ -160,7 +160,7 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void aSnapshotWithABaseThatIsNoneIsRefused() {
+    void snapshotWithAnInvalidBaseIsRefused() {
         Frame.Builder spoilt = MessageEncoder.encode(1, Messages.snapshot(node.key, 1)).toBuilder();
         spoilt.getSnapshotRequestBuilder().getBaseBuilder().setConfiguration(ByteString.copyFromUtf8("nobody"));
         assertGreetedThenRefused(
@@ -174,13 +174,13 @@ class PeerPortRefusalsTest {
     }
 
     @Test
-    void anythingElseOnTheLaneOfSnapshotsIsRefused() {
+    void otherMessagesOnTheSnapshotLaneAreRefused() {
         Frame append = MessageEncoder.encode(1, Messages.append(node.key, 1));
         assertGreetedThenRefused(Lane.SNAPSHOT, append, RefusalReason.WRONG_LANE, "does not carry APPEND_REQUEST");
     }
 
     @Test
-    void aResponseOnAStreamOfSnapshotsThatThePeerDialledIsRefused() {
+    void responseOnAnIncomingSnapshotStreamIsRefused() {
         Frame response = MessageEncoder.encode(
                 1, Messages.snapshotResponse(io.canvass.raft.core.Message.SnapshotResult.INSTALLED));
         assertGreetedThenRefused(Lane.SNAPSHOT, response, RefusalReason.WRONG_DIRECTION, "response");

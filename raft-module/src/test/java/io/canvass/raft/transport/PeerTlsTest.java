@@ -26,7 +26,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Who comes in at a peer port with TLS, on real sockets, and what both sides say of those who do not. */
+/** Which peers a TLS port accepts, on real sockets, and how both sides report a refusal. */
 @Timeout(120)
 class PeerTlsTest {
     private static final PeerIdentity IDENTITY = new PeerIdentity(List.of(PeerIdentity.DEFAULT_FORM));
@@ -82,7 +82,7 @@ class PeerTlsTest {
         assertThat(n2.transport.refusals().values()).containsOnly(0L);
     }
 
-    /** Refused by the node that is dialled, and by the one that dials: neither hears the other. */
+    /** Asserts that connections are refused in both directions. */
     private void assertStrangers(TestNode sound, TestNode stranger, RefusalReason atSound, String toldStranger, String toldSound) {
         stranger.dial(sound.member());
         await().until(() -> sound.refusals(atSound) > 0);
@@ -103,13 +103,13 @@ class PeerTlsTest {
     }
 
     @Test
-    void aCertificateThatIsOverIsRefused() {
+    void expiredCertificateIsRefused() {
         assertStrangers(
                 sound("n1"), node("n2", tls(authority.issue(Duration.ofHours(-1), "n2"))),
                 RefusalReason.TLS_HANDSHAKE, "Received fatal alert", "NotAfter");
     }
 
-    /** H7: who holds one node's key must not speak as another. */
+    /** One node's key must not allow impersonating another node. */
     @Test
     void theCertificateOfAnotherNodeIsRefused() {
         assertStrangers(
@@ -139,7 +139,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void aPlainPeerIsRefusedWhereTlsIsRequiredAndBothSay() {
+    void plaintextPeerIsRefusedWhenTlsIsRequiredAndBothSidesReportIt() {
         assertStrangers(
                 sound("n1"), node("n2", PeerSecurity.plain()),
                 RefusalReason.PLAIN_CONNECTION, "This node requires TLS from its peers", "the other end does not use TLS");
@@ -153,9 +153,9 @@ class PeerTlsTest {
         assertThat(plain.refusals(RefusalReason.NOT_HTTP2)).isZero();
     }
 
-    /** The order in which docs/tls.md has a running cluster come to TLS: at each step neighbours of two kinds meet. */
+    /** {@code docs/tls.md} enables TLS with rolling restarts, so nodes in adjacent modes must be able to connect. */
     @Test
-    void neighboursInTheOrderOfARollAreConnected() {
+    void adjacentModesOfATlsRolloutCanConnect() {
         List<PeerSecurity> kinds = List.of(
                 PeerSecurity.plain(),
                 tls(Mode.ACCEPT, authority.issue("n2")),
@@ -176,7 +176,7 @@ class PeerTlsTest {
         }
     }
 
-    /** Where plain connections are taken, one with TLS still speaks for its own node only. */
+    /** Even if plaintext is allowed, a TLS peer may act only as the node in its certificate. */
     @Test
     void aNodeThatTakesPlainConnectionsStillReadsCertificates() {
         TestNode n1 = node("n1", tls(Mode.ACCEPT, authority.issue("n1")));
@@ -194,14 +194,14 @@ class PeerTlsTest {
         n1.awaitConnectedTo(n2);
         n2.awaitConnectedTo(n1);
 
-        // From now on n1 trusts the next authority alone, and shows a certificate of it.
+        // From now on, n1 trusts only the new CA and presents a certificate from it.
         first.update(TestAuthority.material(foreign.issue("n1"), foreign));
         n1.transport.send(n2.key, Lane.CONTROL, 1, Messages.heartbeat(n2.key));
         await().until(() -> n2.received.size() == 1);
         assertThat(n1.lost).isEmpty();
         assertThat(n2.lost).isEmpty();
 
-        // Not resumed: a third node, with what n2 has, is refused.
+        // New connections use the new trust: a third node with a certificate from the old CA is refused.
         node("n3", tls(authority.issue("n3"))).dial(n1.member());
         await().until(() -> n1.refusals(RefusalReason.TLS_HANDSHAKE) > 0);
         TestNode n4 = node("n4", new PeerTls(Mode.REQUIRE, IDENTITY, TestAuthority.material(foreign.issue("n4"), foreign)));
@@ -230,7 +230,7 @@ class PeerTlsTest {
             awaitEnd(socket);
         }
         await().until(() -> n1.refusals(RefusalReason.NOT_HTTP2) == 1);
-        // The type of a TLS record, and nothing of TLS behind it.
+        // A TLS record type followed by garbage.
         try (Socket socket = new Socket(TestNode.LOOPBACK, n1.port())) {
             socket.getOutputStream().write(new byte[] {0x16, 9, 9, 9, 9, 9, 9});
             awaitEnd(socket);
@@ -240,7 +240,7 @@ class PeerTlsTest {
     }
 
     @Test
-    void whoSaysNothingIsRefused() throws Exception {
+    void silentClientIsRefused() throws Exception {
         TestNode n1 = sound("n1");
         try (Socket socket = new Socket(TestNode.LOOPBACK, n1.port())) {
             awaitEnd(socket);

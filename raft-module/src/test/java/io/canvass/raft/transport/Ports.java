@@ -9,14 +9,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Ports to listen on, for who must tell others his port before he listens. They lie below those that systems give to
- * outgoing connections: a node that was killed must find its port free when it starts again, and a client's connection
- * might have taken one of the others meanwhile.
+ * Allocates ports for servers whose address must be known before they start. The ports are below the ephemeral range,
+ * so that an outgoing connection cannot take a stopped node's port.
  */
 public final class Ports {
     private static final int FIRST = 20_000;
     private static final int OF_A_PROCESS = 3_000;
-    /** Which of the processes that run tests at the same time this is, from 1 on: each has ports of its own. */
+    /** The number of this test process, from 1. Parallel processes use separate port ranges. */
     private static final int PROCESS = Integer.getInteger("test.process", 1);
     private static final int PROCESSES = 4;
 

@@ -16,7 +16,7 @@ import io.grpc.stub.StreamObserver;
 
 import static io.canvass.raft.transport.TestNode.await;
 
-/** A dialler that says exactly what a test wants said. */
+/** A peer client whose frames the test controls. */
 final class RawPeer implements StreamObserver<Frame>, AutoCloseable {
     final List<Frame> received = new CopyOnWriteArrayList<>();
     private final AtomicReference<Status> end = new AtomicReference<>();
@@ -32,14 +32,14 @@ final class RawPeer implements StreamObserver<Frame>, AutoCloseable {
         return new RawPeer(node.port());
     }
 
-    /** One whose greeting was accepted. */
+    /** A client that has completed the handshake. */
     static RawPeer greeted(TestNode node, String nodeId, Lane lane) {
         RawPeer peer = dial(node).send(frame(hello(node, nodeId).setLane(lane)));
         await().until(() -> !peer.received.isEmpty());
         return peer;
     }
 
-    /** A good greeting of that node, to be spoiled. */
+    /** A valid handshake for the test to modify. */
     static Hello.Builder hello(TestNode to, String fromNodeId) {
         return Hello.newBuilder()
                 .setClusterId(WireValues.uuid(TestNode.CLUSTER))

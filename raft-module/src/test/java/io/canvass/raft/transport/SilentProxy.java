@@ -7,7 +7,7 @@ import java.net.Socket;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A link that can go half-dead: it stays open, takes what is sent and delivers nothing. */
+/** A proxy that can silently discard all data while its connections stay open. */
 final class SilentProxy implements AutoCloseable {
     private static final int BUFFER_BYTES = 64 << 10;
 

@@ -27,7 +27,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Additional services of members whose names are looked up slowly, or lead elsewhere after a while. */
+/** Calls to additional services when name lookups are slow or their results change. */
 class SlowNameServerTest {
     private static final Frame FRAME = MessageEncoder.encode(3, Messages.voteRequest(TestNode.key("n2")));
     private static final CallOptions PATIENT = CallOptions.DEFAULT.withWaitForReady();
@@ -54,7 +54,7 @@ class SlowNameServerTest {
     }
 
     @Test
-    void afterAllNamesHungAMemberIsReachedAgain() throws Exception {
+    void memberIsReachableAgainAfterAllLookupsHung() throws Exception {
         CountDownLatch recovered = new CountDownLatch(1);
         HostResolver hanging = host -> {
             try {
@@ -99,7 +99,7 @@ class SlowNameServerTest {
     }
 
     @Test
-    void aChannelThatGrpcGaveUpIsReplaced() {
+    void permanentlyFailedChannelIsReplaced() {
         AtomicBoolean failing = new AtomicBoolean(true);
         try (TestNode two = TestNode.start("n2", List.of(echo(failing)));
                 TestNode one = TestNode.start("n1")) {

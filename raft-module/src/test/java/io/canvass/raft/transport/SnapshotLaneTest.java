@@ -10,7 +10,7 @@ import static io.canvass.raft.core.Lane.SNAPSHOT;
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The lane that is dialled only where it is needed. */
+/** The snapshot lane, which connects only on demand. */
 class SnapshotLaneTest {
     private static final ReplicaKey PEER = TestNode.key("n2");
 
@@ -31,7 +31,7 @@ class SnapshotLaneTest {
     }
 
     @Test
-    void itIsDialledWhenItIsFirstAskedForAndNotBefore() {
+    void connectsOnlyOnFirstUse() {
         try (FakePeer peer = FakePeer.sound("n2")) {
             join(peer);
             assertThat(peer.ofLane(Lane.SNAPSHOT)).isEmpty();
@@ -49,7 +49,7 @@ class SnapshotLaneTest {
     }
 
     @Test
-    void thatItsStreamBrokeIsToldForThisLaneAloneAndItIsFoundAgainWhenAskedFor() {
+    void brokenStreamIsReportedForThisLaneOnlyAndReconnectsOnDemand() {
         try (FakePeer peer = FakePeer.sound("n2")) {
             join(peer);
             await().until(this::isReady);
@@ -65,7 +65,7 @@ class SnapshotLaneTest {
     }
 
     @Test
-    void aPeerThatKnowsNoSuchLaneIsAskedSeldomAndItsOtherLanesGoOn() {
+    void peerWithoutTheLaneIsRetriedRarelyAndItsOtherLanesKeepWorking() {
         try (FakePeer old = FakePeer.withoutSnapshots("n2")) {
             join(old);
             long begun = System.nanoTime();
@@ -73,14 +73,14 @@ class SnapshotLaneTest {
             await().until(() -> node.refusals(RefusalReason.REFUSED_BY_PEER) > 0);
             await().until(() -> node.detail("n2").contains("INVALID_REQUEST"));
             assertThat(node.detail("n2")).startsWith("Cannot send snapshots: ");
-            // However often it is asked for.
+            // Repeated demand must not cause more attempts.
             for (int i = 0; i < 10_000; i++) {
                 assertThat(isReady()).isFalse();
             }
             FakePeer.Stream control = old.stream(Lane.CONTROL, 1).read(1);
             node.transport.send(PEER, io.canvass.raft.core.Lane.CONTROL, 1, Messages.heartbeat(PEER));
             await().until(() -> control.received.size() == 1);
-            // Once, but for a machine on which this test takes longer than the rest that such a peer is left.
+            // Expect one attempt, plus one per retry delay that has passed on a slow machine.
             long rests = (System.nanoTime() - begun) / LaneLink.REFUSED_NANOS;
             assertThat(old.ofLane(Lane.SNAPSHOT)).hasSizeLessThanOrEqualTo((int) rests + 1);
             assertThat(old.ofLane(Lane.CONTROL)).hasSize(1);
@@ -104,7 +104,7 @@ class SnapshotLaneTest {
     }
 
     @Test
-    void aPeerThatReadsNothingCostsNoMoreThanTheBoundOfThisLane() {
+    void queueForAStalledPeerStaysWithinTheLaneLimit() {
         try (FakePeer peer = FakePeer.sound("n2")) {
             join(peer);
             await().until(this::isReady);
@@ -117,7 +117,7 @@ class SnapshotLaneTest {
                 }
                 return node.drops(DropReason.QUEUE_FULL) >= fits;
             });
-            // The other lanes are not touched by it.
+            // The other lanes are unaffected.
             node.transport.send(PEER, io.canvass.raft.core.Lane.DATA, 7, Messages.append(PEER, 1));
             FakePeer.Stream data = peer.stream(Lane.DATA, 1).read(1);
             await().until(() -> data.received.size() == 1);
@@ -125,7 +125,7 @@ class SnapshotLaneTest {
     }
 
     @Test
-    void oneThatIsNotDialledAtAllIsNotReady() {
+    void unknownPeerIsNotReady() {
         assertThat(isReady()).isFalse();
     }
 }

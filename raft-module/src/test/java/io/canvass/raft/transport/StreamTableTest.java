@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The rules for streams, with names for streams and no network. */
+/** The rules of {@link StreamTable}, with strings in place of real streams. */
 class StreamTableTest {
     private static final ReplicaKey ONE = TestNode.key("n1");
     private static final ReplicaKey TWO = TestNode.key("n2");
@@ -71,7 +71,7 @@ class StreamTableTest {
     }
 
     @Test
-    void theLossOfADialledStreamIsToldOnceAndThatOfAnInboundOneNever() {
+    void onlyTheLossOfAnOutgoingStreamIsReportedAndOnlyOnce() {
         one.opened("out", TWO, Lane.DATA, Incarnation.UNKNOWN);
         one.greeted("in", two.greeting(ONE, Lane.DATA));
         assertThat(one.ended("in")).isEmpty();
@@ -81,7 +81,7 @@ class StreamTableTest {
     }
 
     @Test
-    void theLossOfAReplacedStreamIsToldWithItsSuccessorAndNotAfterIt() {
+    void replacedStreamIsReportedLostWhenItIsReplacedAndNotLater() {
         one.opened("before", TWO, Lane.DATA, Incarnation.UNKNOWN);
         assertThat(one.opened("after", TWO, Lane.DATA, Incarnation.UNKNOWN))
                 .isEqualTo(new Welcome.Accepted<>(
@@ -106,7 +106,7 @@ class StreamTableTest {
     }
 
     @Test
-    void aGreetingOfAnOlderProcessThatArrivesLateProvesNothing() {
+    void lateHandshakeFromAnOlderProcessDoesNotProveACopy() {
         StreamTable<String> before = process(1, 11);
         StreamTable<String> after = process(2, 22);
         assertThat(one.greeted("after", after.greeting(ONE, Lane.CONTROL))).isEqualTo(accepted());
@@ -117,7 +117,7 @@ class StreamTableTest {
     }
 
     @Test
-    void anOlderProcessThatKnowsTheNewerOneRunsOnACopy() {
+    void olderProcessThatKnowsTheNewerOneIsTreatedAsACopy() {
         StreamTable<String> older = process(1, 11);
         one.greeted("newer", process(2, 22).greeting(ONE, Lane.CONTROL));
         Welcome.Refused<String> refused =
@@ -128,7 +128,7 @@ class StreamTableTest {
     }
 
     @Test
-    void aNewerProcessTakesThePlaceOnceTheStreamsOfTheOneBeforeHaveEnded() {
+    void newerProcessTakesOverAfterThePreviousStreamsClose() {
         StreamTable<String> after = process(2, 22);
         one.greeted("before", process(1, 11).greeting(ONE, Lane.CONTROL));
         Welcome<String> first = one.greeted("after", after.greeting(ONE, Lane.CONTROL));
@@ -139,7 +139,7 @@ class StreamTableTest {
     }
 
     @Test
-    void aNewerProcessRunsOnACopyIfTheOneBeforeStillAnswers() {
+    void newerProcessIsTreatedAsACopyIfThePreviousOneStillAnswers() {
         StreamTable<String> newer = process(2, 22);
         one.greeted("before", process(1, 11).greeting(ONE, Lane.CONTROL));
         one.greeted("newer", newer.greeting(ONE, Lane.CONTROL));
@@ -179,7 +179,7 @@ class StreamTableTest {
     }
 
     @Test
-    void aRestartThatHadToWaitIsNoDispute() {
+    void delayedRestartIsNotAConflict() {
         StreamTable<String> after = process(20, 11);
         one.greeted("before", process(19, 10).greeting(ONE, Lane.CONTROL));
         one.greeted("after", after.greeting(ONE, Lane.CONTROL));
@@ -212,7 +212,7 @@ class StreamTableTest {
     }
 
     @Test
-    void aProcessThatWithdrewTakesNoPartAndLeavesItsPlaceToTheOther() {
+    void withdrawnProcessYieldsToTheOtherProcess() {
         StreamTable<String> copy = process(2, 22);
         one.greeted("copy", copy.greeting(ONE, Lane.CONTROL));
         copy.opened("out", ONE, Lane.CONTROL, Incarnation.UNKNOWN);
@@ -225,7 +225,7 @@ class StreamTableTest {
     }
 
     @Test
-    void aProcessOfAnOlderVersionIsBelievedUnlessTheReplicaIsConnected() {
+    void processOfAnOlderVersionIsAcceptedUnlessTheReplicaIsConnected() {
         one.greeted("known", process(1, 11).greeting(ONE, Lane.CONTROL));
         assertThat(refusal(one.greeted("old", two.greeting(ONE, Lane.CONTROL)))).isEqualTo(RefusalReason.DIRECTORY_IN_USE);
         one.ended("known");

@@ -50,7 +50,7 @@ public final class TestAuthority {
                 Extension.basicConstraints, true, new BasicConstraints(true)));
     }
 
-    /** A certificate, its key, and who signed it. */
+    /** A certificate with its key and issuer. */
     public record Issued(X509Certificate certificate, PrivateKey key, X509Certificate authority) {
         public String certificatePem() {
             return pem("CERTIFICATE", encoded(certificate));
@@ -82,7 +82,7 @@ public final class TestAuthority {
         return issue(LONG, names(GeneralName.uniformResourceIdentifier, uris));
     }
 
-    /** Begun a day ago; over already if the life is negative. */
+    /** Valid since yesterday. A negative lifetime gives an expired certificate. */
     public Issued issue(Duration life, String... dnsNames) {
         return issue(life, names(GeneralName.dNSName, dnsNames));
     }
@@ -118,7 +118,7 @@ public final class TestAuthority {
         }
     }
 
-    /** For a node that has this certificate and trusts these authorities. */
+    /** The TLS material of a node with this certificate that trusts these authorities. */
     public static PeerTls.Material material(Issued own, TestAuthority... trusted) {
         return new PeerTls.Material(keyManagers(own), trustManagers(trusted), List.of(), List.of());
     }

@@ -18,7 +18,7 @@ import io.grpc.BindableService;
 import org.awaitility.Awaitility;
 import org.awaitility.core.ConditionFactory;
 
-/** A transport on a free port of this machine, and everything it was told. */
+/** A transport on a free local port that records all listener events. */
 final class TestNode implements Transport.Listener, AutoCloseable {
     static final UUID CLUSTER = UUID.nameUUIDFromBytes("cluster".getBytes(StandardCharsets.UTF_8));
     static final String HOST = "127.0.0.1";
@@ -89,7 +89,7 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         return new TestNode(config, GrpcTransport.open(config, List.of(services), security), true);
     }
 
-    /** One that holds what it received until the test releases it. */
+    /** Starts a node that holds received messages until the test releases them. */
     static TestNode startSlow(String nodeId) {
         return new TestNode(config(nodeId, 0), List.of(), HostResolver.SYSTEM, false);
     }
@@ -98,7 +98,7 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         return TransportConfig.of(CLUSTER, key(nodeId), HOST, port);
     }
 
-    /** The same key for the same name: a node that restarts with its disk. */
+    /** Derives the key from the name, so that a restarted node keeps its identity. */
     static ReplicaKey key(String nodeId) {
         return new ReplicaKey(nodeId, UUID.nameUUIDFromBytes(nodeId.getBytes(StandardCharsets.UTF_8)));
     }
@@ -115,7 +115,7 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         return new Member(key, HOST + ":" + port());
     }
 
-    /** Dials these, and itself as the configuration names it too. */
+    /** Connects to these members, using a configuration that also lists this node. */
     void dial(Member... members) {
         List<Member> all = new ArrayList<>(List.of(members));
         all.add(member());
@@ -127,7 +127,7 @@ final class TestNode implements Transport.Listener, AutoCloseable {
         return peer != null && peer.connected();
     }
 
-    /** Why that peer is not connected; empty if it is, or is none. */
+    /** Why the peer is disconnected; empty if it is connected or unknown. */
     String detail(String nodeId) {
         Transport.PeerConnection peer = transport.peers().get(nodeId);
         return peer == null ? "" : peer.detail();

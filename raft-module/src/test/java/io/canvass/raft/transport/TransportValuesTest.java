@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /** The small parts that need no network. */
 class TransportValuesTest {
     @Test
-    void waitsDoubleFromTheirLeastToTheirMostWithTheirUpperHalfLeftToChance() {
+    void backoffDoublesUpToItsMaximumWithJitterInTheUpperHalf() {
         Backoff backoff = new Backoff(new Random(1));
         long bound = Backoff.MIN_NANOS;
         for (int i = 0; i < 20; i++) {
@@ -35,7 +35,7 @@ class TransportValuesTest {
     }
 
     @Test
-    void peersThatLostEachOtherTogetherDoNotDialTogether() {
+    void peersDisconnectedTogetherReconnectAtDifferentTimes() {
         List<Long> waits = new ArrayList<>();
         for (int seed = 0; seed < 5; seed++) {
             waits.add(new Backoff(new Random(seed)).nextNanos());
@@ -44,7 +44,7 @@ class TransportValuesTest {
     }
 
     @Test
-    void oneLineGoesThroughPerIntervalAndTheOthersAreCounted() {
+    void oneLogLinePassesPerIntervalAndTheRestAreCounted() {
         AtomicLong now = new AtomicLong(-5);
         LogLimiter limiter = new LogLimiter(Duration.ofNanos(10), now::get);
         assertThat(limiter.tryPass()).isEqualTo(OptionalLong.of(0));
@@ -65,14 +65,14 @@ class TransportValuesTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "n1", "n1:", ":7000", "n1:0", "n1:65536", "n1:x", "::1:7000", "[]:7000", " :7000"})
-    void whatIsNoAddressIsRefused(String text) {
+    void invalidAddressIsRefused(String text) {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> PeerAddress.parse(text))
                 .withMessageContaining("host:port");
     }
 
     @Test
-    void aConfigurationOutOfBoundsNamesTheSettingAndItsRange() {
+    void invalidSettingIsReportedWithItsNameAndRange() {
         TransportConfig good = TestNode.config("n1", 0);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> withBounds(good, 1, good.connectTimeout()))

@@ -28,7 +28,7 @@ class ZombieTest {
     }
 
     @Test
-    void theOldProcessOfAReplacedDiskClosesNoStreamOfItsSuccessorAndGetsNoneOfItsAnswers() {
+    void oldProcessNeitherClosesItsSuccessorsStreamsNorReceivesItsResponses() {
         leader.dial(follower.member());
         leader.awaitConnectedTo(follower);
         leader.transport.send(follower.key, Lane.CONTROL, 1, Messages.heartbeat(follower.key));

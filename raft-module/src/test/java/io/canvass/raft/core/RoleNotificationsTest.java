@@ -21,22 +21,22 @@ import static io.canvass.raft.core.Messages.voteGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * What a replica says of its role, epoch and leader: each change once, when it has happened; a leader only while
- * requests may be sent there. That this holds of any input is in {@link AnyInputTest}.
+ * A replica reports each change of role, epoch or leader once. It reports a leader only while that leader can take
+ * requests. {@link AnyInputTest} checks the same for random inputs.
  */
-class RoleChangesToldTest {
+class RoleNotificationsTest {
     @Test
-    void aStartTellsOnlyWhatIsNotTheUsual() {
+    void startReportsOnlyANonDefaultRole() {
         assertThat(told(voters(3).stored(5, NONE, N2).start().started.effects())).isEmpty();
         assertThat(told(voters(3).stored(5, N1, N1).start().started.effects()))
-                .as("who led before its start says that it leads no more, and names nobody (HAZARDS B10)")
+                .as("a restarted leader reports its resignation and names no leader")
                 .containsExactly(became(RoleName.RESIGNED, 5, NONE));
         assertThat(told(voters(1).start().started.effects())).containsExactly(became(RoleName.CANDIDATE, 6, NONE));
     }
 
     @Test
-    void aLeaderIsToldOnceHoweverOftenItIsHeard() {
-        CoreFixture replica = Stands.unattached(voters(3));
+    void leaderIsReportedOnceDespiteRepeatedContact() {
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
 
         assertThat(told(replica.request(N2, heartbeat(5)))).containsExactly(became(RoleName.FOLLOWER, 5, N2));
         assertThat(told(replica.request(N2, heartbeat(5)))).isEmpty();
@@ -44,10 +44,10 @@ class RoleChangesToldTest {
         assertThat(told(replica.persisted())).isEmpty();
     }
 
-    /** That it is known by word only changes nothing for those who want to send it a request. */
+    /** A leader known only from a hint can still take requests. */
     @Test
-    void aLeaderOfWhichThereIsWordIsToldAndNotAgainWhenItIsHeard() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void hintedLeaderIsReportedAndNotRepeatedOnContact() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
 
         assertThat(told(replica.response(
                         N3, replica.asked(N3), preVoteRefused(5, N2, replica.round().id()))))
@@ -56,8 +56,8 @@ class RoleChangesToldTest {
     }
 
     @Test
-    void aLeaderThatIsSilentIsToldNoMoreAndAgainWhenItIsHeard() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void silentLeaderIsWithdrawnAndReportedAgainOnContact() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
         assertThat(told(replica.timeReached(replica.deadline())))
                 .containsExactly(became(RoleName.PROSPECTIVE, 5, NONE));
@@ -66,8 +66,8 @@ class RoleChangesToldTest {
     }
 
     @Test
-    void aFollowersLeaderThatResignsIsToldNoMore() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void resignedLeaderIsWithdrawn() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
         assertThat(told(replica.request(N2, resigning(5, N3, N1))))
                 .containsExactly(became(RoleName.FOLLOWER, 5, NONE));
@@ -75,16 +75,16 @@ class RoleChangesToldTest {
     }
 
     @Test
-    void aVoteInTheSameEpochIsNoChange() {
-        assertThat(told(Stands.unattached(voters(3)).request(N3, vote(5, at(3, 2))))).isEmpty();
-        assertThat(told(Stands.unattached(voters(3)).request(N3, vote(6, at(3, 2)))))
+    void aVoteInTheSameEpochIsNotAChange() {
+        assertThat(told(RoleFixtures.unattached(voters(3)).request(N3, vote(5, at(3, 2))))).isEmpty();
+        assertThat(told(RoleFixtures.unattached(voters(3)).request(N3, vote(6, at(3, 2)))))
                 .containsExactly(became(RoleName.UNATTACHED, 6, NONE));
     }
 
-    /** Before it has committed anything: what must wait for that are reads, not the word of who leads. */
+    /** The leader is reported before its first commit. Only reads have to wait for that commit. */
     @Test
-    void aLeaderTellsOfItselfWhenItIsElectedAndOfItsEndWhenItResigns() {
-        CoreFixture replica = Stands.candidate(voters(3));
+    void leaderReportsItsElectionAndItsResignation() {
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
 
         List<Effect> elected = replica.response(
                 N2, replica.asked(N2), voteGranted(5, replica.round().id()));

@@ -7,22 +7,22 @@ import io.canvass.raft.core.Role;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A cluster on which nothing weighs but what a scenario does to it, and the words that scenarios are told in. */
-final class Script {
+/** A cluster without random faults or load, with helper methods for writing scenarios. */
+final class Scenario {
     static final long T = RunOptions.TIMEOUT_NANOS;
     private static final long SEED = 21;
 
     final Simulation simulation;
     final Network network;
 
-    Script(RunOptions options) {
+    Scenario(RunOptions options) {
         simulation = new Simulation(options, SEED, false);
         network = simulation.network();
         simulation.startAll();
     }
 
-    static Script ofVoters(int voters) {
-        return new Script(RunOptions.calm(voters));
+    static Scenario ofVoters(int voters) {
+        return new Scenario(RunOptions.calm(voters));
     }
 
     /** The leader that all have followed for a while. */
@@ -32,7 +32,7 @@ final class Script {
         return leader();
     }
 
-    /** As the other; this one resigns if it is elected. */
+    /** Like {@link #steadyLeader}, but makes this replica resign if it is elected. */
     SimulatedReplica steadyLeaderOtherThan(SimulatedReplica replica) {
         SimulatedReplica leader = steadyLeader();
         while (leader == replica) {
@@ -103,7 +103,7 @@ final class Script {
         return simulation.tally().of(what);
     }
 
-    /** How often anybody became Candidate, for whatever reason. */
+    /** The total number of promotions to Candidate. */
     long candidacies() {
         return count(Tally.Count.CANDIDATE_BY_ROUND)
                 + count(Tally.Count.CANDIDATE_BY_OLD_PEER)

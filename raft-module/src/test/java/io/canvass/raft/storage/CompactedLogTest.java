@@ -17,8 +17,8 @@ import org.rocksdb.RocksDBException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** A log that begins later. */
-class DroppedLogTest {
+/** Reading, writing and reopening a compacted log. */
+class CompactedLogTest {
     private static final long LAST = 8;
 
     @TempDir
@@ -65,7 +65,7 @@ class DroppedLogTest {
     }
 
     @Test
-    void aLogOfWhichAllIsDroppedGoesOnAfterItsBase() {
+    void fullyCompactedLogContinuesAfterItsBase() {
         LogBase base = Stores.base(LAST, 4);
         try (RocksRaftStore store = Stores.open(directory())) {
             store.write(List.of(Stores.compact(Stores.epoch(4), base)));
@@ -98,7 +98,7 @@ class DroppedLogTest {
     }
 
     @Test
-    void aReadAtOrBelowTheBaseIsEmptyWhichIsNoDamage() {
+    void readAtOrBelowTheBaseReturnsNothing() {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.write(List.of(Stores.compact(Stores.epoch(4), Stores.base(4, 2))));
             assertThat(store.read(1, LAST, Stores.NO_LIMIT)).isEmpty();
@@ -110,9 +110,9 @@ class DroppedLogTest {
         }
     }
 
-    /** The entries are gone a moment before the reader is told: the stored base tells then. */
+    /** Entries are deleted just before the reader learns the new base, so it must check the stored base. */
     @Test
-    void aReaderThatWasNotToldOfTheBaseYetIsNotMisled() throws Exception {
+    void readerWithAnOutdatedBaseReportsNoDamage() throws Exception {
         for (LogBase base : List.of(Stores.base(4, 2), Stores.base(LAST, 4))) {
             try (RocksRaftStore store = Stores.open(directory())) {
                 store.write(List.of(Stores.compact(Stores.epoch(4), base)));
@@ -141,7 +141,7 @@ class DroppedLogTest {
     }
 
     @Test
-    void theMembersAreThoseOfTheBaseIfTheLogHasNoneAfterItWhateverTheListSays() {
+    void membersComeFromTheBaseIfNoLaterConfigurationExists() {
         LogBase base = new LogBase(new LogPosition(4, 20), Stores.voters("a", "b", "d"));
         try (RocksRaftStore store = Stores.open(directory())) {
             store.write(List.of(Stores.replace(Stores.epoch(4), base)));
@@ -154,7 +154,7 @@ class DroppedLogTest {
     }
 
     @Test
-    void aBaseIsOneSync() {
+    void compactionTakesOneSync() {
         try (RocksRaftStore store = Stores.open(directory())) {
             long before = store.walSyncs();
             store.write(List.of(Stores.append(Stores.epoch(4), Stores.command(9, 4, "x")),
@@ -164,7 +164,7 @@ class DroppedLogTest {
     }
 
     @Test
-    void theFormatRisesWithTheFirstBaseAndNotBefore() throws Exception {
+    void formatIsUpgradedOnlyByTheFirstCompaction() throws Exception {
         assertThat(storedFormat()).isEqualTo(StoreFormat.WHOLE_LOG);
         try (RocksRaftStore store = Stores.open(directory())) {
             store.write(List.of(Stores.append(Stores.epoch(5), Stores.command(9, 5, "x"))));

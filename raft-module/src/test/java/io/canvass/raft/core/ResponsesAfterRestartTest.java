@@ -8,17 +8,17 @@ import static io.canvass.raft.core.Effects.sentTo;
 import static io.canvass.raft.core.Messages.unsupported;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Answers to requests that a replica sent before it was restarted, and that reach the process that runs now. */
-class EarlierLivesTest {
+/** Responses that arrive after a restart, for requests sent before it. */
+class ResponsesAfterRestartTest {
     private static Message.ReadIndexRequest askedBy(CoreFixture life) {
         return sentTo(N2, Message.ReadIndexRequest.class, life.read(11L)).getFirst();
     }
 
-    /** Its index may be older than what was committed since. */
+    /** The response's read index may be outdated. */
     @Test
-    void anAnswerToAnEarlierLifeConfirmsNoRead() {
-        Message.ReadIndexRequest before = askedBy(Stands.followerThatHeard(voters(3).boot(1)));
-        CoreFixture restarted = Stands.followerThatHeard(voters(3).boot(2));
+    void responseFromBeforeARestartConfirmsNoRead() {
+        Message.ReadIndexRequest before = askedBy(RoleFixtures.followerThatHeard(voters(3).boot(1)));
+        CoreFixture restarted = RoleFixtures.followerThatHeard(voters(3).boot(2));
         Message.ReadIndexRequest now = askedBy(restarted);
 
         assertThat(restarted.response(N2, new Message.ReadIndexResponse(5, N2, before.readId(), true, 3))).isEmpty();
@@ -26,11 +26,11 @@ class EarlierLivesTest {
                 .containsExactly(new Effect.Complete(11, new Effect.Result.ReadAt(4)));
     }
 
-    /** Such an answer bears no round id: it is told by the number of the request alone. */
+    /** This response has no round ID, so only the correlation ID identifies it. */
     @Test
-    void anOldPeersAnswerToAnEarlierLifeMakesNoCandidate() {
-        long before = Stands.prospective(voters(3).boot(1)).asked(N2);
-        CoreFixture restarted = Stands.prospective(voters(3).boot(2));
+    void unsupportedVersionResponseFromBeforeARestartDoesNotPromote() {
+        long before = RoleFixtures.prospective(voters(3).boot(1)).asked(N2);
+        CoreFixture restarted = RoleFixtures.prospective(voters(3).boot(2));
 
         restarted.response(N2, before, unsupported(5));
 

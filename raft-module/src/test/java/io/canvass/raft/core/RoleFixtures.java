@@ -13,14 +13,14 @@ import static io.canvass.raft.core.Messages.vote;
 import static io.canvass.raft.core.Messages.voteGranted;
 
 /**
- * Brings a replica of three voters into each role by what really leads there. All end in epoch 5, at or after one
- * election timeout from the start, everything durable, and with a timer that has not run out.
+ * Drives one of three voters into each role with real inputs. The replica ends in epoch 5, at least one election
+ * timeout after its start, with all writes durable and its timer still running.
  */
-final class Stands {
-    /** When a timer of the start runs out. */
+final class RoleFixtures {
+    /** When the first timer expires. */
     static final long FIRST_TIMEOUT = FULL;
 
-    private Stands() {}
+    private RoleFixtures() {}
 
     static CoreFixture unattached(CoreFixture.Builder builder) {
         return builder.start().at(T);
@@ -44,7 +44,7 @@ final class Stands {
         return fixture;
     }
 
-    /** Canvasses, and remembers n2 as the leader, from before its start. */
+    /** A prospective replica that remembers n2 as the leader from before its start. */
     static CoreFixture prospectiveWithHint(CoreFixture.Builder builder) {
         return prospective(builder.stored(5, NONE, N2));
     }
@@ -71,7 +71,7 @@ final class Stands {
         return fixture;
     }
 
-    /** Follows n2, of which it only has word. */
+    /** Follows n2, which it knows only from a hint. */
     static CoreFixture followerThatDidNotHear(CoreFixture.Builder builder) {
         CoreFixture fixture = prospective(builder);
         fixture.response(N2, fixture.asked(N2), preVoteRefused(5, N2, fixture.round().id()));

@@ -4,9 +4,9 @@ import io.canvass.raft.core.Input;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.RaftCore;
 
-/** Inputs and messages in a few words, for traces. */
-public final class Words {
-    private Words() {}
+/** Short descriptions of inputs and messages, for traces. */
+public final class TraceText {
+    private TraceText() {}
 
     static String of(RaftCore core, Input input) {
         String is = core.role().name() + "@" + core.hardState().epoch() + " ";

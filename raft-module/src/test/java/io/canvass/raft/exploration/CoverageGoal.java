@@ -7,8 +7,8 @@ import io.canvass.raft.core.EntryKind;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.Role;
 
-/** What makes a state worth a look: an exploration that never comes to such states proves nothing of them. */
-enum Sight {
+/** Interesting situations. Tests check that an exploration reaches them. */
+enum CoverageGoal {
     LEADER,
     LEADER_OF_THE_SECOND_EPOCH,
     TWO_LEADERS_AT_ONCE,
@@ -18,11 +18,11 @@ enum Sight {
     LOGS_IN_CONFLICT,
     WRITE_LEFT_UNDONE,
     JUST_STARTED,
-    /** The grant of a round that leader contact has ended is on its way, and the asker follows that leader. */
+    /** A grant is in flight for a round that leader contact has ended, and the requester follows that leader. */
     STALE_GRANT_AFTER_CONTACT,
-    /** The same for an asker that has a newer round open. */
+    /** A grant is in flight for an old round, and the requester has started a new one. */
     STALE_GRANT_IN_A_NEWER_ROUND,
-    /** A grant of the open round is on its way, and its timer has run out, but that has not been handled. */
+    /** A grant is in flight for the open round, whose timer has expired but has not been handled. */
     GRANT_AFTER_THE_TIMER,
     VOTE_REQUEST_OF_A_DEAD_CANDIDATE;
 
@@ -37,7 +37,7 @@ enum Sight {
             case EVERYBODY_PROSPECTIVE -> count(space, state, Role.Prospective.class) == Cluster.VOTERS;
             case RESIGNED_LEADER -> count(space, state, Role.Resigned.class) > 0;
             case LEADER_OF_THE_SECOND_EPOCH -> space.history(state).leaders().size() > 1;
-            case ENTRY_OF_AN_EPOCH_COMMITTED -> space.history(state).committed().stream().anyMatch(Sight::isOfALeader);
+            case ENTRY_OF_AN_EPOCH_COMMITTED -> space.history(state).committed().stream().anyMatch(CoverageGoal::isOfALeader);
             case LOGS_IN_CONFLICT -> logsConflict(space, state);
             case WRITE_LEFT_UNDONE -> anyReplica(space, state, replica -> !replica.writes().isEmpty());
             case JUST_STARTED -> anyReplica(space, state, Replica::isJustStarted);

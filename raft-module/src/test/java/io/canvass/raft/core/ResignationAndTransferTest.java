@@ -21,11 +21,11 @@ import static io.canvass.raft.core.Messages.resigning;
 import static io.canvass.raft.core.Messages.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Transitions: who obeys a transfer order, whom a resignation notice moves, and who has confirmed one. */
-class NoticeAndOrderTest {
+/** Edge cases of transfer requests and resignation notices. */
+class ResignationAndTransferTest {
     @Test
-    void anOrderIsRefusedByAReplicaThatFollowsNobodyThoughTheNoticeOfItsSenderIsYoung() {
-        CoreFixture replica = Stands.unattached(voters(3));
+    void replicaWithoutALeaderRefusesATransferDespiteARecentResignationNotice() {
+        CoreFixture replica = RoleFixtures.unattached(voters(3));
         replica.request(N2, resigning(5, N1));
         Role before = replica.role();
 
@@ -36,7 +36,7 @@ class NoticeAndOrderTest {
     }
 
     @Test
-    void anOrderIsRefusedByAReplicaThatNeverHeardThatLeaderHoweverYoungItsClockIs() {
+    void replicaWithoutLeaderContactRefusesATransferEvenAtClockStart() {
         CoreFixture replica = voters(3).start().at(10);
         replica.response(N3, fenced(7, N2, new RoundId(1, 1)));
         assertThat(replica.role().rememberedLeader()).isEqualTo(N2);
@@ -46,23 +46,23 @@ class NoticeAndOrderTest {
     }
 
     @Test
-    void aNoticeOfAHigherEpochMovesAReplicaUnlessLeaseReadsBindIt() {
-        CoreFixture heard = Stands.followerThatHeard(voters(3));
+    void noticeFromAHigherEpochIsAdoptedUnlessALeasePromisePreventsIt() {
+        CoreFixture heard = RoleFixtures.followerThatHeard(voters(3));
         heard.request(N3, resigning(6, N1));
         assertThat(heard.hardState()).isEqualTo(hard(6, NONE, N3));
 
-        CoreFixture bound = Stands.followerThatHeard(voters(3).leaseReads());
+        CoreFixture bound = RoleFixtures.followerThatHeard(voters(3).leaseReads());
         bound.request(N3, resigning(6, N1));
         assertThat(bound.hardState()).isEqualTo(hard(5, NONE, N2));
 
-        CoreFixture free = Stands.followerThatDidNotHear(voters(3).leaseReads());
+        CoreFixture free = RoleFixtures.followerThatDidNotHear(voters(3).leaseReads());
         free.request(N3, resigning(6, N1));
         assertThat(free.hardState()).isEqualTo(hard(6, NONE, N3));
     }
 
     @Test
     void anAnswerOfALowerEpochConfirmsNoNotice() {
-        CoreFixture replica = Stands.resigned(voters(3));
+        CoreFixture replica = RoleFixtures.resigned(voters(3));
         replica.response(N2, new Message.ResigningResponse(4, NONE));
         replica.response(N3, new Message.ResigningResponse(5, NONE));
 
@@ -73,8 +73,8 @@ class NoticeAndOrderTest {
     }
 
     @Test
-    void anEpochThatIsRaisedForgetsTheResignationOfTheLeaderBefore() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void raisingTheEpochClearsThePreviousLeadersResignation() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, resigning(5, N1));
         replica.timeReached(replica.now());
         replica.response(N3, replica.asked(N3), preVoteGranted(5, NONE, replica.round().id()));

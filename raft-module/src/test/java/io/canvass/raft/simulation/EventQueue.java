@@ -4,9 +4,9 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.PriorityQueue;
 
-/** Virtual time: what is to happen, in the order of time and, at one time, in the order in which it was asked for. */
-final class Agenda {
-    /** More than this waiting at once is a leak, not a load. */
+/** The event queue of virtual time. Events with the same time run in the order in which they were scheduled. */
+final class EventQueue {
+    /** A longer queue indicates a leak. */
     static final int MAX_WAITING = 50_000;
 
     private record Item(long atNanos, long sequence, Runnable action) implements Comparable<Item> {
@@ -28,7 +28,7 @@ final class Agenda {
         return now;
     }
 
-    /** How many events there were: the number by which a failure is found again. */
+    /** The number of events so far, used to locate a failure in a replay. */
     long events() {
         return events;
     }
@@ -47,12 +47,12 @@ final class Agenda {
         items.add(new Item(atNanos, ++asked, action));
     }
 
-    /** Later at this moment, before time goes on. */
+    /** Schedules the action at the current time. */
     void soon(Runnable action) {
         atOnce.addLast(action);
     }
 
-    /** Does all that is left to do at this moment. */
+    /** Runs all remaining events of the current time. */
     void settle() {
         if (settling) {
             return;
@@ -67,7 +67,7 @@ final class Agenda {
         }
     }
 
-    /** Lets the next event happen if it is due by then; else the clock goes there, and the answer is no. */
+    /** Runs the next event if it is due by this time. Otherwise advances the clock and returns false. */
     boolean runNext(long untilNanos) {
         Item next = items.peek();
         if (next == null || next.atNanos() > untilNanos) {

@@ -32,8 +32,8 @@ import static io.canvass.raft.core.Messages.snapshot;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** What a follower does with the parts of a snapshot, and with its log afterwards (HAZARDS A14, G1, G2, G3, G5). */
-class SnapshotTakingTest {
+/** How a follower receives and installs a snapshot, and what happens to its log. */
+class SnapshotInstallTest {
     private static final Configuration THREE = configurationOf(List.of(N1, N2, N3));
     private static final LogBase SNAPSHOT = new LogBase(at(20, 4), THREE);
     private static final HardState FOLLOWS_N2 = hard(5, NONE, N2);
@@ -42,9 +42,9 @@ class SnapshotTakingTest {
         return reply(N2, snapshot(5, N2, Message.SnapshotResult.TAKEN), 1);
     }
 
-    /** Follows n2, log 1@0 2@1 3@2, nothing applied; a snapshot up to 20@4 is being installed. */
+    /** A follower of n2 that is installing a snapshot up to 20@4. Its log is 1@0 2@1 3@2, with nothing applied. */
     private static CoreFixture installing() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, lastPart(5, SNAPSHOT));
         return replica;
     }
@@ -54,19 +54,19 @@ class SnapshotTakingTest {
                 new Token(sequence, 1), FOLLOWS_N2, new Effect.LogWrite(1, List.of(), base));
     }
 
-    // ---- parts
+    // ---- chunks
 
     @Test
-    void eachPartIsTakenAndIsContact() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1500);
+    void eachChunkIsAcceptedAndCountsAsContact() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1500);
 
         assertThat(replica.request(N2, part(5, SNAPSHOT))).containsExactly(taken());
         assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1500 + FULL)));
     }
 
     @Test
-    void aPartEndsARound() {
-        CoreFixture replica = Stands.prospectiveWithHint(voters(3));
+    void aChunkEndsARound() {
+        CoreFixture replica = RoleFixtures.prospectiveWithHint(voters(3));
 
         assertThat(replica.request(N2, part(5, SNAPSHOT)))
                 .containsExactly(
@@ -76,8 +76,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aPartOfAHigherEpochIsAdoptedDurablyBeforeItIsAnswered() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void aChunkOfAHigherEpochIsAdoptedDurablyBeforeItIsAnswered() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
         assertThat(replica.request(N3, part(6, SNAPSHOT)))
                 .containsExactly(
@@ -87,8 +87,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aPartOfALowerEpochIsFenced() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1500);
+    void aChunkOfALowerEpochIsFenced() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1500);
         Role before = replica.role();
 
         assertThat(replica.request(N3, lastPart(4, SNAPSHOT)))
@@ -98,7 +98,7 @@ class SnapshotTakingTest {
 
     @Test
     void aSecondLeaderOfTheEpochIsRefused() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
         assertThat(replica.request(N3, lastPart(5, SNAPSHOT)))
                 .containsExactly(
@@ -107,8 +107,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aLeaderAndOneThatResignedAreAskedToInstallNothing() {
-        for (CoreFixture replica : List.of(Stands.leader(voters(3)), Stands.resigned(voters(3)))) {
+    void currentOrResignedLeaderInstallsNoSnapshot() {
+        for (CoreFixture replica : List.of(RoleFixtures.leader(voters(3)), RoleFixtures.resigned(voters(3)))) {
             Role before = replica.role();
             assertThat(replica.request(N2, lastPart(5, SNAPSHOT))).noneMatch(Effect.InstallSnapshot.class::isInstance);
             assertThat(replica.role()).isEqualTo(before);
@@ -116,8 +116,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aPartForAnotherClusterOrReplicaOrOfAnEpochBeyondItsOwnIsRefusedAndTouchesNothing() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1500);
+    void chunkWithTheWrongClusterReplicaOrEpochIsRefusedAndChangesNothing() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1500);
         Role before = replica.role();
         Message.SnapshotRequest foreign = new Message.SnapshotRequest(
                 OTHER_CLUSTER, N1, 9, THEIR_SESSION, SNAPSHOT, Bytes.ofUtf8("x"), true, THEIR_CLOCK);
@@ -140,8 +140,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void partsOfALeaderThatResignedAreNoContact() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void chunksOfALeaderThatResignedAreNotContact() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, resigning(5, N3, N1));
         Role before = replica.role();
 
@@ -151,8 +151,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void whatIsCommittedHereAlreadyNeedsNoSnapshot() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3).applied(3));
+    void snapshotOfAlreadyCommittedEntriesIsNotInstalled() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).applied(3));
 
         assertThat(replica.request(N2, part(5, new LogBase(at(3, 2), THREE))))
                 .containsExactly(reply(N2, snapshot(5, N2, Message.SnapshotResult.INSTALLED), 1));
@@ -163,8 +163,8 @@ class SnapshotTakingTest {
     // ---- installing
 
     @Test
-    void theLastPartIsInstalledAndAnsweredWhenThatIsDone() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void lastChunkIsAnsweredAfterTheInstallation() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, part(5, SNAPSHOT));
 
         assertThat(replica.request(N2, lastPart(5, SNAPSHOT))).containsExactly(new Effect.InstallSnapshot(SNAPSHOT));
@@ -184,7 +184,7 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void anAnswerDoesNotVouchForTheLogBeforeItBeginsAfterTheSnapshot() {
+    void responseWaitsUntilTheNewLogBaseIsDurable() {
         CoreFixture replica = installing();
         replica.installed(SNAPSHOT);
 
@@ -194,7 +194,7 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aPartOfAnotherSnapshotMeanwhileIsContactAndBegunAnewLater() {
+    void anotherSnapshotDuringInstallationCountsAsContactButMustRestartLater() {
         CoreFixture replica = installing().at(1500);
 
         assertThat(replica.request(N2, lastPart(5, new LogBase(at(30, 5), THREE))))
@@ -203,7 +203,7 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void whoSentItIsToldInWhateverEpochThatIs() {
+    void senderIsAnsweredEvenAfterAnEpochChange() {
         CoreFixture replica = installing();
         replica.request(N3, append(6, at(3, 2), 0));
 
@@ -215,7 +215,7 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void nothingIsAppliedAndNothingGoesMeanwhile() {
+    void nothingIsAppliedOrCompactedDuringInstallation() {
         CoreFixture replica = installing();
 
         assertThat(replica.request(N2, append(5, at(3, 2), 3)))
@@ -225,9 +225,9 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void anInstallationThatWasNotAskedForThrows() {
+    void anInstallationThatWasNotRequestedThrows() {
         assertThatIllegalStateException()
-                .isThrownBy(() -> Stands.followerThatHeard(voters(3)).installed(SNAPSHOT))
+                .isThrownBy(() -> RoleFixtures.followerThatHeard(voters(3)).installed(SNAPSHOT))
                 .withMessageContaining("20@4");
         assertThatIllegalStateException()
                 .isThrownBy(() -> installing().installed(new LogBase(at(21, 4), THREE)));
@@ -236,8 +236,8 @@ class SnapshotTakingTest {
     // ---- the log afterwards
 
     @Test
-    void aLogThatReachesThePlaceByThenKeepsWhatFollowsIt() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void logThatContainsTheSnapshotPositionKeepsItsLaterEntries() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         LogBase four = new LogBase(at(4, 5), THREE);
         replica.request(N2, lastPart(5, four));
         replica.request(N2, append(5, at(3, 2), 0, command(4, 5), command(5, 5)));
@@ -253,8 +253,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void whatWasCommittedBeyondItMeanwhileIsAppliedAfterIt() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void entriesCommittedDuringInstallationAreAppliedAfterwards() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         LogBase four = new LogBase(at(4, 5), THREE);
         replica.request(N2, lastPart(5, four));
         replica.request(N2, append(5, at(3, 2), 6, command(4, 5), command(5, 5), command(6, 5)));
@@ -265,8 +265,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aLogThatHoldsAnotherEntryThereBeginsAnewBehindIt() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void conflictingLogIsReplacedByTheSnapshot() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         LogBase three = new LogBase(at(2, 4), THREE);
         replica.request(N2, lastPart(5, three));
 
@@ -276,7 +276,7 @@ class SnapshotTakingTest {
 
     @Test
     void aSnapshotThatContradictsWhatIsCommittedByThenStopsTheReplica() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         LogBase three = new LogBase(at(3, 4), THREE);
         replica.request(N2, lastPart(5, three));
         replica.request(N2, append(5, at(3, 2), 3));
@@ -288,8 +288,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aWriteUnderWayVouchesForNothingBeyondTheNewLog() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void pendingWriteMakesNothingDurableBeyondTheNewLog() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, lastPart(5, SNAPSHOT));
         replica.request(N2, append(5, at(3, 2), 0, command(4, 5)));
         Token write = replica.lastToken();
@@ -300,8 +300,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aWriteOfALogThatWasLongerVouchesForNothingBeyondTheNewLog() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void writeToALongerOldLogMakesNothingDurableBeyondTheNewLog() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, append(5, at(3, 2), 0, command(4, 5), command(5, 5)));
         Token write = replica.lastToken();
         LogBase four = new LogBase(at(4, 6), THREE);
@@ -316,7 +316,7 @@ class SnapshotTakingTest {
 
     @Test
     void theConfigurationOfTheSnapshotIsInForceWhenItIsInstalled() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(1500);
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1500);
         LogBase without = new LogBase(at(20, 4), configurationOf(List.of(N2, N3)));
         replica.request(N2, lastPart(5, without));
         assertThat(replica.core.status().voter()).isTrue();
@@ -327,8 +327,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void anObserverThatASnapshotMakesAVoterHasATimerFromThenOn() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3).voters(N2, N3).observers(N1)).at(1500);
+    void observerPromotedByASnapshotGetsATimer() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).voters(N2, N3).observers(N1)).at(1500);
         replica.request(N2, lastPart(5, SNAPSHOT));
         assertThat(replica.deadline()).isEqualTo(Outcome.NEVER);
         replica.at(1600).installed(SNAPSHOT);
@@ -337,8 +337,8 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aConfigurationThatWasNeverCommittedGivesWayToThatOfTheSnapshot() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void snapshotReplacesAnUncommittedConfiguration() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, append(5, at(3, 2), 0, CoreFixture.configuration(4, 5, N1, N2)));
         replica.persisted();
         LogBase later = new LogBase(at(20, 6), THREE);
@@ -350,7 +350,7 @@ class SnapshotTakingTest {
     }
 
     @Test
-    void aCrashInTheMidstForgetsThatAnythingWasInstalled() {
+    void crashDuringInstallationDiscardsIt() {
         CoreFixture replica = voters(3).stored(5, NONE, N2).boot(2).start().at(T);
 
         assertThat(replica.request(N2, lastPart(5, SNAPSHOT))).contains(new Effect.InstallSnapshot(SNAPSHOT));

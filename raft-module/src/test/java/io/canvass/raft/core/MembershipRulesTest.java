@@ -19,8 +19,8 @@ import static io.canvass.raft.core.CoreFixture.otherDisk;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
-/** What each change makes of voters n1, n2 and an observer n3 (Raft dissertation, section 4.1; KIP-853). */
-class MembershipChangeTest {
+/** Applies each kind of change to voters n1 and n2 and observer n3 (Raft dissertation, section 4.1; KIP-853). */
+class MembershipRulesTest {
     private static final Configuration BEFORE =
             new Configuration(List.of(member(N1), member(N2)), List.of(member(N3)));
     private static final Configuration ALONE = Configuration.ofVoters(List.of(member(N1)));
@@ -53,7 +53,7 @@ class MembershipChangeTest {
 
     @ParameterizedTest
     @MethodSource("changes")
-    void aChangeMakesOfAConfiguration(
+    void changeProducesTheExpectedConfiguration(
             MemberChange change, List<Configuration.Member> voters, List<Configuration.Member> observers) {
         assertThat(MembershipRules.change(BEFORE, change)).isEqualTo(MembershipRules.Changed.to(voters, observers));
     }
@@ -86,12 +86,12 @@ class MembershipChangeTest {
 
     @ParameterizedTest
     @MethodSource("refusals")
-    void aChangeThatMakesNoSenseIsRefused(MemberChange change, MemberChange.Refusal why) {
+    void invalidChangeIsRefused(MemberChange change, MemberChange.Refusal why) {
         assertThat(MembershipRules.change(BEFORE, change)).isEqualTo(MembershipRules.Changed.refused(why));
     }
 
     @Test
-    void thereIsRoomForSoManyMembersAndNoMore() {
+    void numberOfMembersIsLimited() {
         List<Configuration.Member> observers = new ArrayList<>();
         for (int i = 2; i < Configuration.MAX_MEMBERS; i++) {
             observers.add(at(ReplicaKey.ofNode("m" + i), "m:" + i));
@@ -109,13 +109,13 @@ class MembershipChangeTest {
 
     @ParameterizedTest
     @MethodSource("lastVoter")
-    void theLastVoterStaysOne(MemberChange change) {
+    void lastVoterCannotBeRemovedOrDemoted(MemberChange change) {
         assertThat(MembershipRules.change(ALONE, change))
                 .isEqualTo(MembershipRules.Changed.refused(MemberChange.Refusal.WOULD_LOSE_QUORUM));
     }
 
     @Test
-    void aDirectoryIsNamedWhereOnlyTheNodeWas() {
+    void pinningAddsADirectoryIdToAMemberWithoutOne() {
         Configuration unnamed = Configuration.ofVoters(List.of(member(N1), at(N2_ANY, "n2:7000")));
         assertThat(MembershipRules.change(unnamed, new MemberChange.Update(member(N2))).configuration())
                 .isEqualTo(Optional.of(Configuration.ofVoters(List.of(member(N1), member(N2)))));

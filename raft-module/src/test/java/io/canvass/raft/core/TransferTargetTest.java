@@ -24,15 +24,15 @@ import static io.canvass.raft.core.Messages.resigning;
 import static io.canvass.raft.core.Messages.transfer;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Transitions: the transfer order of the leader that is followed or remembered, at the receiver. */
-class TransferTest {
+/** How the target of a leadership transfer handles the request. */
+class TransferTargetTest {
     private static final LogPosition END = at(3, 2);
     private static final RoundId FIRST = new RoundId(1, 1);
     private static final RoundId SECOND = new RoundId(1, 2);
 
     @Test
-    void aFollowerCampaignsAtOnceAndItsRequestsAreFlagged() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(T + T - 1);
+    void aFollowerCampaignsImmediatelyAndItsRequestsAreFlagged() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(T + T - 1);
 
         assertThat(replica.request(N2, transfer(5, 3)))
                 .containsExactly(
@@ -44,8 +44,8 @@ class TransferTest {
     }
 
     @Test
-    void theFlagIsOfThisElectionOnly() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void transferFlagAppliesToOneElectionOnly() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, transfer(5, 3));
         replica.persisted();
 
@@ -54,8 +54,8 @@ class TransferTest {
     }
 
     @Test
-    void theOrderThenTheResignationNoticeTheNoticeIsOfALowerEpoch() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void resignationNoticeAfterTheTransferRequestIsOutdated() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, transfer(5, 3));
         replica.persisted();
         Role candidate = replica.role();
@@ -67,8 +67,8 @@ class TransferTest {
     }
 
     @Test
-    void theResignationNoticeThenTheOrderTheFollowerStillCampaigns() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void followerAcceptsATransferRequestAfterTheResignationNotice() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, resigning(5, N1, N3));
 
         assertThat(replica.request(N2, transfer(5, 3)))
@@ -81,8 +81,8 @@ class TransferTest {
     }
 
     @Test
-    void theResignationNoticeThenTheOrderAProspectiveCampaignsTooAndItsRoundEnds() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void prospectiveAcceptsATransferRequestAfterTheResignationNoticeAndEndsItsRound() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, resigning(5, N1, N3));
         replica.timeReached(replica.deadline());
         assertThat(replica.role().name()).isEqualTo(RoleName.PROSPECTIVE);
@@ -98,8 +98,8 @@ class TransferTest {
     }
 
     @Test
-    void theNoticeKeepsAnOrderYoungEvenWhenTheLastContactIsOld() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3)).at(T + T + 100);
+    void recentResignationNoticeAllowsATransferDespiteOldContact() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(T + T + 100);
         replica.request(N2, resigning(5, N3, N1));
 
         replica.at(T + T + 100 + T - 1).request(N2, transfer(5, 3));
@@ -108,31 +108,31 @@ class TransferTest {
     }
 
     @Test
-    void anOrderIsRefusedOnceContactAndNoticeAreAsOldAsTheTimeout() {
-        assertRefused(Stands.followerThatHeard(voters(3)).at(T + T), N2, transfer(5, 3), N2);
-        CoreFixture noticed = Stands.followerThatHeard(voters(3));
+    void aTransferRequestIsRefusedOnceContactAndNoticeAreAsOldAsTheTimeout() {
+        assertRefused(RoleFixtures.followerThatHeard(voters(3)).at(T + T), N2, transfer(5, 3), N2);
+        CoreFixture noticed = RoleFixtures.followerThatHeard(voters(3));
         noticed.request(N2, resigning(5, N3, N1));
         assertRefused(noticed.at(T + T), N2, transfer(5, 3), NONE);
     }
 
     @Test
-    void anOrderIsRefusedFromAnyButTheLeaderOfTheSameEpoch() {
-        assertRefused(Stands.followerThatHeard(voters(3)), N3, transfer(5, 3), N2);
-        assertRefused(Stands.followerThatHeard(voters(3)), CoreFixture.otherDisk(N2), transfer(5, 3), N2);
-        assertRefused(Stands.followerThatHeard(voters(3)), N2, transfer(4, 3), N2);
-        assertRefused(Stands.followerThatHeard(voters(3)), N2, transfer(6, 3), N2);
+    void aTransferRequestIsRefusedFromAnyButTheLeaderOfTheSameEpoch() {
+        assertRefused(RoleFixtures.followerThatHeard(voters(3)), N3, transfer(5, 3), N2);
+        assertRefused(RoleFixtures.followerThatHeard(voters(3)), CoreFixture.otherDisk(N2), transfer(5, 3), N2);
+        assertRefused(RoleFixtures.followerThatHeard(voters(3)), N2, transfer(4, 3), N2);
+        assertRefused(RoleFixtures.followerThatHeard(voters(3)), N2, transfer(6, 3), N2);
     }
 
     @Test
-    void anOrderIsRefusedByAReplicaThatNeverHeardThatLeader() {
-        assertRefused(Stands.followerThatDidNotHear(voters(3)), N2, transfer(5, 3), N2);
-        assertRefused(Stands.prospectiveWithHint(voters(3)), N2, transfer(5, 3), N2);
-        assertRefused(Stands.unattachedWithHint(voters(3)), N2, transfer(5, 3), N2);
+    void aTransferRequestIsRefusedByAReplicaThatNeverHeardThatLeader() {
+        assertRefused(RoleFixtures.followerThatDidNotHear(voters(3)), N2, transfer(5, 3), N2);
+        assertRefused(RoleFixtures.prospectiveWithHint(voters(3)), N2, transfer(5, 3), N2);
+        assertRefused(RoleFixtures.unattachedWithHint(voters(3)), N2, transfer(5, 3), N2);
     }
 
     @Test
-    void anOrderIsRefusedWhenTheOwnDurableLogIsTooShort() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void aTransferRequestIsRefusedWhenItsOwnDurableLogIsTooShort() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, append(5, END, 0, command(4, 5)));
 
         assertRefused(replica, N2, transfer(5, 4), N2);
@@ -141,21 +141,21 @@ class TransferTest {
     }
 
     @Test
-    void anOrderIsRefusedByAnObserver() {
-        CoreFixture observer = Stands.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
+    void aTransferRequestIsRefusedByAnObserver() {
+        CoreFixture observer = RoleFixtures.followerThatHeard(voters(3).voters(N2, N3).observers(N1));
         assertRefused(observer, N2, transfer(5, 3), N2);
     }
 
     @Test
-    void anOrderIsRefusedByCandidateLeaderAndResigned() {
-        assertRefused(Stands.candidate(voters(3)), N2, transfer(5, 3), NONE);
-        assertRefused(Stands.leader(voters(3)), N2, transfer(5, 3), N1);
-        assertRefused(Stands.resigned(voters(3)), N2, transfer(5, 3), NONE);
+    void aTransferRequestIsRefusedByCandidateLeaderAndResigned() {
+        assertRefused(RoleFixtures.candidate(voters(3)), N2, transfer(5, 3), NONE);
+        assertRefused(RoleFixtures.leader(voters(3)), N2, transfer(5, 3), N1);
+        assertRefused(RoleFixtures.resigned(voters(3)), N2, transfer(5, 3), NONE);
     }
 
     @Test
-    void anOrderOfAForeignClusterOrForAnotherReplicaIsRefusedAndShown() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void aTransferRequestOfAForeignClusterOrForAnotherReplicaIsRefusedAndReported() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         Role before = replica.role();
         Effect answer = reply(N2, new Message.TransferResponse(5, N2, false), 1);
 
@@ -167,8 +167,8 @@ class TransferTest {
     }
 
     @Test
-    void aCandidateByTransferThatFailsWaitsForItsTimerAndCanvasses() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void failedTransferCandidateWaitsForItsTimerAndStartsPreVote() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         replica.request(N2, transfer(5, 3));
         replica.persisted();
 

@@ -27,10 +27,10 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Starting, losing, finding again, moving, ending. */
-class GrpcTransportLifeTest {
+/** Startup, reconnection, address changes and shutdown of the transport. */
+class GrpcTransportLifecycleTest {
     @Test
-    void aPeerThatRestartsOnItsPortIsToldLostOncePerLaneAndFoundAgain() {
+    void restartedPeerIsReportedLostOncePerLaneAndReconnected() {
         try (TestNode one = TestNode.start("n1")) {
             TestNode two = TestNode.start("n2");
             int port = two.port();
@@ -54,7 +54,7 @@ class GrpcTransportLifeTest {
     }
 
     @Test
-    void whatIsSentToAPeerThatCannotBeReachedIsDroppedAndCounted() throws IOException {
+    void messagesToAnUnreachablePeerAreDroppedAndCounted() throws IOException {
         int nobody;
         try (ServerSocket free = new ServerSocket(0, 1, TestNode.LOOPBACK)) {
             nobody = free.getLocalPort();
@@ -72,7 +72,7 @@ class GrpcTransportLifeTest {
     }
 
     @Test
-    void aLinkThatStaysOpenAndDeliversNothingIsNoticedByItsPings() throws IOException {
+    void pingsDetectASilentLink() throws IOException {
         try (TestNode two = TestNode.start("n2");
                 SilentProxy link = new SilentProxy(two.port());
                 TestNode one = TestNode.start("n1")) {
@@ -115,7 +115,7 @@ class GrpcTransportLifeTest {
     }
 
     @Test
-    void aPeerThatIsNoMemberAnyMoreIsLeft() {
+    void removedMemberIsDisconnected() {
         try (TestNode one = TestNode.start("n1");
                 TestNode two = TestNode.start("n2")) {
             one.dial(two.member());
@@ -130,7 +130,7 @@ class GrpcTransportLifeTest {
     }
 
     @Test
-    void aMemberWithoutAUsableAddressIsShownAndHarmsNobody() {
+    void invalidMemberAddressIsReportedAndAffectsNoOtherPeer() {
         try (TestNode one = TestNode.start("n1");
                 TestNode two = TestNode.start("n2")) {
             one.dial(new Member(TestNode.key("n3"), "nonsense"), two.member());
@@ -141,7 +141,7 @@ class GrpcTransportLifeTest {
     }
 
     @Test
-    void aNameIsLookedUpAnewForEachConnection() throws UnknownHostException {
+    void aNameIsLookedUpAgainForEachConnection() throws UnknownHostException {
         InetAddress nowhere = InetAddress.ofLiteral("127.0.0.2");
         AtomicReference<List<InetAddress>> answer = new AtomicReference<>(List.of(nowhere));
         HostResolver resolver = host -> {
@@ -155,7 +155,7 @@ class GrpcTransportLifeTest {
             one.dial(new Member(two.key, "n2.example:" + two.port()), new Member(TestNode.key("n3"), "n3.example:1"));
             await().until(() -> !one.detail("n2").startsWith("Not dialled"));
             assertThat(one.isConnectedTo("n2")).isFalse();
-            // An address where nobody listens beside the right one costs an attempt, no more.
+            // An extra address without a listener costs only one failed attempt.
             answer.set(List.of(nowhere, TestNode.LOOPBACK));
             one.awaitConnectedTo(two);
             assertThat(one.detail("n3")).contains("n3.example");
@@ -163,7 +163,7 @@ class GrpcTransportLifeTest {
     }
 
     @Test
-    void aPortInUseIsNamedWithTheRemedy() {
+    void portInUseErrorNamesThePortAndTheRemedy() {
         Set<Thread> before = threads();
         try (TestNode one = TestNode.start("n1")) {
             assertThatThrownBy(() -> TestNode.start(TestNode.config("n2", one.port())))
@@ -191,7 +191,7 @@ class GrpcTransportLifeTest {
     }
 
     @Test
-    void theListenerIsToldNothingAfterClose() {
+    void listenerReceivesNoEventsAfterClose() {
         try (TestNode two = TestNode.start("n2")) {
             TestNode one = TestNode.start("n1");
             one.dial(two.member());
@@ -257,7 +257,7 @@ class GrpcTransportLifeTest {
         return Thread.getAllStackTraces().keySet();
     }
 
-    /** Netty and gRPC let go of a thread or two that they share among all users a second after the last use. */
+    /** Netty and gRPC stop their shared threads a second after the last use. */
     private static void awaitNoThreadsBut(Set<Thread> before) {
         await().untilAsserted(() -> assertThat(threads().stream()
                         .filter(thread -> !before.contains(thread))

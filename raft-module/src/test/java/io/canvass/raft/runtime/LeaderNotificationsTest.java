@@ -16,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** What the listeners of a running group are told of who leads. */
+/** The leader changes that listeners of running nodes receive. */
 @Timeout(180)
-class ToldLeadersTest {
+class LeaderNotificationsTest {
     private record Told(RoleName role, long epoch, ReplicaKey leader) {}
 
-    /** Remembers all it is told. */
+    /** Records all notifications. */
     private static final class Recorder implements RaftListener {
         final List<Told> told = new CopyOnWriteArrayList<>();
         final List<String> threads = new CopyOnWriteArrayList<>();
@@ -39,7 +39,7 @@ class ToldLeadersTest {
     private final Map<String, Recorder> recorders = new HashMap<>();
 
     @Test
-    void eachChangeIsToldOnceInItsOrderAndAnEpochHasOneLeaderForAll() throws Exception {
+    void changesAreReportedOnceInOrderAndAllNodesAgreeOnEachEpochsLeader() throws Exception {
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             for (String id : group.ids()) {
                 Recorder recorder = new Recorder();
@@ -59,7 +59,7 @@ class ToldLeadersTest {
                 await().atMost(LocalGroup.PATIENCE).until(() -> isLast(recorder(id), role, epoch, last));
             }
         }
-        recorders.values().forEach(ToldLeadersTest::assertInOrder);
+        recorders.values().forEach(LeaderNotificationsTest::assertInOrder);
         assertOneLeaderAnEpoch();
     }
 
@@ -86,7 +86,7 @@ class ToldLeadersTest {
         }
     }
 
-    /** Whom any of them names as the leader of an epoch was told so of itself, and nobody else was. */
+    /** Exactly the node that others name as an epoch's leader must have reported itself as that leader. */
     private void assertOneLeaderAnEpoch() {
         Map<Long, String> leaders = new HashMap<>();
         recorders.forEach((id, recorder) -> recorder.told.stream()

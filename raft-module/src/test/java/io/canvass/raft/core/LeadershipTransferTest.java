@@ -25,14 +25,14 @@ import static io.canvass.raft.core.Messages.follows;
 import static io.canvass.raft.core.Messages.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A leader that hands its office over (Raft dissertation, section 3.10; HAZARDS A25, B8). */
-class HandoverTest {
-    private static final long ELECTED = Stands.FIRST_TIMEOUT;
+/** Leadership transfer on the leader (Raft dissertation, section 3.10). */
+class LeadershipTransferTest {
+    private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final long PATIENCE = 50;
 
-    /** Leads n2 and n3; both hold 4@5, all there is. */
+    /** The leader of n2 and n3. Both have its whole log, up to 4@5. */
     private static CoreFixture leader() {
-        CoreFixture replica = Stands.leader(voters(3).observers(N4));
+        CoreFixture replica = RoleFixtures.leader(voters(3).observers(N4));
         for (int i = 0; i < 2; i++) {
             replica.response(N2, follows(1, ELECTED, 4));
             replica.response(N3, follows(2, ELECTED, 4));
@@ -61,15 +61,15 @@ class HandoverTest {
         return new Message.TransferResponse(5, N1, accepted);
     }
 
-    // ---- the order
+    // ---- the transfer request
 
     @Test
-    void aVoterThatHoldsAllThereIsIsOrderedAtOnce() {
+    void upToDateTargetGetsTheTransferRequestImmediately() {
         assertThat(leader().handOver(9, N2, PATIENCE)).containsExactly(send(N2, 10, order(N2, 4), 0));
     }
 
     @Test
-    void aVoterThatLacksEntriesIsOrderedWhenItHoldsThemDurablyAndOnce() {
+    void laggingTargetGetsOneTransferRequestAfterItCatchesUp() {
         CoreFixture replica = waitingForN2();
 
         assertThat(sentTo(N3, Message.TransferRequest.class, replica.response(N3, follows(2, ELECTED, 5)))).isEmpty();
@@ -80,7 +80,7 @@ class HandoverTest {
     }
 
     @Test
-    void withoutATargetItIsTheVoterWithTheLongestLog() {
+    void defaultTargetIsTheVoterWithTheLongestLog() {
         CoreFixture replica = leader();
         replica.propose(1, "x");
         replica.persisted();
@@ -89,7 +89,7 @@ class HandoverTest {
         assertThat(replica.handOver(9, NONE, PATIENCE)).contains(send(N3, replica.lastCorrelation(), order(N3, 5), 0));
     }
 
-    /** n3 has 5@5, all there is; n2 lacks it. */
+    /** n3 has the last entry, 5@5; n2 lacks it. */
     private static CoreFixture leaderThatN3Follows() {
         CoreFixture replica = leader();
         replica.propose(1, "x");
@@ -106,7 +106,7 @@ class HandoverTest {
 
     @ParameterizedTest
     @EnumSource(value = Lane.class, names = {"DATA", "CONTROL"})
-    void withoutATargetItIsNoVoterWhoseConnectionIsLost(Lane lane) {
+    void defaultTargetIsNeverADisconnectedVoter(Lane lane) {
         CoreFixture replica = leaderThatN3Follows();
         replica.step(new Input.PeerLost(ELECTED, N3, lane));
         replica.at(ELECTED + 1).response(N3, follows(2, ELECTED, 5));
@@ -115,7 +115,7 @@ class HandoverTest {
     }
 
     @Test
-    void aVoterIsThereAgainWhenItHasAnsweredWhatWasSentAfterItsConnectionWasLost() {
+    void disconnectedVoterIsReachableAgainAfterItAnswersANewRequest() {
         CoreFixture replica = leaderThatN3Follows();
         replica.step(new Input.PeerLost(ELECTED, N3, Lane.CONTROL));
         replica.at(ELECTED + 2).response(N3, follows(2, ELECTED + 1, 5));
@@ -125,7 +125,7 @@ class HandoverTest {
     }
 
     @Test
-    void aSnapshotThatEndedSaysNothingOfItsReceiver() {
+    void closedSnapshotStreamDoesNotMakeItsReceiverUnreachable() {
         CoreFixture replica = leaderThatN3Follows();
         replica.step(new Input.PeerLost(ELECTED, N3, Lane.SNAPSHOT));
 
@@ -134,7 +134,7 @@ class HandoverTest {
     }
 
     @Test
-    void withoutATargetItIsAVoterThatAnsweredWhatWasSentWithinTheElectionTimeout() {
+    void defaultTargetMustHaveAnsweredWithinTheElectionTimeout() {
         CoreFixture replica = leaderThatN3Follows();
         replica.at(ELECTED + T - 1).response(N2, follows(1, ELECTED + T - 1, 4));
         assertThat(sentTo(N3, Message.TransferRequest.class, replica.handOver(9, NONE, 1)))
@@ -146,13 +146,13 @@ class HandoverTest {
     }
 
     @Test
-    void ofVotersThatHaveAsMuchItIsTheOneThatIsNamedFirstInTheConfiguration() {
+    void tiesGoToTheFirstVoterInTheConfiguration() {
         assertThat(sentTo(N2, Message.TransferRequest.class, leader().handOver(9, NONE, PATIENCE)))
                 .containsExactly(order(N2, 4));
     }
 
     @Test
-    void withoutATargetAndAVoterThatAnswersItIsRefusedAtOnce() {
+    void transferWithoutATargetFailsImmediatelyIfNoVoterIsReachable() {
         CoreFixture replica = leader();
         replica.step(new Input.PeerLost(ELECTED, N2, Lane.DATA));
         replica.step(new Input.PeerLost(ELECTED, N3, Lane.DATA));
@@ -162,15 +162,15 @@ class HandoverTest {
     }
 
     @Test
-    void whoHasNotAnsweredInThisLeadershipIsNotKnownToBeThere() {
-        CoreFixture replica = Stands.leader(voters(2).applied(1));
+    void voterThatNeverAnsweredThisLeaderIsNotReachable() {
+        CoreFixture replica = RoleFixtures.leader(voters(2).applied(1));
 
         assertThat(replica.handOver(9, NONE, PATIENCE))
                 .containsExactly(failed(Effect.Result.TransferFailed.Why.NO_VOTER_ANSWERS));
     }
 
     @Test
-    void aVoterThatIsNamedIsWaitedForWhetherItAnswersOrNot() {
+    void leaderWaitsForAnExplicitTargetEvenIfItIsSilent() {
         CoreFixture replica = leader();
         replica.step(new Input.PeerLost(ELECTED, N2, Lane.DATA));
         replica.propose(1, "x");
@@ -181,7 +181,7 @@ class HandoverTest {
     }
 
     @Test
-    void onlyToAnotherVoter() {
+    void targetMustBeAnotherVoter() {
         for (ReplicaKey target : List.of(N1, N4, CoreFixture.N5, otherDisk(N2))) {
             assertThat(leader().handOver(9, target, PATIENCE))
                     .containsExactly(failed(Effect.Result.TransferFailed.Why.NO_SUCH_VOTER));
@@ -194,11 +194,11 @@ class HandoverTest {
 
     @Test
     void onlyALeaderHandsOver() {
-        assertThat(Stands.followerThatHeard(voters(3)).handOver(9, N3, PATIENCE)).containsExactly(notLeader(9, N2, 5));
+        assertThat(RoleFixtures.followerThatHeard(voters(3)).handOver(9, N3, PATIENCE)).containsExactly(notLeader(9, N2, 5));
     }
 
     @Test
-    void oneAtATimeAndNotDuringAChangeOfMembers() {
+    void transferIsRefusedDuringAnotherTransferOrAMembershipChange() {
         CoreFixture replica = leader();
         replica.handOver(1, N2, PATIENCE);
         assertThat(replica.handOver(9, N3, PATIENCE))
@@ -211,7 +211,7 @@ class HandoverTest {
     }
 
     @Test
-    void theTargetCannotBeRemovedMeanwhile() {
+    void targetCannotBeRemovedDuringATransfer() {
         CoreFixture replica = leader();
         replica.handOver(9, N2, PATIENCE);
 
@@ -219,10 +219,10 @@ class HandoverTest {
                 .containsExactly(complete(1, new Effect.Result.ChangeRefused(MemberChange.Refusal.TRANSFERRING)));
     }
 
-    // ---- meanwhile
+    // ---- during a transfer
 
     @Test
-    void proposalsAreRefusedMeanwhileAndTakenAgainAfterwards() {
+    void proposalsAreRefusedDuringATransferAndAcceptedAfterwards() {
         CoreFixture replica = leader();
         replica.handOver(9, N2, PATIENCE);
 
@@ -232,7 +232,7 @@ class HandoverTest {
     }
 
     @Test
-    void readsAreAnsweredMeanwhile() {
+    void readsAreServedDuringATransfer() {
         CoreFixture replica = leader();
         replica.handOver(9, N2, PATIENCE);
         replica.read(1L);
@@ -241,10 +241,10 @@ class HandoverTest {
                 .contains(complete(1, new Effect.Result.ReadAt(4)));
     }
 
-    // ---- its end
+    // ---- ending a transfer
 
     @Test
-    void anAnswerThatAcceptsChangesNothingUntilTheNewEpochIsHeardOf() {
+    void acceptanceChangesNothingUntilTheLeaderSeesTheNewEpoch() {
         CoreFixture replica = leader();
         replica.handOver(9, N2, PATIENCE);
         assertThat(replica.response(N2, answered(true))).isEmpty();
@@ -255,11 +255,11 @@ class HandoverTest {
     }
 
     @Test
-    void aRefusalEndsItAtOnce() {
+    void refusalEndsTheTransferImmediately() {
         CoreFixture replica = leader();
         replica.handOver(9, N2, PATIENCE);
 
-        assertThat(replica.response(N3, answered(false))).as("not whom it was handed to").isEmpty();
+        assertThat(replica.response(N3, answered(false))).as("not the transfer target").isEmpty();
         assertThat(replica.response(N2, answered(false)))
                 .containsExactly(failed(Effect.Result.TransferFailed.Why.REFUSED));
         assertThat(replica.response(N2, answered(false))).isEmpty();
@@ -267,7 +267,7 @@ class HandoverTest {
     }
 
     @Test
-    void aRefusalOfAnEarlierEpochIsNothing() {
+    void aRefusalOfAnEarlierEpochIsIgnored() {
         CoreFixture replica = leader();
         replica.handOver(9, N2, PATIENCE);
 
@@ -275,7 +275,7 @@ class HandoverTest {
     }
 
     @Test
-    void atItsDeadlineTheLeaderLeadsOn() {
+    void leaderContinuesAfterTheTransferTimesOut() {
         CoreFixture replica = waitingForN2();
         assertThat(replica.deadline()).isEqualTo(ELECTED + PATIENCE);
 
@@ -288,7 +288,7 @@ class HandoverTest {
     }
 
     @Test
-    void whoIsToldThatLeadershipEndedIsToldWhetherTheOrderHadGoneOut() {
+    void resultSaysWhetherTheTransferRequestWasSentBeforeLeadershipEnded() {
         CoreFixture ordered = leader();
         ordered.handOver(9, N2, PATIENCE);
         assertThat(ordered.resign()).contains(complete(9, new Effect.Result.LeadershipLeft(true)));
@@ -298,8 +298,8 @@ class HandoverTest {
     }
 
     @Test
-    void aTargetThatComesBackWithAnotherDiskIsNotOrderedBeforeItHoldsAll() {
-        CoreFixture replica = Stands.leader(voters(3).voters(N1, ReplicaKey.ofNode("n2"), N3));
+    void targetWithANewDiskMustCatchUpBeforeTheTransfer() {
+        CoreFixture replica = RoleFixtures.leader(voters(3).voters(N1, ReplicaKey.ofNode("n2"), N3));
         replica.response(N2, follows(1, ELECTED, 4));
         replica.response(N3, follows(2, ELECTED, 4));
         replica.propose(1, "x");

@@ -9,16 +9,16 @@ import io.canvass.raft.core.Role;
 import io.canvass.raft.core.RoleName;
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.simulation.Script.T;
+import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What a replica is told when it is no longer so, or not yet: a higher epoch, an order to take over, a resignation. */
-class LateWordTest {
+/** Higher epochs, transfer requests and resignation notices that arrive late or out of order. */
+class LateNoticesTest {
     private static final int OLD = 2;
 
     @Test
     void aLateFencedAnswerOfAHigherEpochMovesAFollowerThatHearsItsLeader() {
-        Script script = new Script(RunOptions.calm(3).withOldPeer(OLD));
+        Scenario script = new Scenario(RunOptions.calm(3).withOldPeer(OLD));
         SimulatedReplica alone = script.simulation.replica(OLD);
         SimulatedReplica asker = script.steadyLeaderOtherThan(alone);
         SimulatedReplica next = otherThan(script, asker, alone);
@@ -30,7 +30,7 @@ class LateWordTest {
         assertThat(hears(asker, next)).isTrue();
         long stood = script.count(Tally.Count.CANDIDATE_BY_ROUND);
 
-        script.network.release(LateWordTest::isFenced);
+        script.network.release(LateNoticesTest::isFenced);
         assertThat(asker.role()).as("though it hears a leader").isEqualTo(RoleName.UNATTACHED);
         long told = script.epoch(asker);
         assertThat(told).isGreaterThan(script.epoch(next));
@@ -42,15 +42,15 @@ class LateWordTest {
         assertThat(script.count(Tally.Count.CANDIDATE_BY_ROUND)).as("one election").isEqualTo(stood + 1);
     }
 
-    /** The lone one, with an epoch far above, answers a heartbeat of the asker; the answer stays under way. */
-    private static void fencedLongAgo(Script script, SimulatedReplica asker, SimulatedReplica alone) {
+    /** The isolated replica, whose epoch is much higher, answers a heartbeat. The response is held back. */
+    private static void fencedLongAgo(Scenario script, SimulatedReplica asker, SimulatedReplica alone) {
         script.isolate(alone);
         script.simulation.runFor(10 * T);
         assertThat(script.epoch(alone)).isGreaterThan(script.epoch(asker) + 1);
         script.network.detain(envelope -> envelope.from() == alone);
         script.network.mendBoth(asker.number(), alone.number());
         assertThat(script.simulation.runUntil(
-                        () -> script.network.detained().stream().anyMatch(LateWordTest::isFenced), T))
+                        () -> script.network.detained().stream().anyMatch(LateNoticesTest::isFenced), T))
                 .isTrue();
         script.isolate(alone);
         assertThat(asker.leads()).isTrue();
@@ -68,23 +68,23 @@ class LateWordTest {
                 && follows.heardFromLeader();
     }
 
-    private static SimulatedReplica otherThan(Script script, SimulatedReplica one, SimulatedReplica another) {
+    private static SimulatedReplica otherThan(Scenario script, SimulatedReplica one, SimulatedReplica another) {
         return script.others(one).stream().filter(replica -> replica != another).findFirst().orElseThrow();
     }
 
     @Test
     void aTransferOrderBeforeTheResignationNoticeCostsOneElection() {
-        assertHandsOver(LateWordTest::isOrder, LateWordTest::isNotice, 0);
+        assertHandsOver(LateNoticesTest::isOrder, LateNoticesTest::isNotice, 0);
     }
 
     @Test
     void aTransferOrderAfterTheResignationNoticeCostsOneElection() {
-        // The first successor asks at once when it hears of the resignation.
-        assertHandsOver(LateWordTest::isNotice, LateWordTest::isOrder, 1);
+        // The first successor starts a pre-vote as soon as it gets the resignation notice.
+        assertHandsOver(LateNoticesTest::isNotice, LateNoticesTest::isOrder, 1);
     }
 
     private static void assertHandsOver(Predicate<Network.Envelope> first, Predicate<Network.Envelope> second, long rounds) {
-        Script script = Script.ofVoters(5);
+        Scenario script = Scenario.ofVoters(5);
         SimulatedReplica leader = script.steadyLeader();
         long epoch = script.highestEpoch();
         long stood = script.candidacies();
@@ -110,8 +110,8 @@ class LateWordTest {
         assertThat(script.count(Tally.Count.PROSPECTIVE)).as("pre-vote rounds").isEqualTo(asked + rounds);
     }
 
-    /** Whom the leader that resigns names first, and so would order to take over. */
-    private static SimulatedReplica firstSuccessor(Script script) {
+    /** The first successor in the resignation notice, which would also be the transfer target. */
+    private static SimulatedReplica firstSuccessor(Scenario script) {
         for (Network.Envelope envelope : script.network.detained()) {
             if (envelope.message() instanceof Message.ResigningRequest notice) {
                 return script.simulation.replica(notice.successors().getFirst().nodeId());
@@ -120,8 +120,8 @@ class LateWordTest {
         throw new AssertionError("nobody resigned");
     }
 
-    /** The leader orders another to take over, with all of its log. */
-    private static void order(Script script, SimulatedReplica leader, SimulatedReplica successor) {
+    /** Injects a transfer request that names the leader's last index. */
+    private static void order(Scenario script, SimulatedReplica leader, SimulatedReplica successor) {
         Message order = new Message.TransferRequest(
                 RunOptions.CLUSTER, successor.key(), script.epoch(leader), leader.disk().log().size());
         script.network.send(leader, new Effect.Send(successor.key(), Lane.CONTROL, 0, order, 0));

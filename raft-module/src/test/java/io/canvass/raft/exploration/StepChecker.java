@@ -14,14 +14,11 @@ import io.canvass.raft.core.Role;
 import io.canvass.raft.core.Round;
 import io.canvass.raft.core.RoundId;
 import io.canvass.raft.core.VoteError;
-import io.canvass.raft.simulation.Words;
+import io.canvass.raft.simulation.TraceText;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What must hold of a step, told from the replica that steps: the invariants of the simulator that need no look at
- * others. Those that do are in {@link History}.
- */
-final class Judge {
+/** Checks the invariants of a step that involve only one replica. {@link History} checks the cluster-wide ones. */
+final class StepChecker {
     /**
      * A step of the core.
      *
@@ -45,16 +42,20 @@ final class Judge {
     /** What the judge remembers of a replica between its steps, see {@link Replica}. */
     record Memory(SortedSet<String> granted, boolean contact, long resignedEpoch) {}
 
-    private Judge() {}
+    private StepChecker() {}
 
-    /** @throws Broken if the step may not be; answers what is to be remembered */
+    /**
+     * Returns the updated memory.
+     *
+     * @throws Broken if the step violates an invariant
+     */
     static Memory judge(Step step, Memory memory) {
         if (step.stateAfter().epoch() < step.stateBefore().epoch()) {
-            throw new Broken("MonotonicEpoch", step.node() + " went from " + step.stateBefore() + " to "
+            throw new Violation("MonotonicEpoch", step.node() + " went from " + step.stateBefore() + " to "
                     + step.stateAfter());
         }
         if (step.commitAfter() < step.commitBefore()) {
-            throw new Broken("MonotonicCommit", step.node() + " fell from " + step.commitBefore() + " to "
+            throw new Violation("MonotonicCommit", step.node() + " fell from " + step.commitBefore() + " to "
                     + step.commitAfter());
         }
         Memory now = step.input() instanceof Input.Received received ? arrived(step, received, memory) : memory;
@@ -70,7 +71,7 @@ final class Judge {
         return sameRound ? now : new Memory(new TreeSet<>(), false, now.resignedEpoch());
     }
 
-    /** A round begins when a timer has run out, and in no other way; and that of a round is never made shorter. */
+    /** A round may begin only when a timer expires, and its timer must never be shortened. */
     private static void judgeTimers(Step step) {
         Round round = roundOf(step.after());
         if (round == null) {
@@ -79,13 +80,13 @@ final class Judge {
         if (!round.id().equals(roundIdOf(step.before()))) {
             if (!(step.input() instanceof Input.TimeReached)
                     || !step.before().electionTimer().hasRunOut(step.clock())) {
-                throw new Broken("RoundsBeginByTimer", step.node() + " begins round " + round.id()
+                throw new Violation("RoundsBeginByTimer", step.node() + " begins round " + round.id()
                         + " before its timer ran out");
             }
         } else if (step.before().electionTimer() instanceof ElectionTimer.At before
                 && !(step.after().electionTimer() instanceof ElectionTimer.At after
                         && after.deadlineNanos() >= before.deadlineNanos())) {
-            throw new Broken("RoundsBeginByTimer", step.node() + " shortens the timer of round " + round.id());
+            throw new Violation("RoundsBeginByTimer", step.node() + " shortens the timer of round " + round.id());
         }
     }
 
@@ -151,18 +152,18 @@ final class Judge {
         }
     }
 
-    private static Broken promotion(Step step, String what) {
-        return new Broken(
+    private static Violation promotion(Step step, String what) {
+        return new Violation(
                 "NoCandidateWithoutGrantsOfItsRound",
                 step.node() + " becomes Candidate of epoch " + step.stateAfter().epoch() + ", but " + what);
     }
 
-    // ---- answers to votes
+    // ---- vote responses
 
     private static void judgeAnswer(Step step, Input.Received received, Message.VoteRequest request) {
         for (Effect effect : step.effects()) {
             if (request.preVote() && effect instanceof Effect.Persist) {
-                throw new Broken("PreVoteIsPure", "a pre-vote makes " + step.node() + " write " + effect);
+                throw new Violation("PreVoteIsPure", "a pre-vote makes " + step.node() + " write " + effect);
             }
             if (effect instanceof Effect.Send send
                     && send.message() instanceof Message.VoteResponse answer
@@ -173,11 +174,11 @@ final class Judge {
     }
 
     private static void judgeGrant(Step step, Input.Received received, Message.VoteRequest request) {
-        // Whom it voted for already it tells so again, whatever it has appended since.
+        // A replica repeats an earlier vote even if its log has grown since.
         boolean again = !request.preVote() && step.stateBefore().vote().isKnown();
         if (!request.lastLog().isUpToDateWith(step.logBefore()) && !again) {
-            throw new Broken("LogsAreCompared", step.node() + " ends with " + step.logBefore() + " and grants "
-                    + Words.of(request));
+            throw new Violation("LogsAreCompared", step.node() + " ends with " + step.logBefore() + " and grants "
+                    + TraceText.of(request));
         }
         if (!request.preVote()) {
             return;
@@ -185,18 +186,18 @@ final class Judge {
         boolean hears = step.before() instanceof Role.Follower follower
                 && follower.heardFromLeader()
                 && !follower.leader().equals(received.from());
-        // A leader that slept notices in this very step that it leads no more, and may grant.
+        // A paused leader may resign in this same step, and can then grant.
         if (hears || step.after() instanceof Role.Leader || step.justStarted()) {
-            throw new Broken("NoGrantWhileALeaderIsHeard", step.node() + " grants " + Words.of(request));
+            throw new Violation("NoGrantWhileALeaderIsHeard", step.node() + " grants " + TraceText.of(request));
         }
     }
 
-    // ---- what is said
+    // ---- outgoing messages
 
     /**
-     * Nothing is said before it is durable.
+     * Checks that everything a message claims is durable.
      *
-     * @throws Broken if this message may not leave
+     * @throws Broken if the message is sent too early
      */
     static void judgeSaid(Flight flight, Replica.Disk disk) {
         Message message = flight.message();
@@ -211,8 +212,8 @@ final class Judge {
                     default -> true;
                 };
         if (!known || message.epoch() > disk.state().epoch()) {
-            throw new Broken("SaidIsDurable", flight.from().nodeId() + " says " + Words.of(message) + "; durable is "
-                    + disk.state() + " and a log of " + disk.log().size());
+            throw new Violation("SaidIsDurable", flight.from().nodeId() + " sends " + TraceText.of(message) + ", but"
+                    + " its disk has " + disk.state() + " and a log of " + disk.log().size());
         }
     }
 
@@ -227,7 +228,7 @@ final class Judge {
                         && disk.log().get((int) offered.index() - 1).epoch() == offered.epoch());
     }
 
-    /** Within one epoch nothing is cut off that its leader has matched. */
+    /** Entries that a leader has matched are never truncated within its epoch. */
     private static boolean isMatched(Replica.Disk disk, Message.AppendResponse answer) {
         return !(answer.result() instanceof Message.AppendResult.Matched matched)
                 || disk.state().epoch() != answer.epoch()

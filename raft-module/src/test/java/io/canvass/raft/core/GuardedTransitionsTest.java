@@ -13,8 +13,8 @@ import static io.canvass.raft.core.CoreFixture.hard;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** PREVOTE.md, Transitions: the one place that changes roles, epoch and vote asks first, and changes nothing if not. */
-class GuardedEdgesTest {
+/** {@link ReplicaState} validates every change of role, epoch and vote before making it. */
+class GuardedTransitionsTest {
     private static final StoredState STORED = new StoredState(
             1,
             hard(5, NONE, NONE),
@@ -28,7 +28,7 @@ class GuardedEdgesTest {
     private final ReplicaState state = new ReplicaState(CONFIG, STORED, new ScriptedRandom(DRAW), 0);
 
     @Test
-    void nobodyLeadsWithoutHavingBeenCandidate() {
+    void onlyACandidateCanBecomeLeader() {
         Role before = state.role();
         assertThatIllegalStateException()
                 .isThrownBy(() ->
@@ -38,7 +38,7 @@ class GuardedEdgesTest {
     }
 
     @Test
-    void nobodyBecomesCandidateWithoutACauseThatHolds() {
+    void promotionWithoutAValidCauseThrows() {
         Elections elections = new Elections(state);
         assertThatIllegalStateException()
                 .isThrownBy(() -> elections.campaign(RoleTransitions.Promotion.ROUND_WON, RoundSummary.Ending.WON))
@@ -49,7 +49,7 @@ class GuardedEdgesTest {
     }
 
     @Test
-    void aVoteIsGivenOnceAndAnEpochNeverFalls() {
+    void aVoteIsGivenOnceAndAnEpochNeverDecreases() {
         state.grantVoteTo(N2);
         assertThatIllegalStateException()
                 .isThrownBy(() -> state.grantVoteTo(N3))
@@ -61,7 +61,7 @@ class GuardedEdgesTest {
     }
 
     @Test
-    void aRoleIsNotLeftByGivingItOtherData() {
+    void updatingRoleDataCannotChangeTheRole() {
         Role before = state.role();
         assertThatIllegalStateException()
                 .isThrownBy(() -> state.update(new Role.Follower(N2, true, new ElectionTimer.Never())))

@@ -11,23 +11,23 @@ import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Message;
 import org.jspecify.annotations.Nullable;
 
-/** What is under way, in the order of sending, and which ways are closed. */
-final class Post {
+/** The messages in flight, in the order of sending, and the links that are cut. */
+final class ScriptedNetwork {
     private record Asked(long life, long correlation) {}
 
     private record Way(String from, String to) {}
 
-    private final List<Letter> pending = new ArrayList<>();
+    private final List<PendingMessage> pending = new ArrayList<>();
     private final Set<Way> cut = new HashSet<>();
-    /** By the number that a receiver was given for a request: its response bears it. */
+    /** Requests by the correlation ID given to the receiver. */
     private final Map<Long, Asked> asked = new HashMap<>();
-    /** By who asked whom. */
+    /** The newest request for each sender and receiver. */
     private final Map<Way, Asked> newest = new HashMap<>();
     private long sent;
     private long delivered;
 
-    /** @return whether the letter is under way, and not lost on a cut link */
-    boolean send(Letter letter) {
+    /** @return false if the message was lost on a cut link */
+    boolean send(PendingMessage letter) {
         if (cut.contains(new Way(letter.from(), letter.to()))) {
             return false;
         }
@@ -35,37 +35,37 @@ final class Post {
         return true;
     }
 
-    Letter letter(String from, long life, Effect.Send send) {
+    PendingMessage letter(String from, long life, Effect.Send send) {
         if (send.message() instanceof Message.Request) {
             newest.put(new Way(from, send.to().nodeId()), new Asked(life, send.correlation()));
         }
-        return new Letter(++sent, from, life, send.to().nodeId(), send.lane(), send.correlation(), send.message());
+        return new PendingMessage(++sent, from, life, send.to().nodeId(), send.lane(), send.correlation(), send.message());
     }
 
-    List<Letter> pending() {
+    List<PendingMessage> pending() {
         return List.copyOf(pending);
     }
 
-    void take(Letter letter) {
+    void take(PendingMessage letter) {
         if (!pending.remove(letter)) {
-            throw new ScriptException(letter + " is not under way");
+            throw new ScriptException(letter + " is not in flight");
         }
     }
 
-    /** The oldest under way on this way whose words begin so. */
-    Letter find(String from, String to, String beginning) {
+    /** The oldest message on this link whose description has this prefix. */
+    PendingMessage find(String from, String to, String beginning) {
         return pending.stream()
                 .filter(letter -> letter.is(from, to, beginning))
                 .findFirst()
-                .orElseThrow(() -> new ScriptException("Nothing like '" + beginning + "' is under way from " + from
-                        + " to " + to + "; there are " + pending));
+                .orElseThrow(() -> new ScriptException("No message starting with '" + beginning + "' is in flight from "
+                        + from + " to " + to + "; in flight: " + pending));
     }
 
     /**
-     * The number that the receiver is given with the message: for a request, one that its response is to bear; for a response,
-     * that of its request. Null if the process that asked is gone.
+     * The correlation ID to deliver with the message: a new one for a request, the original one for a response. Null if
+     * the requesting process has ended.
      */
-    @Nullable Long correlation(Letter letter, long receiversLife) {
+    @Nullable Long correlation(PendingMessage letter, long receiversLife) {
         return switch (letter.message()) {
             case Message.Request r -> {
                 asked.put(++delivered, new Asked(letter.life(), letter.correlation()));
@@ -81,8 +81,8 @@ final class Post {
         };
     }
 
-    /** The number of the newest request to who wrote this response: as of a transport that mixes answers up. */
-    long mixedUp(Letter response) {
+    /** The correlation ID of the newest request to this response's sender, as a faulty transport might assign. */
+    long mixedUp(PendingMessage response) {
         Asked question = newest.get(new Way(response.to(), response.from()));
         if (question == null || !(response.message() instanceof Message.Response)) {
             throw new ScriptException(response + " cannot be taken for an answer to another request");

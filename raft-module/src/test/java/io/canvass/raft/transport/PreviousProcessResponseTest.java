@@ -7,8 +7,8 @@ import org.junit.jupiter.api.Test;
 import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A replica restarts while a request of its process before is still being answered. */
-class OldLifeAnswerTest {
+/** A replica restarts while a peer is still answering a request from its previous process. */
+class PreviousProcessResponseTest {
     private static Message.ReadIndexRequest read(TestNode of) {
         return new Message.ReadIndexRequest(TestNode.CLUSTER, of.key, 7, 1);
     }
@@ -18,7 +18,7 @@ class OldLifeAnswerTest {
     }
 
     @Test
-    void aReadThatTheProcessBeforeAskedForIsNotConfirmedToTheNextOne() {
+    void readConfirmationForThePreviousProcessDoesNotReachTheNewOne() {
         try (TestNode leader = TestNode.start("n2")) {
             try (TestNode before = TestNode.start("n1")) {
                 before.dial(leader.member());
@@ -44,7 +44,7 @@ class OldLifeAnswerTest {
 
     /** An older version sends each response on the newest stream of the node, with the number of its request. */
     @Test
-    void anOlderPeersResponseToTheProcessBeforeIsNotDeliveredToTheNextOne() {
+    void olderPeersResponseToThePreviousProcessDoesNotReachTheNewOne() {
         try (FakePeer leader = FakePeer.sound("n2")) {
             FakePeer.Stream first = ask(leader, 1);
             try (TestNode next = TestNode.start("n1")) {

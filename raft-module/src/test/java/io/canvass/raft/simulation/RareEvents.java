@@ -13,11 +13,11 @@ import io.canvass.raft.core.Role;
 import io.canvass.raft.core.RoundId;
 import io.canvass.raft.core.VoteRefusal;
 
-/** Counts what happens seldom and has to happen, or a run proves nothing of it. */
-final class RareEdges implements Observer {
+/** Counts rare situations, so that tests can check that the runs cover them. */
+final class RareEvents implements Observer {
     private record Way(int leader, long life, int peer) {}
 
-    /** In this life of a replica, the leader of this epoch said that it resigns. */
+    /** A resignation notice for this epoch, received by this incarnation of a replica. */
     private record Notice(int replica, long life, long epoch) {}
 
     private record Office(int leader, long life, long epoch) {}
@@ -26,12 +26,12 @@ final class RareEdges implements Observer {
     private final Tally tally;
     private final Map<Way, Long> sessions = new HashMap<>();
     private final Set<Notice> notices = new HashSet<>();
-    /** By leadership: the peers whose snapshot is not known to be in place, and the session of the last one. */
+    /** For each leadership, the peers with an unfinished snapshot and their latest sessions. */
     private final Map<Office, Map<String, Long>> sending = new HashMap<>();
     /** By replica: the round that was open when a leader was heard. */
     private final Map<Integer, RoundId> endedByContact = new HashMap<>();
 
-    RareEdges(Simulation simulation) {
+    RareEvents(Simulation simulation) {
         this.simulation = simulation;
         this.tally = simulation.tally();
     }
@@ -99,7 +99,7 @@ final class RareEdges implements Observer {
         }
     }
 
-    /** Who takes a snapshot holds the leader's log, and then until it has caught up; not without a bound. */
+    /** A snapshot receiver delays compaction until it has caught up, but only up to a limit. */
     private void compacted(Step step, Input.Compact compact, boolean underWay) {
         CoreStatus status = step.replica().core().status();
         long base = status.logBase();

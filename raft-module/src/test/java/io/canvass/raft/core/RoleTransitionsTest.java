@@ -19,8 +19,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 
-/** PREVOTE.md, Transitions: every edge that is not a row of the table throws, and a step that throws is the last. */
-class EdgesTest {
+/** A transition that {@code docs/design/elections.md} does not list throws, and an exception halts the replica. */
+class RoleTransitionsTest {
     private static final Map<RoleName, Set<RoleName>> SAME_EPOCH = Map.of(
             UNATTACHED, EnumSet.of(UNATTACHED, PROSPECTIVE, FOLLOWER),
             PROSPECTIVE, EnumSet.of(UNATTACHED, PROSPECTIVE, FOLLOWER),
@@ -29,7 +29,7 @@ class EdgesTest {
             LEADER, EnumSet.of(RESIGNED),
             RESIGNED, EnumSet.of(PROSPECTIVE));
 
-    /** Adopted, or raised by oneself; only a leader never raises its own. */
+    /** Transitions that adopt or start the next epoch. A leader never starts one itself. */
     private static final Map<RoleName, Set<RoleName>> NEXT_EPOCH = Map.of(
             UNATTACHED, EnumSet.of(UNATTACHED, FOLLOWER, CANDIDATE),
             PROSPECTIVE, EnumSet.of(UNATTACHED, FOLLOWER, CANDIDATE),
@@ -39,7 +39,7 @@ class EdgesTest {
             RESIGNED, EnumSet.of(UNATTACHED, FOLLOWER, CANDIDATE));
 
     @Test
-    void onlyTheEdgesOfTheTableAreAllowed() {
+    void onlyListedTransitionsAreAllowed() {
         for (RoleName from : RoleName.values()) {
             for (RoleName to : RoleName.values()) {
                 assertEdge(from, 5, to, 5, SAME_EPOCH.getOrDefault(from, Set.of()).contains(to));
@@ -61,7 +61,7 @@ class EdgesTest {
     }
 
     @Test
-    void aReplicaBecomesCandidateOnlyOutOfAWonRoundAnOldPeersAnswerATransferAsSoleVoterOrCapped() {
+    void becomingCandidateRequiresAValidCause() {
         for (RoleName from : RoleName.values()) {
             for (boolean capped : List.of(true, false)) {
                 for (boolean sole : List.of(true, false)) {
@@ -90,8 +90,8 @@ class EdgesTest {
     }
 
     @Test
-    void aStepThatThrowsIsTheLastOfItsReplica() {
-        CoreFixture replica = Stands.leader(voters(3));
+    void stepThatThrowsHaltsTheReplica() {
+        CoreFixture replica = RoleFixtures.leader(voters(3));
 
         assertThatIllegalStateException().isThrownBy(() -> replica.persisted(99, 0));
 
@@ -101,8 +101,8 @@ class EdgesTest {
     }
 
     @Test
-    void whateverAStepThrowsItIsTheLastOfItsReplica() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+    void anyKindOfExceptionHaltsTheReplica() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         Entry unreadable = new Entry(4, 5, EntryKind.CONFIGURATION, 0, Bytes.ofUtf8("of a later version"));
 
         assertThatCode(() -> replica.request(N2, Messages.append(5, CoreFixture.at(3, 2), 0, unreadable)))
@@ -114,7 +114,7 @@ class EdgesTest {
 
     @Test
     void timeThatGoesBackThrows() {
-        CoreFixture replica = Stands.leader(voters(3));
+        CoreFixture replica = RoleFixtures.leader(voters(3));
         long before = replica.now() - 1;
 
         assertThatIllegalStateException()

@@ -31,8 +31,11 @@ import static io.canvass.raft.core.Messages.preVoteRefused;
 import static io.canvass.raft.core.Messages.voteRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** PREVOTE.md, Transitions: the rows in which a replica hears a leader, or hears of one. */
-class LeaderWordTest {
+/**
+ * Role transitions on leader contact, and on a leader hint (a response that names the leader). See
+ * {@code docs/design/elections.md}.
+ */
+class LeaderContactTest {
     private static final RoundId FIRST = new RoundId(1, 1);
     private static final RoundId SECOND = new RoundId(1, 2);
 
@@ -40,7 +43,7 @@ class LeaderWordTest {
 
     @Test
     void unattachedFollowsTheLeaderItHearsAndKeepsItsVote() {
-        CoreFixture replica = Stands.votedForN2(voters(3)).at(1100);
+        CoreFixture replica = RoleFixtures.votedForN2(voters(3)).at(1100);
 
         assertThat(replica.request(N3, heartbeat(5)))
                 .containsExactly(
@@ -52,8 +55,8 @@ class LeaderWordTest {
     }
 
     @Test
-    void prospectiveWithoutALeaderFollowsTheOneItHearsAndItsRoundIsGone() {
-        CoreFixture replica = Stands.prospective(voters(3)).at(1300);
+    void prospectiveWithoutALeaderEndsItsRoundOnLeaderContact() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3)).at(1300);
 
         assertThat(replica.request(N2, heartbeat(5)))
                 .containsExactly(
@@ -67,7 +70,7 @@ class LeaderWordTest {
 
     @Test
     void candidateFollowsTheLeaderOfItsEpochAndKeepsTheVoteForItself() {
-        CoreFixture replica = Stands.candidate(voters(3)).at(1300);
+        CoreFixture replica = RoleFixtures.candidate(voters(3)).at(1300);
 
         assertThat(replica.request(N2, heartbeat(5)))
                 .containsExactly(
@@ -81,7 +84,7 @@ class LeaderWordTest {
 
     @Test
     void followerArmsAFreshTimerAtEachContactMatchedOrNot() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
         assertThat(replica.at(1100).request(N2, heartbeat(5)))
                 .containsExactly(reply(N2, matched(5, N2, 0), 0));
@@ -92,8 +95,8 @@ class LeaderWordTest {
     }
 
     @Test
-    void followerThatOnlyHadWordOfItsLeaderHearsIt() {
-        CoreFixture replica = Stands.followerThatDidNotHear(voters(3)).at(1300);
+    void followerOfAHintedLeaderRecordsItsFirstContact() {
+        CoreFixture replica = RoleFixtures.followerThatDidNotHear(voters(3)).at(1300);
 
         assertThat(replica.request(N2, heartbeat(5))).containsExactly(reply(N2, matched(5, N2, 0), 0));
 
@@ -121,7 +124,7 @@ class LeaderWordTest {
     }
 
     @Test
-    void aLowerEpochChangesNothingAndIsAnsweredWithTheOwnEpochAndLeader() {
+    void aLowerEpochChangesNothingAndIsAnsweredWithItsOwnEpochAndLeader() {
         for (Function<CoreFixture.Builder, CoreFixture> stand : everyRole()) {
             CoreFixture replica = stand.apply(voters(3));
             Role before = replica.role();
@@ -150,13 +153,13 @@ class LeaderWordTest {
         }
     }
 
-    // ---- word of a leader in the own epoch
+    // ---- leader hints in the current epoch
 
     @Test
-    void prospectiveToldOfALeaderOfItsEpochFollowsItUnheardAndTheGrantInThatAnswerIsNotUsed() {
+    void prospectiveFollowsALeaderHintWithoutContactAndIgnoresTheGrant() {
         for (Message.VoteResponse answer :
                 List.of(preVoteGranted(5, N2, FIRST), preVoteRefused(5, N2, FIRST))) {
-            CoreFixture replica = Stands.prospective(voters(3));
+            CoreFixture replica = RoleFixtures.prospective(voters(3));
             ElectionTimer timer = replica.role().electionTimer();
 
             assertThat(replica.at(1300).response(N3, 2, answer))
@@ -170,8 +173,8 @@ class LeaderWordTest {
     }
 
     @Test
-    void candidateToldOfALeaderOfItsEpochFollowsItUnheard() {
-        CoreFixture replica = Stands.candidate(voters(3));
+    void candidateFollowsALeaderHintWithoutContact() {
+        CoreFixture replica = RoleFixtures.candidate(voters(3));
         ElectionTimer timer = replica.role().electionTimer();
 
         assertThat(replica.response(N3, 4, voteRefused(5, N2, SECOND)))
@@ -184,19 +187,19 @@ class LeaderWordTest {
     }
 
     @Test
-    void namingTheLeaderThatIsAlreadyRememberedChangesNothingTheAnswerCountsAsWhatItIs() {
-        CoreFixture refusing = Stands.prospectiveWithHint(voters(3));
+    void hintNamingTheRememberedLeaderIsIgnoredAndTheResponseCounts() {
+        CoreFixture refusing = RoleFixtures.prospectiveWithHint(voters(3));
         assertThat(refusing.response(N3, 2, preVoteRefused(5, N2, FIRST))).isEmpty();
         assertThat(refusing.round().refused()).containsOnlyKeys("n3");
 
-        CoreFixture granting = Stands.prospectiveWithHint(voters(5));
+        CoreFixture granting = RoleFixtures.prospectiveWithHint(voters(5));
         assertThat(granting.response(N3, 2, preVoteGranted(5, N2, FIRST))).isEmpty();
         assertThat(granting.round().granted()).containsExactly("n1", "n3");
     }
 
     @Test
-    void anAnswerOfAnotherRoundThatNamesALeaderOfTheOwnEpochIsNotUsed() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void leaderHintFromAnotherRoundIsIgnored() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         replica.timeReached(FULL + FULL);
         Role before = replica.role();
 
@@ -206,8 +209,8 @@ class LeaderWordTest {
     }
 
     @Test
-    void anAnswerThatNamesTheLeaderOfALowerEpochIsOnlyAnAnswer() {
-        CoreFixture replica = Stands.prospective(voters(5));
+    void leaderHintFromALowerEpochIsIgnored() {
+        CoreFixture replica = RoleFixtures.prospective(voters(5));
 
         assertThat(replica.response(N3, 2, preVoteGranted(4, N2, FIRST))).isEmpty();
 
@@ -215,10 +218,10 @@ class LeaderWordTest {
         assertThat(replica.role().rememberedLeader()).isEqualTo(NONE);
     }
 
-    // ---- word of a higher epoch
+    // ---- responses from a higher epoch
 
     @Test
-    void anyResponseThatNamesALeaderOfAHigherEpochIsAdoptedAndThatLeaderFollowedUnheard() {
+    void leaderHintFromAHigherEpochIsAdoptedAndFollowedWithoutContact() {
         for (Function<CoreFixture.Builder, CoreFixture> stand : everyRole()) {
             for (Message.Response response : responses(8, N3)) {
                 CoreFixture replica = stand.apply(voters(3));
@@ -238,7 +241,7 @@ class LeaderWordTest {
     }
 
     @Test
-    void anyResponseOfAHigherEpochIsAdoptedAndTheRunningTimerGoesOn() {
+    void higherEpochInAResponseIsAdoptedWithoutResettingTheTimer() {
         for (Function<CoreFixture.Builder, CoreFixture> stand : everyRole()) {
             for (Message.Response response : responses(8, NONE)) {
                 CoreFixture replica = stand.apply(voters(3));
@@ -259,7 +262,7 @@ class LeaderWordTest {
 
     @Test
     void aLateFencedAnswerOfAHigherEpochReachesAFollowerThatHearsItsLeader() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
         ElectionTimer timer = replica.role().electionTimer();
 
         assertThat(replica.response(N3, 1, fenced(6, NONE, FIRST)))
@@ -268,9 +271,9 @@ class LeaderWordTest {
         assertThat(replica.role()).isEqualTo(new Role.Unattached(NONE, timer));
     }
 
-    /** Its own configuration may be the older one. */
+    /** The receiver's configuration may be outdated. */
     @Test
-    void aLeaderOutsideTheOwnVoterSetIsFollowedAndTheVoteIsKept() {
+    void aLeaderOutsideItsOwnVoterSetIsFollowedAndTheVoteIsKept() {
         for (long epoch : new long[] {5, 6}) {
             CoreFixture replica = voters(3).stored(5, N2, NONE).start().at(T);
             ReplicaKey kept = epoch == 5 ? N2 : NONE;
@@ -286,15 +289,15 @@ class LeaderWordTest {
 
     @Test
     void aReplicaThatIsNamedAsLeaderOfAHigherEpochItselfDoesNotFollowItself() {
-        CoreFixture replica = Stands.followerThatHeard(voters(3));
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3));
 
         assertThat(replica.response(N3, 1, fenced(6, N1, FIRST)))
                 .containsExactly(persist(2, hard(6, NONE, NONE)), became(RoleName.UNATTACHED, 6, NONE));
     }
 
     @Test
-    void theEpochOfAForeignClusterIsNotAdoptedItsAnswerIsARefusal() {
-        CoreFixture replica = Stands.prospective(voters(3));
+    void responseFromAForeignClusterCountsAsARefusalAndItsEpochIsIgnored() {
+        CoreFixture replica = RoleFixtures.prospective(voters(3));
         replica.response(N2, 1, preVoteRefused(5, NONE, FIRST));
 
         assertThat(replica.response(N3, 2, new Message.VoteResponse(
@@ -315,16 +318,16 @@ class LeaderWordTest {
 
     private static List<Function<CoreFixture.Builder, CoreFixture>> everyRole() {
         return List.of(
-                Stands::unattached,
-                Stands::unattachedWithHint,
-                Stands::votedForN2,
-                Stands::prospective,
-                Stands::prospectiveWithHint,
-                Stands::candidate,
-                Stands::followerThatHeard,
-                Stands::followerThatDidNotHear,
-                Stands::leader,
-                Stands::resigned);
+                RoleFixtures::unattached,
+                RoleFixtures::unattachedWithHint,
+                RoleFixtures::votedForN2,
+                RoleFixtures::prospective,
+                RoleFixtures::prospectiveWithHint,
+                RoleFixtures::candidate,
+                RoleFixtures::followerThatHeard,
+                RoleFixtures::followerThatDidNotHear,
+                RoleFixtures::leader,
+                RoleFixtures::resigned);
     }
 
     private static List<Message.Response> responses(long epoch, ReplicaKey leader) {
