@@ -97,6 +97,14 @@ class ArchitectureTest {
                     STORAGE, RUNTIME, "org.rocksdb..");
 
     @ArchTest
+    static final ArchRule partsOfTheLeaderDoNotDependOnTheirOwner = noClasses()
+            .that()
+            .haveNameMatching(".*[.](LeaderState|LogSender|LeadershipTransfer|MemberChangeJudge|LeaderReads|Progress)")
+            .should()
+            .dependOnClassesThat()
+            .haveSimpleName("Replication");
+
+    @ArchTest
     static final ArchRule packagesAreFreeOfCycles =
             slices().matching("io.canvass.raft.(*)..").should().beFreeOfCycles();
 }

@@ -166,7 +166,6 @@ final class Snapshots implements AutoCloseable {
 
     /** Runs on the sender's thread. */
     private void ended(ReplicaKey peer, long session, SnapshotSender.Ended ended) {
-        LOG.info("The snapshot for {} ended: {} {}", peer.nodeId(), ended.ending(), ended.why());
         listener.snapshotSent(
                 switch (ended.ending()) {
                     case INSTALLED -> SnapshotEnding.INSTALLED;

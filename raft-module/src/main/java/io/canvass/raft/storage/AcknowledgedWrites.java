@@ -33,17 +33,21 @@ final class AcknowledgedWrites implements AutoCloseable {
     private final ByteBuffer record = ByteBuffer.allocateDirect(BYTES);
     private @Nullable FileChannel file;
 
-    private AcknowledgedWrites(Path path) {
+    /** @param file null if the file could not be opened */
+    AcknowledgedWrites(Path path, @Nullable FileChannel file) {
         this.path = path;
-        try {
-            this.file = FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        } catch (IOException e) {
-            giveUp(e);
-        }
+        this.file = file;
     }
 
     static AcknowledgedWrites in(Path database) {
-        return new AcknowledgedWrites(database.resolve(FILE));
+        Path path = database.resolve(FILE);
+        try {
+            return new AcknowledgedWrites(path, FileChannel.open(path, StandardOpenOption.CREATE, StandardOpenOption.WRITE));
+        } catch (IOException e) {
+            AcknowledgedWrites disabled = new AcknowledgedWrites(path, null);
+            disabled.giveUp(e);
+            return disabled;
+        }
     }
 
     /** A sequence number up to which all writes were synced, or {@link #UNKNOWN}. */
@@ -75,7 +79,15 @@ final class AcknowledgedWrites implements AutoCloseable {
     private void giveUp(IOException e) {
         LOG.warn("Could not write {}: {}. Log writes continue. Check the disk: until the next start, damage to the end"
                 + " of the log may be mistaken for an unfinished write.", path, e.toString());
+        FileChannel failed = file;
         file = null;
+        if (failed != null) {
+            try {
+                failed.close();
+            } catch (IOException closing) {
+                LOG.debug("Could not close {}", path, closing);
+            }
+        }
     }
 
     private static int checksum(ByteBuffer record) {

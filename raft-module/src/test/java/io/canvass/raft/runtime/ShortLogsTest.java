@@ -7,9 +7,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
+import ch.qos.logback.classic.Level;
+import ch.qos.logback.classic.Logger;
+import ch.qos.logback.classic.spi.ILoggingEvent;
+import ch.qos.logback.core.read.ListAppender;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.slf4j.LoggerFactory;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -51,6 +56,24 @@ class ShortLogsTest {
 
     @Test
     void aFollowerThatWasAwayForLongIsSentASnapshotAndThenTheRest() throws Exception {
+        Logger logger = (Logger) LoggerFactory.getLogger(Snapshots.class.getPackageName());
+        ListAppender<ILoggingEvent> lines = new ListAppender<>();
+        lines.start();
+        logger.addAppender(lines);
+        logger.setLevel(Level.INFO);
+        try {
+            catchUpBySnapshot();
+        } finally {
+            logger.setLevel(null);
+            logger.detachAppender(lines);
+        }
+        List<String> messages = lines.list.stream().map(ILoggingEvent::getMessage).toList();
+        long started = messages.stream().filter(line -> line.endsWith("sending a snapshot")).count();
+        long ended = messages.stream().filter(line -> line.startsWith("The snapshot for {} ended")).count();
+        assertThat(ended).as("the end of a transfer is logged once").isBetween(1L, started);
+    }
+
+    private void catchUpBySnapshot() throws Exception {
         List<String> commands = new ArrayList<>();
         try (LocalGroup group = new LocalGroup(directory, 3)) {
             group.ids().forEach(id -> start(group, id));
