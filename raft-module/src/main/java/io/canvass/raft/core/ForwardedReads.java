@@ -19,7 +19,7 @@ final class ForwardedReads {
 
     ForwardedReads(ReplicaState state) {
         this.state = state;
-        this.lastReadId = state.numbersOfEarlierLives();
+        this.lastReadId = state.highestIdBeforeRestart();
     }
 
     void read(List<Long> requestIds) {
@@ -65,14 +65,14 @@ final class ForwardedReads {
 
     /** Fails reads that have timed out or whose leader or epoch has changed. */
     void review() {
-        while (!asked.isEmpty() && isHopeless(asked.getFirst())) {
+        while (!asked.isEmpty() && cannotBeAnswered(asked.getFirst())) {
             Asked one = asked.removeFirst();
             waiting -= one.requestIds().size();
             fail(one.requestIds());
         }
     }
 
-    private boolean isHopeless(Asked one) {
+    private boolean cannotBeAnswered(Asked one) {
         return one.epoch() != state.epoch()
                 || !one.leader().matches(state.leaderToUse())
                 || state.now() >= one.deadlineNanos();

@@ -157,9 +157,9 @@ final class LogSender {
         long then = state.now() - config.electionTimeoutNanos();
         if (peer.mode() != Progress.Mode.SNAPSHOT && peer.isStuckSince(then)) {
             if (peer.hasAnsweredSince(then)) {
-                askWhatCame(peer);
+                checkForLostAppends(peer);
             } else {
-                askAgain(peer);
+                restartProbing(peer);
             }
         }
         peer.probeAgain();
@@ -170,7 +170,7 @@ final class LogSender {
      * Sends an empty append to a peer that answers heartbeats but not appends. If an append was lost, the peer reports
      * a mismatch. If its disk is only slow, the session continues and its late responses still count.
      */
-    private void askWhatCame(Progress peer) {
+    private void checkForLostAppends(Progress peer) {
         if (peer.next() > log.base().index()) {
             append(peer, Lane.DATA, log.position(peer.next() - 1), List.of());
         }
@@ -180,7 +180,7 @@ final class LogSender {
      * Probes again, but not before the start of the log. Only a mismatch may trigger a snapshot: sending one to a
      * silent peer could be wasted work.
      */
-    void askAgain(Progress peer) {
+    void restartProbing(Progress peer) {
         peer.probe(Math.max(peer.match(), log.base().index()) + 1, state.nextSession());
     }
 
@@ -203,7 +203,7 @@ final class LogSender {
     void onSnapshotLost(ReplicaKey lost) {
         Progress peer = leader.peer(lost);
         if (peer != null && peer.mode() == Progress.Mode.SNAPSHOT) {
-            askAgain(peer);
+            restartProbing(peer);
             peer.probeLater();
         }
     }

@@ -65,7 +65,7 @@ final class ReplicaState {
         this.log = new ReplicaLog(stored, config.maxTailBytes());
         this.random = random;
         this.boot = stored.boot();
-        this.correlation = numbersOfEarlierLives();
+        this.correlation = highestIdBeforeRestart();
         this.joined = stored.joined();
         // A replica that did not join later is a member of the bootstrap configuration.
         this.wasMember = !joined;
@@ -245,7 +245,7 @@ final class ReplicaState {
     }
 
     /** The highest request or read ID that this replica may have used before it restarted; 0 on the first start. */
-    long numbersOfEarlierLives() {
+    long highestIdBeforeRestart() {
         return Math.max(0, boot - 1) << BOOT_SHIFT;
     }
 

@@ -146,7 +146,7 @@ public final class Replication {
         }
         peer.connectionLost(state.now());
         if (lane == Lane.DATA && peer.mode() != Progress.Mode.SNAPSHOT) {
-            sender.askAgain(peer);
+            sender.restartProbing(peer);
         }
     }
 

@@ -120,7 +120,7 @@ final class SnapshotSender {
         CANCELLED;
 
         /** Whether only the sender knows of this outcome, so that it must be reported to the core as a lost stream. */
-        boolean isNewsToTheCore() {
+        boolean mustBeReportedToCore() {
             return switch (this) {
                 case UNREACHABLE, SILENT, FAILED -> true;
                 case INSTALLED, BUSY, FENCED, REFUSED, LOST, CANCELLED -> false;
@@ -353,10 +353,10 @@ final class SnapshotSender {
     private void awaitTurn(long bytes) throws EndedException, InterruptedException {
         long due = clock.getAsLong();
         due += rate.waitNanos(due, bytes);
-        requireGoingOn();
+        requireNotEnded();
         for (long left = due - clock.getAsLong(); left > 0; left = due - clock.getAsLong()) {
             pause(this::isOver, left);
-            requireGoingOn();
+            requireNotEnded();
         }
     }
 
@@ -367,12 +367,12 @@ final class SnapshotSender {
                 throw new EndedException(new Ended(
                         Ending.UNREACHABLE, "No connection for " + limits.lineTimeout().toMillis() + " ms"));
             }
-            requireGoingOn();
+            requireNotEnded();
             pause(this::isOver, LINE_POLL_NANOS);
         }
     }
 
-    private void requireGoingOn() throws EndedException {
+    private void requireNotEnded() throws EndedException {
         synchronized (lock) {
             throwIfEnded();
         }

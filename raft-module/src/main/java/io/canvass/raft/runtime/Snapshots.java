@@ -192,7 +192,7 @@ final class Snapshots implements AutoCloseable {
         if (senders.isEmpty() && !again) {
             beside(checkpoints::retire);
         }
-        return event.how().isNewsToTheCore();
+        return event.how().mustBeReportedToCore();
     }
 
     void answered(ReplicaKey from, Message.SnapshotResponse response) {

@@ -62,7 +62,7 @@ final class DirectoryCheck {
             throw UnreadableException.damaged("epoch " + meta.hardState().epoch() + " stored beside a log of epoch "
                     + end.epoch() + ", so this node may have forgotten a vote");
         }
-        if (meta.base() == null && meta.format().isOfOneThatJoined()) {
+        if (meta.base() == null && meta.format().isJoinedFormat()) {
             throw UnreadableException.damaged("no log base, in a directory that was formatted with one");
         }
         Entry first = StoreFormatter.firstEntry(meta.bootstrap());

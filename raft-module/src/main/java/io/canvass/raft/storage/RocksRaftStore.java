@@ -53,7 +53,7 @@ public final class RocksRaftStore implements RaftStore {
         this.directory = directory;
         this.identity = opened.meta().identity();
         this.bootstrap = opened.meta().bootstrap();
-        this.joined = opened.meta().format().isOfOneThatJoined();
+        this.joined = opened.meta().format().isJoinedFormat();
         this.resources = resources;
         this.database = opened.database();
         LogShape shape = opened.log().shape();
@@ -69,7 +69,7 @@ public final class RocksRaftStore implements RaftStore {
     private record Opened(LogDatabase database, StoredMeta meta, LogScan log) {
         private StoredState found() {
             return new StoredState(meta.boot() + 1, meta.hardState(), meta.base(), log.shape().epochs(),
-                    log.shape().lastIndex(), log.configurations(), 0, meta.format().isOfOneThatJoined());
+                    log.shape().lastIndex(), log.configurations(), 0, meta.format().isJoinedFormat());
         }
     }
 

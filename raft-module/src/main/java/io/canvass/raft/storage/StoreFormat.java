@@ -32,7 +32,7 @@ record StoreFormat(int number, String writtenBy) {
         return number >= LOG_WITH_BASE;
     }
 
-    boolean isOfOneThatJoined() {
+    boolean isJoinedFormat() {
         return number >= LOG_FROM_NOTHING;
     }
 

@@ -111,7 +111,7 @@ public final class GrpcTransport implements Transport {
         if (started.getAndSet(true) || closed.get()) {
             throw new IllegalStateException("The transport was already started or closed");
         }
-        if (HostResolver.isPinnedForEver()) {
+        if (HostResolver.cachesForever()) {
             LOG.warn("This JVM caches DNS results permanently (networkaddress.cache.ttl), so a member whose IP address"
                     + " changes will not be found. Set the property to a few seconds.");
         }

@@ -19,7 +19,7 @@ interface HostResolver {
     List<InetAddress> resolve(String host) throws UnknownHostException;
 
     /** Whether the JVM caches lookups forever, in which case a peer that moves is never found again. */
-    static boolean isPinnedForEver() {
+    static boolean cachesForever() {
         String seconds = Security.getProperty("networkaddress.cache.ttl");
         return seconds != null && seconds.strip().startsWith("-");
     }

@@ -317,7 +317,7 @@ class SnapshotTransferTest {
         pipe.begin(shrinking, LIMITS, 1);
         assertThat(pipe.awaitEnd(1).ending()).isEqualTo(Ending.FAILED);
         assertThat(pipe.awaitEnd(1).why()).contains("f03");
-        assertThat(Ending.FAILED.isNewsToTheCore()).isTrue();
+        assertThat(Ending.FAILED.mustBeReportedToCore()).isTrue();
     }
 
     @Test
@@ -396,7 +396,7 @@ class SnapshotTransferTest {
         begin(1);
         assertThat(pipe.awaitEnd(1).ending().name()).isEqualTo(result.name());
         assertThat(pipe.sent).hasSize(1);
-        assertThat(pipe.awaitEnd(1).ending().isNewsToTheCore()).isFalse();
+        assertThat(pipe.awaitEnd(1).ending().mustBeReportedToCore()).isFalse();
     }
 
     @Test
