@@ -63,6 +63,6 @@ class ScriptsTest {
     void unknownCommandFails() {
         assertThatExceptionOfType(ScriptException.class)
                 .isThrownBy(() -> ScriptRunner.run(List.of("cluster n1", "explode")))
-                .withMessageContaining("'explode' is no command");
+                .withMessageContaining("'explode' is not a command");
     }
 }
