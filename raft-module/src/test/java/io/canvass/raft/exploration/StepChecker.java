@@ -47,7 +47,7 @@ final class StepChecker {
     /**
      * Returns the updated memory.
      *
-     * @throws Broken if the step violates an invariant
+     * @throws Violation if the step violates an invariant
      */
     static Memory judge(Step step, Memory memory) {
         if (step.stateAfter().epoch() < step.stateBefore().epoch()) {
@@ -197,7 +197,7 @@ final class StepChecker {
     /**
      * Checks that everything a message claims is durable.
      *
-     * @throws Broken if the message is sent too early
+     * @throws Violation if the message is sent too early
      */
     static void judgeSaid(Flight flight, Replica.Disk disk) {
         Message message = flight.message();

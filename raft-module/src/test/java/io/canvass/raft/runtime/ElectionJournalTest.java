@@ -165,7 +165,8 @@ class ElectionJournalTest {
         follow(40, KV_1, 7);
         follow(900, KV_3, 9);
         assertThat(ended.getLast().story())
-                .isEqualTo("Election 2 as kv-2 saw it: the word of kv-3 came, which leads since kv-1, leader of epoch 7,"
+                .isEqualTo("Election 2 as kv-2 saw it: a message arrived from the new leader kv-3,"
+                        + " which replaced kv-1, leader of epoch 7,"
                         + " last heard 860 ms ago. After 0 ms, kv-2 follows kv-3, the leader of epoch 9.");
     }
 

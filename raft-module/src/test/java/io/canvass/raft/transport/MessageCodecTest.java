@@ -147,7 +147,7 @@ class MessageCodecTest {
         assertMalformed(frame -> frame.getVoteResponseBuilder().setErrorValue(99), "vote error");
         assertMalformed(frame -> frame.getVoteResponseBuilder().setRefusalValue(99), "refuse a vote");
         assertMalformed(frame -> frame.clearBody(), "missing body");
-        assertMalformed(frame -> frame.getHelloBuilder(), "greeting");
+        assertMalformed(frame -> frame.getHelloBuilder(), "handshake");
     }
 
     @Test
