@@ -65,7 +65,7 @@ final class ReplicaState {
         this.log = new ReplicaLog(stored, config.maxTailBytes());
         this.random = random;
         this.boot = stored.boot();
-        this.correlation = numbersOfEarlierLives();
+        this.correlation = highestIdBeforeRestart();
         this.joined = stored.joined();
         // A replica that did not join later is a member of the bootstrap configuration.
         this.wasMember = !joined;
@@ -245,7 +245,7 @@ final class ReplicaState {
     }
 
     /** The highest request or read ID that this replica may have used before it restarted; 0 on the first start. */
-    long numbersOfEarlierLives() {
+    long highestIdBeforeRestart() {
         return Math.max(0, boot - 1) << BOOT_SHIFT;
     }
 
@@ -288,7 +288,7 @@ final class ReplicaState {
     }
 
     private void become(Role next, long epochBefore, RoundSummary.Ending endingOfRound) {
-        Edges.require(role.name(), epochBefore, next.name(), hardState.epoch());
+        RoleTransitions.require(role.name(), epochBefore, next.name(), hardState.epoch());
         Round round = roundOf(role);
         if (round != null && round.open()) {
             emit(new Effect.RoundEnded(round.summary(endingOfRound)));
@@ -311,7 +311,8 @@ final class ReplicaState {
     /** Replaces the data of the current role without a transition. */
     void update(Role same) {
         if (same.name() != role.name()) {
-            throw new IllegalStateException("From " + role.name() + " to " + same.name() + " is an edge, not an update");
+            throw new IllegalStateException("Changing from " + role.name() + " to " + same.name() + " is a role"
+                    + " transition, not an update");
         }
         role = same;
     }
@@ -335,11 +336,11 @@ final class ReplicaState {
 
     private void setHardState(HardState next) {
         if (next.epoch() < hardState.epoch()) {
-            throw new IllegalStateException("The epoch would fall from " + hardState.epoch() + " to " + next.epoch());
+            throw new IllegalStateException("The epoch cannot decrease from " + hardState.epoch() + " to " + next.epoch());
         }
         boolean sameEpoch = next.epoch() == hardState.epoch();
         if (sameEpoch && vote().isKnown() && !next.vote().matches(vote())) {
-            throw new IllegalStateException("The vote of epoch " + epoch() + " for " + vote() + " would be changed");
+            throw new IllegalStateException("The vote of epoch " + epoch() + " for " + vote() + " cannot be changed");
         }
         if (!sameEpoch) {
             log.stageEpoch();

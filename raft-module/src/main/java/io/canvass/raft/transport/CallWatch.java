@@ -7,7 +7,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import io.grpc.Attributes;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
-import io.grpc.ServerCall;
 import io.grpc.ServerStreamTracer;
 
 /**
@@ -52,7 +51,7 @@ final class CallWatch {
     /** Called when a connection closes. */
     void gone(SocketAddress caller) {
         if (withoutCall.remove(caller)) {
-            refusals.count(RefusalReason.NO_CALL, String.valueOf(caller), "A connection that ended without a call");
+            refusals.count(RefusalReason.NO_CALL, String.valueOf(caller), "The connection closed without making a call");
         }
     }
 }

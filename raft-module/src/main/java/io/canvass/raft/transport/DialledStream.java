@@ -7,7 +7,7 @@ import io.canvass.proto.raft.v1.Frame;
 import io.canvass.raft.core.Lane;
 import io.canvass.raft.core.Message;
 import io.canvass.raft.core.ReplicaKey;
-import io.canvass.raft.transport.Greeter.AckVerdict;
+import io.canvass.raft.transport.Handshake.AckVerdict;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.Grpc;
@@ -73,7 +73,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     void start() {
         call.start(this, new Metadata());
         synchronized (sending) {
-            call.sendMessage(context.greeter().hello(to, lane, session));
+            call.sendMessage(context.handshake().hello(to, lane, session));
         }
         call.request(1);
     }
@@ -92,13 +92,13 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     }
 
     private void acknowledge(Frame frame) {
-        switch (context.greeter().judge(frame, to, session)) {
+        switch (context.handshake().judge(frame, to, session)) {
             case AckVerdict.Accepted(Transport.Seen seen, Incarnation incarnation) -> open(seen, incarnation);
             case AckVerdict.Disputed(long rival) -> {
                 context.table().disputed(rival);
                 refuse(
                         RefusalReason.REFUSED_BY_PEER,
-                        "Another process with this replica's data directory id is connected there, or was: "
+                        "Another process with this replica's data directory id is or was connected to the peer: "
                                 + Long.toHexString(rival));
             }
             case AckVerdict.Copied c -> {
@@ -133,7 +133,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     private void take(Frame frame, Deliveries open) {
         if (frame.hasHello() || frame.hasHelloAck()) {
-            refuse(RefusalReason.HELLO_REPEATED, "A second greeting on one stream");
+            refuse(RefusalReason.HELLO_REPEATED, "A second handshake on one stream");
             return;
         }
         if (frame.hasIdentityCheck()) {
@@ -142,10 +142,10 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
             return;
         }
         try {
-            switch (MessageCodec.decode(frame)) {
+            switch (MessageDecoder.decode(frame)) {
                 case Message.Response response -> takeResponse(frame, response, open);
                 case Message.Request request ->
-                    refuse(RefusalReason.WRONG_DIRECTION, "A request on a stream that was dialled here: " + frame.getBodyCase());
+                    refuse(RefusalReason.WRONG_DIRECTION, "Unexpected request on an outgoing stream: " + frame.getBodyCase());
             }
         } catch (MalformedFrameException e) {
             refuse(RefusalReason.MALFORMED_FRAME, e.getMessage() + ", in " + frame.getBodyCase());
@@ -154,7 +154,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     private void takeResponse(Frame frame, Message.Response response, Deliveries open) {
         if (!open.carries(response)) {
-            refuse(RefusalReason.WRONG_LANE, "Lane " + lane + " carries no " + frame.getBodyCase());
+            refuse(RefusalReason.WRONG_LANE, "Lane " + lane + " does not carry " + frame.getBodyCase());
             return;
         }
         OptionalLong correlation = context.table().responseArrived(this, frame.getCorrelation());
@@ -165,14 +165,14 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
                     .count(
                             RefusalReason.UNEXPECTED_RESPONSE,
                             to.nodeId(),
-                            "A response to nothing that was asked on this stream, or asked and answered already");
+                            "A response matches no pending request on this stream");
             call.request(1);
         }
     }
 
     @Override
     public void send(long number, Message message) {
-        trySend(MessageCodec.encode(number, message)).ifPresent(reason -> {
+        trySend(MessageEncoder.encode(number, message)).ifPresent(reason -> {
             context.drops().count(reason);
             var _ = context.table().responseArrived(this, number);
         });
@@ -214,7 +214,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     @Override
     public void replaced() {
-        cancel("A newer stream to the same node and lane took its place");
+        cancel("Replaced by a newer stream to the same node and lane");
     }
 
     /** Whether the peer refused the handshake. */

@@ -46,7 +46,7 @@ public final class GrpcTransport implements Transport {
     private final AtomicReference<Set<String>> members = new AtomicReference<>(Set.of());
     private final Refusals refusals = new Refusals();
     private final Counters<DropReason> drops = new Counters<>(DropReason.class);
-    private final Duplicates duplicates = new Duplicates();
+    private final DuplicateReplicas duplicates = new DuplicateReplicas();
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -109,11 +109,11 @@ public final class GrpcTransport implements Transport {
 
     private void start(Listener listener, Incarnation incarnation) {
         if (started.getAndSet(true) || closed.get()) {
-            throw new IllegalStateException("A transport is started once, and not after it was closed");
+            throw new IllegalStateException("The transport was already started or closed");
         }
-        if (HostResolver.isPinnedForEver()) {
-            LOG.warn("This JVM keeps a resolved name for ever (networkaddress.cache.ttl): a member that gets a new"
-                    + " address under its old name will not be found. Set the property to a few seconds.");
+        if (HostResolver.cachesForever()) {
+            LOG.warn("This JVM caches DNS results permanently (networkaddress.cache.ttl), so a member whose IP address"
+                    + " changes will not be found. Set the property to a few seconds.");
         }
         Running parts = assemble(new GatedListener(listener), incarnation);
         running.set(parts);
@@ -133,14 +133,14 @@ public final class GrpcTransport implements Transport {
         AsyncResolver resolver = new AsyncResolver(hostResolver, name + "-dns");
         StreamTable<PeerStream> table = new StreamTable<>(
                 config.clusterId(), config.self(), incarnation, config.protocolVersion(), random);
-        Greeter greeter = new Greeter(config, table);
+        Handshake handshake = new Handshake(config, table);
         InboundTls tls = new InboundTls(security, refusals, config.connectTimeout().toNanos());
         InboundStreams inbound = new InboundStreams(
-                table, greeter, listener, tls, refusals, drops, duplicates, loop, config.connectTimeout().toNanos());
+                table, handshake, listener, tls, refusals, drops, duplicates, loop, config.connectTimeout().toNanos());
         PeerContext context = new PeerContext(
                 config,
                 table,
-                greeter,
+                handshake,
                 listener,
                 refusals,
                 drops,
@@ -254,7 +254,7 @@ public final class GrpcTransport implements Transport {
     private Running parts() {
         Running parts = running.get();
         if (parts == null) {
-            throw new IllegalStateException("The transport is not started, or closed");
+            throw new IllegalStateException("The transport is not running");
         }
         return parts;
     }
@@ -273,5 +273,40 @@ public final class GrpcTransport implements Transport {
         parts.server().close(timeoutNanos);
         parts.resolver().close();
         parts.eventLoops().close(timeoutNanos);
+    }
+
+    /** Stops forwarding events to a listener once the transport is closing. */
+    private static final class GatedListener implements Transport.Listener {
+        private final Transport.Listener listener;
+        private volatile boolean open = true;
+
+        GatedListener(Transport.Listener listener) {
+            this.listener = listener;
+        }
+
+        void shut() {
+            open = false;
+        }
+
+        @Override
+        public void received(Transport.Inbound inbound) {
+            if (open) {
+                listener.received(inbound);
+            }
+        }
+
+        @Override
+        public void withdrawn(String why) {
+            if (open) {
+                listener.withdrawn(why);
+            }
+        }
+
+        @Override
+        public void peerLost(ReplicaKey peer, Lane lane) {
+            if (open) {
+                listener.peerLost(peer, lane);
+            }
+        }
     }
 }

@@ -5,7 +5,7 @@ import java.util.concurrent.atomic.AtomicReference;
 
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.raft.core.Message;
-import io.canvass.raft.transport.Greeter.HelloVerdict;
+import io.canvass.raft.transport.Handshake.HelloVerdict;
 import io.grpc.Grpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -53,7 +53,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     }
 
     private void greet(Frame frame) {
-        switch (streams.greeter().judge(frame)) {
+        switch (streams.handshake().judge(frame)) {
             case HelloVerdict.Accepted(Greeting accepted, long session) -> greet(accepted, session);
             case HelloVerdict.Refused(RefusalReason reason, String why) ->
                 refuseGreeting(reason, why, Math.max(0, frame.getHello().getSession()), 0);
@@ -73,7 +73,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
                 greeting.set(accepted);
                 deliveries = new Deliveries(
                         streams.listener(), accepted.from(), accepted.lane(), () -> call.request(1));
-                trySend(streams.greeter().ack(session));
+                trySend(streams.handshake().ack(session));
                 replaced.ifPresent(PeerStream::replaced);
                 call.request(1);
             }
@@ -85,17 +85,17 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     }
 
     private void refuseGreeting(RefusalReason reason, String why, long session, long rival) {
-        trySend(streams.greeter().ack(session, reason.onTheWire(), rival));
+        trySend(streams.handshake().ack(session, reason.onTheWire(), rival));
         refuse(reason, why);
     }
 
     private void take(Frame frame, Deliveries open) {
         if (frame.hasHello()) {
-            refuse(RefusalReason.HELLO_REPEATED, "A second greeting on one stream");
+            refuse(RefusalReason.HELLO_REPEATED, "A second handshake on one stream");
             return;
         }
         if (frame.hasHelloAck()) {
-            refuse(RefusalReason.WRONG_DIRECTION, "An answer to a greeting on a stream that it dialled itself");
+            refuse(RefusalReason.WRONG_DIRECTION, "Unexpected handshake response on an incoming stream");
             return;
         }
         if (frame.hasIdentityCheck()) {
@@ -104,18 +104,19 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
             return;
         }
         try {
-            switch (MessageCodec.decode(frame)) {
+            switch (MessageDecoder.decode(frame)) {
                 case Message.Request request -> {
                     if (open.carries(request)) {
                         streams.table()
                                 .requestArrived(this, frame.getCorrelation())
                                 .ifPresent(correlation -> open.deliver(frame, correlation, request));
                     } else {
-                        refuse(RefusalReason.WRONG_LANE, "This lane carries no " + frame.getBodyCase());
+                        refuse(RefusalReason.WRONG_LANE, "This lane does not carry " + frame.getBodyCase());
                     }
                 }
                 case Message.Response response ->
-                    refuse(RefusalReason.WRONG_DIRECTION, "A response on a stream that it dialled itself: " + frame.getBodyCase());
+                    refuse(RefusalReason.WRONG_DIRECTION, "Unexpected response on an incoming"
+                            + " stream: " + frame.getBodyCase());
             }
         } catch (MalformedFrameException e) {
             refuse(RefusalReason.MALFORMED_FRAME, e.getMessage() + ", in " + frame.getBodyCase());
@@ -125,13 +126,13 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     /** Closes the stream if no Hello has arrived. May be called from any thread. */
     void expireGreeting() {
         if (greeting.get() == null && !isClosed()) {
-            refuse(RefusalReason.HELLO_OVERDUE, "No greeting came");
+            refuse(RefusalReason.HELLO_OVERDUE, "Timed out waiting for the handshake");
         }
     }
 
     @Override
     public void send(long number, Message message) {
-        if (!trySend(MessageCodec.encode(number, message))) {
+        if (!trySend(MessageEncoder.encode(number, message))) {
             streams.drops().count(DropReason.QUEUE_FULL);
         }
     }
@@ -144,12 +145,12 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     @Override
     public void withdraw() {
         signal(IdentityChecks.withdrawal());
-        close(Status.ABORTED.withDescription("This process stops taking part: its data directory was copied"));
+        close(Status.ABORTED.withDescription("This process is withdrawing from the cluster: its data directory was copied"));
     }
 
     @Override
     public void replaced() {
-        close(Status.ABORTED.withDescription("A newer stream of the same peer and lane took its place"));
+        close(Status.ABORTED.withDescription("Replaced by a newer stream from the same peer and lane"));
     }
 
     private boolean trySend(Frame frame) {

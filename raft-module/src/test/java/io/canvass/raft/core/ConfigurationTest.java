@@ -22,15 +22,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** Who belongs to the cluster, and the bytes that say so. */
+/** The list of members and its encoding. */
 class ConfigurationTest {
     @Property
-    void whatIsEncodedIsDecodedAsItWas(@ForAll("configurations") Configuration configuration) {
+    void encodingRoundTrips(@ForAll("configurations") Configuration configuration) {
         assertThat(Configuration.decode(configuration.encode())).isEqualTo(configuration);
     }
 
     @Property
-    void bytesThatAreCutShortOrTooLongAreRefused(
+    void bytesThatAreTruncatedOrTooLongAreRefused(
             @ForAll("configurations") Configuration configuration, @ForAll @IntRange(max = 1000) int place) {
         byte[] bytes = configuration.encode().array();
         byte[] cut = Arrays.copyOf(bytes, place % bytes.length);
@@ -65,14 +65,14 @@ class ConfigurationTest {
         bytes[0] = 3;
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Configuration.decode(Bytes.wrap(bytes)))
-                .withMessage("Unknown format of a configuration entry: 3");
+                .withMessage("Unknown configuration entry format: 3");
     }
 
     private static final UUID DIRECTORY = new UUID(0x0102030405060708L, 0x090a0b0c0d0e0f10L);
     private static final ReplicaKey A = new ReplicaKey("a", DIRECTORY);
 
     @Test
-    void whatSaysWhoAndWhereOnlyIsWrittenAsItAlwaysWas() {
+    void membersWithOnlyIdAndAddressUseTheOriginalFormat() {
         Configuration plain = new Configuration(
                 List.of(new Configuration.Member(A, "a:1")),
                 List.of(new Configuration.Member(ReplicaKey.ofNode("b"), "b:2")));
@@ -83,7 +83,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void oneMemberThatSaysMoreOfItselfMakesItTheNextFormat() {
+    void memberMetadataRequiresTheNewerFormat() {
         Configuration full = new Configuration(
                 List.of(new Configuration.Member(A, "a:1", "u", Configuration.Promotion.MANUAL, (short) 1, (short) 2)),
                 List.of(new Configuration.Member(ReplicaKey.ofNode("b"), "b:2")));
@@ -97,16 +97,16 @@ class ConfigurationTest {
         unknown[1 + 2 + 3 + 16 + 5 + 3] = 2;
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Configuration.decode(Bytes.wrap(unknown)))
-                .withMessage("Unknown way of promotion of a member: 2");
+                .withMessage("Unknown promotion mode: 2");
     }
 
     @Test
-    void aMemberSaysNothingThatCannotBe() {
+    void invalidMemberMetadataIsRefused() {
         String long4096 = "x".repeat(Configuration.Member.MAX_TEXT_BYTES);
         assertThat(new Configuration.Member(A, long4096).address()).isEqualTo(long4096);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Configuration.Member(A, long4096 + "x"))
-                .withMessage("The address of a member has at most 4096 bytes, not 4097");
+                .withMessage("The address of a member must be at most 4096 bytes, not 4097");
         for (short[] range : new short[][] {{-1, 0}, {2, 1}, {0, -1}}) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> new Configuration.Member(
@@ -115,7 +115,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aNodeIsListedOnceAndThereIsAVoter() {
+    void configurationNeedsUniqueNodesAndAtLeastOneVoter() {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> Configuration.ofVoters(List.of(member(N1), member(CoreFixture.otherDisk(N1)))));
         assertThatIllegalArgumentException()
@@ -124,7 +124,7 @@ class ConfigurationTest {
     }
 
     @Test
-    void aVoterIsAReplicaAndWithoutADirectoryIdAnyReplicaOfItsNode() {
+    void voterWithoutADirectoryIdMatchesAnyReplicaOfItsNode() {
         Configuration configuration = new Configuration(
                 List.of(member(N1), member(ReplicaKey.ofNode("n2"))), List.of(member(N3)));
         assertThat(configuration.isVoter(N1)).isTrue();

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** What a core is built with: the bounds of its settings, and the settings of a production replica. */
+/** Validation and production defaults of the core's settings. */
 class RaftConfigTest {
     private static RaftConfig timed(long electionTimeout, long heartbeat, long commitDelay) {
         return new RaftConfig(CLUSTER, N1, electionTimeout, heartbeat, commitDelay, 1, 1, 1, 1, 1, 1, 1, false);
@@ -40,15 +40,15 @@ class RaftConfigTest {
     }
 
     @Test
-    void aCommitIsToldAtOnceOrLaterButNotBefore() {
+    void commitDelayMustNotBeNegative() {
         assertThatCode(() -> timed(1000, 100, 0)).doesNotThrowAnyException();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> timed(1000, 100, -1))
-                .withMessage("The delay of a commit is below zero: -1 ns");
+                .withMessage("The commit delay must not be negative: -1 ns");
     }
 
     @Test
-    void everyBoundIsAboveZero() {
+    void everyLimitIsAboveZero() {
         assertThatCode(() -> bounded(1, 1, 1, 1, 1, 1)).doesNotThrowAnyException();
         for (int which = 0; which < 6; which++) {
             int[] bounds = {1, 1, 1, 1, 1, 1};
@@ -56,12 +56,12 @@ class RaftConfigTest {
             assertThatIllegalArgumentException()
                     .as(Arrays.toString(bounds))
                     .isThrownBy(() -> bounded(bounds))
-                    .withMessage("Every bound must be above zero");
+                    .withMessage("Every limit must be above zero");
         }
     }
 
     @Test
-    void aReplicaHasANodeADirectoryAndAProtocolVersionThatExists() {
+    void replicaNeedsANodeIdADirectoryIdAndAKnownProtocolVersion() {
         assertThat(of(N1, RaftConfig.NEWEST_VERSION).capped()).isFalse();
         assertThat(of(N1, 4).capped()).isFalse();
         assertThat(of(N1, 3).capped()).isFalse();
@@ -70,14 +70,14 @@ class RaftConfigTest {
         assertThat(of(N1, 0).capped()).isTrue();
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> of(N1, RaftConfig.NEWEST_VERSION + 1))
-                .withMessageStartingWith("No such protocol version: ");
-        assertThatIllegalArgumentException().isThrownBy(() -> of(N1, -1)).withMessage("No such protocol version: -1");
+                .withMessageStartingWith("Unknown protocol version: ");
+        assertThatIllegalArgumentException().isThrownBy(() -> of(N1, -1)).withMessage("Unknown protocol version: -1");
         assertThatIllegalArgumentException().isThrownBy(() -> of(ReplicaKey.NONE, 1));
         assertThatIllegalArgumentException().isThrownBy(() -> of(ReplicaKey.ofNode("n1"), 1));
     }
 
     @Test
-    void aProductionReplicaSaysItLivesTenTimesPerElectionTimeoutAndTellsOfACommitFiftyTimesSooner() {
+    void productionHeartbeatIsATenthOfTheTimeoutAndCommitDelayAFiftiethOfTheHeartbeat() {
         assertThat(RaftConfig.of(CLUSTER, N1, 1_000_000_000))
                 .isEqualTo(new RaftConfig(
                         CLUSTER, N1, 1_000_000_000, 100_000_000, 2_000_000, 1 << 20, 64, 16 << 20, 64 << 20, 10_000,

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** What the journal makes of the core's inputs and effects, in words. Times are milliseconds. */
+/** The text that the journal produces from the core's inputs and effects. Times are in milliseconds. */
 class ElectionJournalTest {
     private static final UUID CLUSTER = new UUID(1, 1);
     private static final ReplicaKey KV_1 = ReplicaKey.ofNode("kv-1");
@@ -50,7 +50,7 @@ class ElectionJournalTest {
             });
 
     @Test
-    void aNodeThatStartsAndHearsItsLeader() {
+    void recordsAStartFollowedByLeaderContact() {
         assertThat(journal.elections().getLast().story())
                 .isEqualTo("Election 1 as kv-2 saw it: kv-2 started, in epoch 7. No leader yet, in epoch 7.");
         follow(40, KV_1, 7);
@@ -71,8 +71,8 @@ class ElectionJournalTest {
         assertThat(ended).hasSize(2);
         assertThat(ended.getLast().story())
                 .isEqualTo("Election 2 as kv-2 saw it: kv-1, leader of epoch 7, was not heard for 1200 ms."
-                        + " After 10 ms, pre-vote round 3 won: 2 of 2 needed (yes of kv-2, kv-3; no answer of kv-1)."
-                        + " After 30 ms, vote round 4 won: 2 of 2 needed (epoch 8; yes of kv-2, kv-3; no answer of kv-1)."
+                        + " After 10 ms, pre-vote round 3 won: 2 of 2 needed (granted by kv-2, kv-3; no answer from kv-1)."
+                        + " After 30 ms, vote round 4 won: 2 of 2 needed (epoch 8; granted by kv-2, kv-3; no answer from kv-1)."
                         + " After 30 ms, kv-2 leads epoch 8.");
         assertThat(ended.getLast().cause()).isEqualTo(Election.Cause.LEADER_SILENT);
         assertThat(ended.getLast().tookMillis()).isEqualTo(30);
@@ -88,7 +88,7 @@ class ElectionJournalTest {
         assertThat(ended.getLast().story())
                 .isEqualTo("Election 2 as kv-2 saw it: kv-1, leader of epoch 7, was not heard for 1260 ms."
                         + " After 10 ms, pre-vote round 3 lost: 1 of 2 needed"
-                        + " (yes of kv-2; no of kv-3 (its leader is alive); no answer of kv-1)."
+                        + " (granted by kv-2; refused by kv-3 (its leader is alive); no answer from kv-1)."
                         + " After 100 ms, kv-2 hears kv-1 again, which leads epoch 7 as before.");
     }
 
@@ -99,13 +99,13 @@ class ElectionJournalTest {
         step(900, received(900, KV_3, asked), 200, role(RoleName.UNATTACHED, 8), votes(8, KV_3));
         follow(950, KV_3, 8);
         assertThat(ended.getLast().story())
-                .isEqualTo("Election 2 as kv-2 saw it: kv-3 asked for votes in a higher epoch than 7, that of kv-1,"
+                .isEqualTo("Election 2 as kv-2 saw it: kv-3 asked for votes in an epoch above 7, the epoch of kv-1,"
                         + " last heard 700 ms ago. After 0 ms, kv-2 voted for kv-3 in epoch 8."
                         + " After 50 ms, kv-2 follows kv-3, the leader of epoch 8.");
     }
 
     @Test
-    void aLeaderThatResignsIsJournaledWithItsOwnReasonWhateverTheStepWasFor() {
+    void resignationIsRecordedWithItsOwnReasonWhateverTheInput() {
         Map<ResignReason, Election.Cause> causes = Map.of(
                 ResignReason.SHUTDOWN, Election.Cause.RESIGNED,
                 ResignReason.REQUESTED, Election.Cause.RESIGNED,
@@ -161,16 +161,17 @@ class ElectionJournalTest {
     }
 
     @Test
-    void aLeaderOfAHigherEpochIsAnElectionOfOneMoment() {
+    void contactFromANewerLeaderIsRecordedAsAnInstantElection() {
         follow(40, KV_1, 7);
         follow(900, KV_3, 9);
         assertThat(ended.getLast().story())
-                .isEqualTo("Election 2 as kv-2 saw it: the word of kv-3 came, which leads since kv-1, leader of epoch 7,"
+                .isEqualTo("Election 2 as kv-2 saw it: a message arrived from the new leader kv-3,"
+                        + " which replaced kv-1, leader of epoch 7,"
                         + " last heard 860 ms ago. After 0 ms, kv-2 follows kv-3, the leader of epoch 9.");
     }
 
     @Test
-    void whatDoesNotEndKeepsItsFirstStepsAndItsLast() {
+    void longElectionKeepsItsFirstAndLastSteps() {
         follow(40, KV_1, 7);
         step(1300, new Input.TimeReached(ms(1300)), 40, role(RoleName.PROSPECTIVE, 7));
         int rounds = 10_000;
@@ -203,15 +204,15 @@ class ElectionJournalTest {
     }
 
     @Test
-    void aChangeOfTheRoleAloneIsNoElection() {
+    void aChangeOfTheRoleAloneIsNotAnElection() {
         follow(40, KV_1, 7);
         follow(50, KV_1, 7);
         assertThat(journal.elections()).hasSize(1);
     }
 
-    // ---- what the core is given and says
+    // ---- inputs and effects
 
-    /** Why a leader is lost by this input, after {@code settled}. */
+    /** The cause recorded when this input ends the leadership established by {@code settled}. */
     private static Election.Cause lost(Effect settled, Input input, Effect change) {
         ElectionJournal other =
                 new ElectionJournal("kv-2", new HardState(7, ReplicaKey.NONE, ReplicaKey.NONE), 0, RaftListener.NONE);

@@ -21,7 +21,7 @@ class SnapshotManifestTest {
             new FileEntry("CURRENT", 16, 5), new FileEntry("a/b/000012.sst", 1L << 40, -1), new FileEntry("z", 0, 0)));
 
     @Test
-    void aManifestComesBackAsItWas() throws BrokenSnapshotException {
+    void manifestRoundTrips() throws BrokenSnapshotException {
         assertThat(SnapshotPart.decode(SnapshotPart.encode(SOUND))).isEqualTo(new SnapshotPart.Manifest(SOUND));
         assertThat(SOUND.totalBytes()).isEqualTo((1L << 40) + 16);
         SnapshotManifest none = new SnapshotManifest(List.of());
@@ -47,29 +47,29 @@ class SnapshotManifestTest {
                 "a\nb",
                 "1/2/3/4/5/6/7/8/9"
             })
-    void aPathThatIsNotPlainlyBelowTheDirectoryIsRefused(String path) {
-        assertRefused("at such a path", path);
+    void pathThatCouldEscapeTheDirectoryIsRefused(String path) {
+        assertRefused("Invalid path", path);
     }
 
     @Test
-    void aPathThatIsTooLongOrNoTextIsRefused() {
-        assertRefused("at such a path", "a".repeat(SnapshotManifest.MAX_PATH_BYTES + 1));
+    void overlongOrInvalidPathIsRefused() {
+        assertRefused("Invalid path", "a".repeat(SnapshotManifest.MAX_PATH_BYTES + 1));
         byte[] path = {'a', (byte) 0xff};
         ByteBuffer raw = ByteBuffer.allocate(100).putInt(1).putShort((short) 2).put(path).putLong(1).putInt(0).flip();
         assertThatThrownBy(() -> SnapshotManifest.decode(raw))
                 .isInstanceOf(BrokenSnapshotException.class)
-                .hasMessageContaining("at such a path");
+                .hasMessageContaining("Invalid path");
     }
 
     @Test
-    void aNameThatIsThereTwiceIsRefused() {
-        assertRefused("is twice", "a", "b", "a");
-        assertRefused("below another file", "a", "a/b");
-        assertRefused("below another file", "a/b/c", "a/b/c/d");
+    void duplicateNameIsRefused() {
+        assertRefused("listed twice", "a", "b", "a");
+        assertRefused("as its parent directory", "a", "a/b");
+        assertRefused("as its parent directory", "a/b/c", "a/b/c/d");
     }
 
     @Test
-    void moreFilesThanAreTakenAreRefused() {
+    void tooManyFilesAreRefused() {
         String[] paths = new String[SnapshotManifest.MAX_FILES + 1];
         for (int i = 0; i < paths.length; i++) {
             paths[i] = "f" + i;
@@ -78,15 +78,15 @@ class SnapshotManifestTest {
     }
 
     @Test
-    void sizesThatCannotBeAreRefused() {
-        assertRefusedSize(-1, 0, "has -1 bytes");
+    void invalidSizesAreRefused() {
+        assertRefusedSize(-1, 0, "size of -1 bytes");
         assertRefusedSize(0, 5, "has a checksum");
         ByteBuffer raw = ByteBuffer.allocate(100).putInt(2);
         put(raw, "a", Long.MAX_VALUE, 1);
         put(raw, "b", 1, 1);
         assertThatThrownBy(() -> SnapshotManifest.decode(raw.flip()))
                 .isInstanceOf(BrokenSnapshotException.class)
-                .hasMessageContaining("than can be counted");
+                .hasMessageContaining("overflows");
     }
 
     private static void assertRefusedSize(long size, int checksum, String why) {
@@ -97,7 +97,7 @@ class SnapshotManifestTest {
                 .hasMessageContaining(why);
     }
 
-    /** As a sender writes it that does not look at what it sends. */
+    /** Encodes the paths without validation, as a faulty sender would. */
     private static void assertRefused(String why, String... paths) {
         int size = Integer.BYTES;
         for (String path : paths) {
@@ -118,12 +118,12 @@ class SnapshotManifestTest {
     }
 
     @Property(tries = 1000)
-    void arbitraryBytesAreAPartOrABrokenOneAndNothingElse(@ForAll byte[] bytes) {
+    void arbitraryBytesEitherDecodeOrAreReportedAsBroken(@ForAll byte[] bytes) {
         decodesOrIsBroken(Bytes.wrap(bytes));
     }
 
     @Property(tries = 500)
-    void anyByteThatIsChangedIsNoticed(@ForAll int position, @ForAll byte value) {
+    void anyByteThatIsChangedIsDetected(@ForAll int position, @ForAll byte value) {
         byte[] part = SnapshotPart.encode(SOUND).array().clone();
         int at = Math.floorMod(position, part.length);
         boolean changed = part[at] != value;
@@ -132,7 +132,7 @@ class SnapshotManifestTest {
     }
 
     @Property(tries = 500)
-    void anyContentUnderARightChecksumIsAManifestOrABrokenOne(@ForAll byte[] bytes) {
+    void arbitraryContentWithAValidChecksumEitherDecodesOrIsReportedAsBroken(@ForAll byte[] bytes) {
         List<Integer> seen = new ArrayList<>();
         try {
             seen.add(SnapshotManifest.decode(ByteBuffer.wrap(bytes)).files().size());

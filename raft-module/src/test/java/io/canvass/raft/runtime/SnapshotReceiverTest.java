@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Parts one by one, as no sound sender sends them. */
+/** Feeds the receiver individual chunks, including sequences that a correct sender never sends. */
 class SnapshotReceiverTest {
     private static final byte[] CONTENT = SnapshotTrees.bytes(1, 100);
     private static final Bytes MANIFEST = SnapshotPart.encode(new SnapshotManifest(
@@ -99,13 +99,13 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void whatPassesToTheCoreIsThePartWithoutItsData() throws InterruptedException {
+    void coreReceivesTheChunkWithoutItsData() throws InterruptedException {
         SnapshotRequest part = SnapshotPipe.request(7, 1, BASE, MANIFEST, false);
         assertThat(offer(part)).isEqualTo(new Verdict.Passed(SnapshotPipe.request(7, 1, BASE, Bytes.EMPTY, false)));
     }
 
     @Test
-    void itSaysHowMuchOfTheNewestSessionIsThere() throws InterruptedException {
+    void reportsTheBytesReceivedInTheNewestSession() throws InterruptedException {
         assertPassed(offer(1, MANIFEST), false);
         assertThat(receiver.received(7, 1)).isZero();
         assertPassed(offer(1, piece(0, 0, 0, 60)), false);
@@ -117,7 +117,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void onlyWhatIsCompleteIsCompleted() throws Exception {
+    void incompleteSnapshotCannotBeCompleted() throws Exception {
         assertPassed(offer(1, MANIFEST), false);
         assertThatIllegalStateException().isThrownBy(() -> receiver.completed(BASE));
         assertRefused(offerEnd(1), "0 of 100 bytes");
@@ -137,7 +137,7 @@ class SnapshotReceiverTest {
         complete(1);
         LogBase later = SnapshotTrees.base(50);
         assertPassed(offer(SnapshotPipe.request(8, 1, later, MANIFEST, false)), false);
-        assertRefused(offer(SnapshotPipe.request(8, 1, later, piece(0, 0, 0, 10), false)), "manifest is not here");
+        assertRefused(offer(SnapshotPipe.request(8, 1, later, piece(0, 0, 0, 10), false)), "without its manifest");
         assertThat(SnapshotTrees.read(receiver.completed(BASE))).hasSize(2);
         receiver.clear();
         assertPassed(offer(SnapshotPipe.request(8, 2, later, MANIFEST, false)), false);
@@ -145,7 +145,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void partsOfAnEarlierSessionAreForTheCoreToJudgeAndChangeNothing() throws InterruptedException {
+    void chunksFromAnEarlierSessionGoToTheCoreAndChangeNoFiles() throws InterruptedException {
         assertPassed(offer(SnapshotPipe.request(7, 5, BASE, MANIFEST, false)), false);
         assertPassed(offer(SnapshotPipe.request(7, 4, BASE, piece(0, 0, 0, 60), false)), false);
         assertPassed(offer(SnapshotPipe.request(6, 9, BASE, SnapshotPart.encodeEnd(), true)), false);
@@ -156,17 +156,17 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void withoutItsManifestNoPartIsTaken() throws InterruptedException {
-        assertRefused(offer(1, piece(0, 0, 0, 60)), "manifest is not here");
-        assertRefused(offerEnd(1), "manifest is not here");
+    void chunkWithoutAManifestIsRefused() throws InterruptedException {
+        assertRefused(offer(1, piece(0, 0, 0, 60)), "without its manifest");
+        assertRefused(offerEnd(1), "without its manifest");
         assertPassed(offer(2, MANIFEST), false);
-        assertRefused(offer(3, piece(0, 0, 0, 60)), "manifest is not here");
+        assertRefused(offer(3, piece(0, 0, 0, 60)), "without its manifest");
         LogBase other = SnapshotTrees.base(42);
-        assertRefused(offer(SnapshotPipe.request(7, 2, other, piece(0, 0, 0, 60), false)), "manifest is not here");
+        assertRefused(offer(SnapshotPipe.request(7, 2, other, piece(0, 0, 0, 60), false)), "without its manifest");
     }
 
     @Test
-    void piecesBeyondAFileOrInTheWrongPlaceAreRefusedAndTheRestOfTheSessionIsNotAnswered()
+    void misplacedDataIsRefusedAndTheRestOfTheSessionIsIgnored()
             throws InterruptedException {
         List<Bytes> wrong = List.of(
                 piece(0, 1, 0, 10),
@@ -179,7 +179,7 @@ class SnapshotReceiverTest {
         long session = 1;
         for (Bytes data : wrong) {
             assertPassed(offer(session, MANIFEST), false);
-            assertRefused(offer(session, data), "A piece of");
+            assertRefused(offer(session, data), "at offset");
             assertThat(offer(session, piece(0, 0, 0, 60))).isEqualTo(new Verdict.Outdated());
             assertThat(offerEnd(session)).isEqualTo(new Verdict.Outdated());
             session++;
@@ -195,25 +195,25 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void aPartThatSaysItIsTheLastAndIsNotOrTheOtherWayRoundIsRefused() throws InterruptedException {
-        assertRefused(offer(SnapshotPipe.request(7, 1, BASE, MANIFEST, true)), "not the last");
+    void chunkWithAWrongLastFlagIsRefused() throws InterruptedException {
+        assertRefused(offer(SnapshotPipe.request(7, 1, BASE, MANIFEST, true)), "must not be the last");
         assertPassed(offer(2, MANIFEST), false);
-        assertRefused(offer(SnapshotPipe.request(7, 2, BASE, piece(0, 0, 0, 100), true)), "not the last");
+        assertRefused(offer(SnapshotPipe.request(7, 2, BASE, piece(0, 0, 0, 100), true)), "must not be the last");
         assertPassed(offer(3, MANIFEST), false);
         assertPassed(offer(3, piece(0, 0, 0, 100)), false);
-        assertRefused(offer(3, SnapshotPart.encodeEnd()), "not its last part");
+        assertRefused(offer(3, SnapshotPart.encodeEnd()), "must be the last chunk");
     }
 
     @Test
-    void aSnapshotForWhichThereIsNoRoomIsRefusedBeforeItIsBegun() throws InterruptedException {
+    void snapshotThatExceedsTheFreeSpaceIsRefusedUpFront() throws InterruptedException {
         Bytes vast = SnapshotPart.encode(new SnapshotManifest(List.of(new FileEntry("a", Long.MAX_VALUE, 1))));
-        assertRefused(offer(1, vast), "room for");
+        assertRefused(offer(1, vast), "Free some disk space");
         assertThat(SnapshotTrees.names(directory())).isEmpty();
         complete(2);
     }
 
     @Test
-    void theSameFilesOfAnotherBaseAreAnotherSnapshot() throws InterruptedException {
+    void sameFilesWithAnotherBaseAreADifferentSnapshot() throws InterruptedException {
         assertPassed(offer(1, MANIFEST), false);
         assertPassed(offer(1, piece(0, 0, 0, 60)), false);
         assertPassed(offer(SnapshotPipe.request(7, 2, SnapshotTrees.base(42), MANIFEST, false)), false);
@@ -221,7 +221,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void noMoreThanANamedNumberOfPartsWaits() throws IOException {
+    void numberOfQueuedChunksIsLimited() throws IOException {
         SnapshotReceiver idle = new SnapshotReceiver(temporary.resolve("idle"), "test-idle", Host.SYSTEM);
         List<Verdict> told = new ArrayList<>();
         SnapshotRequest part = SnapshotPipe.request(7, 1, BASE, MANIFEST, false);
@@ -235,7 +235,7 @@ class SnapshotReceiverTest {
     }
 
     @Test
-    void whatACrashLeftIsRemovedAtTheStartAndNoLinkIsFollowed() throws Exception {
+    void leftoverFilesAreDeletedAtStartupWithoutFollowingLinks() throws Exception {
         Path precious = Files.writeString(temporary.resolve("precious"), "kept");
         Path others = Files.createDirectory(temporary.resolve("others"));
         Files.writeString(others.resolve("file"), "kept");
@@ -255,15 +255,15 @@ class SnapshotReceiverTest {
         Path others = Files.createDirectory(temporary.resolve("others"));
         Files.writeString(others.resolve("file"), "kept");
         Path link = Files.createSymbolicLink(temporary.resolve("link"), others);
-        assertThatThrownBy(() -> new SnapshotReceiver(link, "test-link", Host.SYSTEM)).hasMessageContaining("is no directory");
+        assertThatThrownBy(() -> new SnapshotReceiver(link, "test-link", Host.SYSTEM)).hasMessageContaining("is not a directory");
         assertThat(others.resolve("file")).hasContent("kept");
         Path file = Files.writeString(temporary.resolve("file"), "kept");
-        assertThatThrownBy(() -> new SnapshotReceiver(file, "test-file", Host.SYSTEM)).hasMessageContaining("is no directory");
+        assertThatThrownBy(() -> new SnapshotReceiver(file, "test-file", Host.SYSTEM)).hasMessageContaining("is not a directory");
         assertThat(file).hasContent("kept");
     }
 
     @Test
-    void aLinkThatStandsWhereAFileBelongsIsNotWrittenThrough() throws Exception {
+    void symbolicLinkInPlaceOfAFileIsNotFollowed() throws Exception {
         Path precious = Files.writeString(temporary.resolve("precious"), "kept");
         Bytes flat = SnapshotPart.encode(new SnapshotManifest(List.of(new FileEntry("a", 100, checksum(CONTENT)))));
         assertPassed(offer(1, flat), false);

@@ -15,7 +15,7 @@ import org.rocksdb.RocksDBException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Damage to what was acknowledged stops a node: it never starts with less than it promised (HAZARDS E1, E3, E11). */
+/** A node refuses to start if acknowledged data is damaged. Otherwise it could vote twice or lose committed entries. */
 class DamagedStoreTest {
     private static final long LAST = 6;
 
@@ -50,7 +50,7 @@ class DamagedStoreTest {
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll(directory().toString(), found, "Expected: the complete log",
                         "Keep this directory as it is",
-                        "all of the node's data directory", "While another voter is down or behind, do not");
+                        "the node's whole data directory", "Do not do this while another voter is down or behind");
     }
 
     private static byte[] entry(LogDatabase database, long index) throws RocksDBException {
@@ -78,7 +78,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void aFlippedBitInAnEntryIsNoticedByAReaderOfARunningNode() throws Exception {
+    void aFlippedBitInAnEntryIsDetectedByAReaderOfARunningNode() throws Exception {
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThat(store.read(4, 4, Stores.NO_LIMIT)).hasSize(1);
         }
@@ -93,20 +93,20 @@ class DamagedStoreTest {
                     .hasMessageContainingAll(directory().toString(), "log entry 4 does not match its checksum");
             database.db().delete(database.log(), EntryCodec.key(4));
             assertThatThrownBy(() -> reader.read(2, 6, Stores.NO_LIMIT))
-                    .hasMessageContaining("log entry 5 where 4 must be");
+                    .hasMessageContaining("log entry 5 where 4 was expected");
         }
     }
 
     @Test
     void anEntryMissingInTheMiddleIsRefused() throws Exception {
         damage(database -> database.db().delete(database.log(), EntryCodec.key(4)));
-        assertRefused("log entry 5 where 4 must follow");
+        assertRefused("log entry 5 where 4 was expected");
     }
 
     @Test
     void theFirstEntryMissingIsRefused() throws Exception {
         damage(database -> database.db().delete(database.log(), EntryCodec.key(1)));
-        assertRefused("log entry 2 where 1 must follow");
+        assertRefused("log entry 2 where 1 was expected");
     }
 
     @Test
@@ -116,7 +116,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void anEpochThatFallsIsRefused() throws Exception {
+    void anEpochThatDecreasesIsRefused() throws Exception {
         damage(database -> database.db().put(
                 database.log(), EntryCodec.key(5), EntryCodec.value(Stores.command(5, 3, "old"))));
         assertRefused("log entry 5 of epoch 3 after one of epoch 4");
@@ -126,7 +126,7 @@ class DamagedStoreTest {
     void aStoredEpochBelowThatOfTheLogIsRefused() throws Exception {
         damage(database -> database.db().put(
                 database.meta(), MetaKey.HARD_STATE.bytes(), MetaCodec.hardState(Stores.epoch(5))));
-        assertRefused("epoch 5 stored beside a log of epoch 6, so that this node may have forgotten a vote");
+        assertRefused("epoch 5 stored beside a log of epoch 6, so this node may have forgotten a vote");
     }
 
     @Test
@@ -177,7 +177,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void anEntryOfANewerFormatIsNotCalledDamage() throws Exception {
+    void entryInANewerFormatIsNotReportedAsDamage() throws Exception {
         byte[] value = EntryCodec.value(Stores.command(4, 4, "x"));
         value[0] = 2;
         TestRecords.reseal(4, value);
@@ -188,7 +188,7 @@ class DamagedStoreTest {
     }
 
     @Test
-    void aDatabaseDirectoryThatLostItsFilesIsNotFormattedAnew() throws Exception {
+    void aDatabaseDirectoryThatLostItsFilesIsNotFormattedAgain() throws Exception {
         try (var files = Files.list(directory().resolve(DataDirectory.DATABASE))) {
             for (Path file : files.toList()) {
                 Files.delete(file);
@@ -204,7 +204,7 @@ class DamagedStoreTest {
                 Files.delete(file);
             }
         }
-        assertRefused("a database whose write-ahead log (*.log) is gone");
+        assertRefused("a database whose write-ahead log (*.log) is missing");
     }
 
     @Test

@@ -37,10 +37,10 @@ class MessageCodecTest {
     private static final ReplicaKey TO = TestNode.key("n2");
 
     @Property(tries = 2000)
-    void everyMessageComesBackAsItWas(@ForAll("messages") Message message, @ForAll("naturals") long correlation)
+    void everyMessageRoundTrips(@ForAll("messages") Message message, @ForAll("naturals") long correlation)
             throws MalformedFrameException, InvalidProtocolBufferException {
-        Frame frame = Frame.parseFrom(MessageCodec.encode(correlation, message).toByteArray());
-        assertThat(MessageCodec.decode(frame)).isEqualTo(message);
+        Frame frame = Frame.parseFrom(MessageEncoder.encode(correlation, message).toByteArray());
+        assertThat(MessageDecoder.decode(frame)).isEqualTo(message);
         assertThat(frame.getCorrelation()).isEqualTo(correlation);
     }
 
@@ -58,18 +58,18 @@ class MessageCodecTest {
     @Property(tries = 2000)
     void aMessageWithOneByteChangedIsAMessageOrAMalformedFrame(
             @ForAll("messages") Message message, @ForAll int position, @ForAll byte value) {
-        byte[] bytes = MessageCodec.encode(1, message).toByteArray();
+        byte[] bytes = MessageEncoder.encode(1, message).toByteArray();
         bytes[Math.floorMod(position, bytes.length)] = value;
         try {
             decodesOrIsMalformed(Frame.parseFrom(bytes));
         } catch (InvalidProtocolBufferException e) {
-            // Not even protobuf: the marshaller makes an empty frame of it.
+            // Invalid protobuf, which the marshaller turns into an empty frame.
         }
     }
 
     private static void decodesOrIsMalformed(Frame frame) {
         try {
-            assertThat(MessageCodec.decode(frame)).isNotNull();
+            assertThat(MessageDecoder.decode(frame)).isNotNull();
         } catch (MalformedFrameException e) {
             assertThat(e).message().isNotBlank();
         }
@@ -79,17 +79,17 @@ class MessageCodecTest {
     void theBytesOfAnEntryAreSharedByEveryFrameThatCarriesIt() {
         byte[] data = {1, 2, 3};
         Message append = Messages.append(TO, List.of(new Entry(42, 7, EntryKind.COMMAND, 0, Bytes.wrap(data))));
-        ByteString first = dataOf(MessageCodec.encode(1, append));
-        ByteString second = dataOf(MessageCodec.encode(2, append));
+        ByteString first = dataOf(MessageEncoder.encode(1, append));
+        ByteString second = dataOf(MessageEncoder.encode(2, append));
         data[0] = 9;
         assertThat(first.byteAt(0)).isEqualTo((byte) 9);
         assertThat(second.byteAt(0)).isEqualTo((byte) 9);
     }
 
     @Test
-    void theBytesOfASnapshotAreNotCopiedEither() {
+    void snapshotBytesAreNotCopied() {
         Message.SnapshotRequest part = Messages.snapshot(TO, 3);
-        Frame frame = MessageCodec.encode(1, part);
+        Frame frame = MessageEncoder.encode(1, part);
         part.data().array()[0] = 9;
         assertThat(frame.getSnapshotRequest().getData().byteAt(0)).isEqualTo((byte) 9);
     }
@@ -99,7 +99,7 @@ class MessageCodecTest {
     }
 
     @Test
-    void theParsersArrayIsTakenOverAndAPartOfALargerOneIsCopied() {
+    void wholeParserArrayIsReusedButASliceIsCopied() {
         ByteString whole = ByteString.copyFromUtf8("whole");
         assertThat(WireValues.data(whole).array()).isSameAs(WireValues.data(whole).array());
         ByteString part = whole.substring(1, 3);
@@ -112,7 +112,7 @@ class MessageCodecTest {
     void entriesThatDoNotFollowOneAnotherAreNeverEncoded() {
         Entry gap = new Entry(43, 7, EntryKind.COMMAND, 0, Bytes.EMPTY);
         assertThatIllegalArgumentException()
-                .isThrownBy(() -> MessageCodec.encode(1, Messages.append(TO, List.of(gap))))
+                .isThrownBy(() -> MessageEncoder.encode(1, Messages.append(TO, List.of(gap))))
                 .withMessageContaining("42");
     }
 
@@ -127,7 +127,7 @@ class MessageCodecTest {
         assertMalformed(
                 frame -> frame.getAppendRequestBuilder().setLeaderCommitIndex(Long.MIN_VALUE), "leader's commit index");
         assertMalformed(frame -> frame.setCorrelation(-1), "correlation");
-        assertMalformed(frame -> frame.getAppendRequestBuilder().setPrevIndex(Long.MAX_VALUE), "have no index");
+        assertMalformed(frame -> frame.getAppendRequestBuilder().setPrevIndex(Long.MAX_VALUE), "overflow the log index");
     }
 
     @Test
@@ -141,56 +141,56 @@ class MessageCodecTest {
     }
 
     @Test
-    void namesThatThisVersionDoesNotKnowAreMalformed() {
+    void unknownEnumValuesAreMalformed() {
         assertMalformed(frame -> frame.getAppendRequestBuilder().getEntriesBuilder(0).setKindValue(9), "kind of entry");
         assertMalformed(frame -> frame.getAppendResponseBuilder().setOutcomeValue(9), "outcome");
         assertMalformed(frame -> frame.getVoteResponseBuilder().setErrorValue(99), "vote error");
         assertMalformed(frame -> frame.getVoteResponseBuilder().setRefusalValue(99), "refuse a vote");
-        assertMalformed(frame -> frame.clearBody(), "without a body");
-        assertMalformed(frame -> frame.getHelloBuilder(), "greeting");
+        assertMalformed(frame -> frame.clearBody(), "missing body");
+        assertMalformed(frame -> frame.getHelloBuilder(), "handshake");
     }
 
     @Test
-    void aBaseThatIsNoneIsMalformed() {
-        assertMalformedSnapshot(base -> base.setIndex(0), "cannot begin after");
+    void invalidBaseIsMalformed() {
+        assertMalformedSnapshot(base -> base.setIndex(0), "Invalid log base");
         assertMalformedSnapshot(base -> base.setIndex(-1), "index of the base");
         assertMalformedSnapshot(base -> base.setEpoch(-1), "epoch of the base");
-        assertMalformedSnapshot(base -> base.clearConfiguration(), "cut short");
-        assertMalformedSnapshot(base -> base.setConfiguration(ByteString.copyFromUtf8("x")), "Unknown format");
+        assertMalformedSnapshot(base -> base.clearConfiguration(), "is truncated");
+        assertMalformedSnapshot(base -> base.setConfiguration(ByteString.copyFromUtf8("x")), "Unknown configuration entry format");
         assertMalformedSnapshot(
                 base -> base.setConfiguration(base.getConfiguration().concat(ByteString.copyFromUtf8("x"))),
-                "too many");
+                "unexpected bytes");
         byte[] nobody = {1, 0, 0, 0, 0};
         assertMalformedSnapshot(base -> base.setConfiguration(ByteString.copyFrom(nobody)), "at least one voter");
     }
 
     @Test
-    void anAnswerToASnapshotThatThisVersionDoesNotKnowIsMalformed() {
+    void unknownSnapshotResultIsMalformed() {
         Message response = Messages.snapshotResponse(Message.SnapshotResult.BUSY);
-        Frame.Builder frame = MessageCodec.encode(1, response).toBuilder();
+        Frame.Builder frame = MessageEncoder.encode(1, response).toBuilder();
         frame.getSnapshotResponseBuilder().setResultValue(9);
-        assertThatThrownBy(() -> MessageCodec.decode(frame.build()))
+        assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("result of a snapshot");
         frame.getSnapshotResponseBuilder().setResult(SnapshotResponse.Result.TAKEN).setReceived(-1);
-        assertThatThrownBy(() -> MessageCodec.decode(frame.build()))
+        assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining("received");
     }
 
     private static void assertMalformedSnapshot(
             Consumer<io.canvass.proto.raft.v1.LogBase.Builder> spoil, String why) {
-        Frame.Builder frame = MessageCodec.encode(1, Messages.snapshot(TO, 1)).toBuilder();
+        Frame.Builder frame = MessageEncoder.encode(1, Messages.snapshot(TO, 1)).toBuilder();
         spoil.accept(frame.getSnapshotRequestBuilder().getBaseBuilder());
-        assertThatThrownBy(() -> MessageCodec.decode(frame.build()))
+        assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining(why);
     }
 
     private static void assertMalformed(Consumer<Frame.Builder> spoil, String why) {
-        Frame.Builder frame = MessageCodec.encode(1, Messages.append(TO, 1)).toBuilder();
+        Frame.Builder frame = MessageEncoder.encode(1, Messages.append(TO, 1)).toBuilder();
         spoil.accept(frame);
-        assertThatThrownBy(() -> MessageCodec.decode(frame.build()))
+        assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)
                 .hasMessageContaining(why);
     }
@@ -200,7 +200,7 @@ class MessageCodecTest {
         return Arbitraries.longs().between(0, Long.MAX_VALUE);
     }
 
-    /** Room for entries after it. */
+    /** Leaves enough index range for entries to follow. */
     private Arbitrary<LogPosition> positions() {
         return Combinators.combine(naturals(), Arbitraries.longs().between(0, Long.MAX_VALUE - 100))
                 .as(LogPosition::new);

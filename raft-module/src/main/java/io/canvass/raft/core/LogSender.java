@@ -1,0 +1,239 @@
+package io.canvass.raft.core;
+
+import java.util.List;
+
+/** Decides what the leader sends to each peer and when: probes, appends, heartbeats, commit notices and snapshots. */
+final class LogSender {
+    private final ReplicaState state;
+    private final ReplicaLog log;
+    private final RaftConfig config;
+    private final LeaderState leader;
+    /** When to send the commit index to peers that have not received it in another message. */
+    private long commitNoticeNanos = Outcome.NEVER;
+
+    LogSender(ReplicaState state, LeaderState leader) {
+        this.state = state;
+        this.log = state.log;
+        this.config = state.config;
+        this.leader = leader;
+    }
+
+    long commitNoticeNanos() {
+        return commitNoticeNanos;
+    }
+
+    void pumpAll() {
+        leader.peers().forEach(this::pump);
+    }
+
+    /** Sends the peer as much as its mode and the in-flight limits allow. */
+    void pump(Progress peer) {
+        if (peer.mode() == Progress.Mode.SNAPSHOT) {
+            return;
+        }
+        if (peer.next() <= log.base().index()) {
+            sendSnapshot(peer);
+            return;
+        }
+        if (peer.mode() == Progress.Mode.PROBE) {
+            probe(peer);
+            return;
+        }
+        while (peer.next() <= log.lastIndex() && peer.hasRoom(config) && !peer.isReadingLog()) {
+            if (!log.inMemory(peer.next())) {
+                peer.startedReadingLog();
+                long to = Math.min(log.durableIndex(), log.firstCachedIndex() - 1);
+                state.emit(new Effect.ReadLog(
+                        peer.key(), peer.session(), peer.next(), Math.max(peer.next(), to), config.maxAppendBytes()));
+                return;
+            }
+            send(peer, log.slice(peer.next(), log.lastIndex(), config.maxAppendBytes()));
+        }
+        if (lacksCommit(peer)) {
+            noticeCommit(peer);
+        }
+    }
+
+    private boolean lacksCommit(Progress peer) {
+        return peer.isIdle() && peer.commitSent() < Math.min(log.commitIndex(), peer.match());
+    }
+
+    /**
+     * Sends a new commit index without waiting for the next heartbeat. The short delay saves a message under load,
+     * because the next append carries the commit index anyway.
+     */
+    private void noticeCommit(Progress peer) {
+        if (config.commitDelayNanos() == 0) {
+            heartbeat(peer);
+        } else if (commitNoticeNanos == Outcome.NEVER) {
+            commitNoticeNanos = state.now() + config.commitDelayNanos();
+        }
+    }
+
+    private void probe(Progress peer) {
+        if (peer.probeOutstanding()) {
+            return;
+        }
+        boolean bears =
+                peer.mayProbeWithEntries() && peer.next() <= log.lastIndex() && log.inMemory(peer.next());
+        List<Entry> entries = bears ? log.slice(peer.next(), log.lastIndex(), config.maxAppendBytes()) : List.of();
+        peer.probeSent(peer.next() - 1 + entries.size());
+        append(peer, Lane.DATA, log.position(peer.next() - 1), entries);
+    }
+
+    private void send(Progress peer, List<Entry> entries) {
+        LogPosition before = log.position(peer.next() - 1);
+        int bytes = 0;
+        for (Entry entry : entries) {
+            bytes += entry.sizeBytes();
+        }
+        peer.sent(entries.getLast().index(), bytes, state.now());
+        peer.commitSent(Math.min(log.commitIndex(), entries.getLast().index()));
+        append(peer, Lane.DATA, before, entries);
+    }
+
+    /**
+     * A heartbeat refers only to entries that the peer has acknowledged, so a healthy peer never reports a mismatch.
+     */
+    private void heartbeat(Progress peer) {
+        long known = peer.match() < log.base().index() ? 0 : peer.match();
+        peer.commitSent(Math.min(log.commitIndex(), known));
+        append(peer, Lane.CONTROL, log.position(known), List.of());
+    }
+
+    private void append(Progress peer, Lane lane, LogPosition before, List<Entry> entries) {
+        long reaches = before.index() + entries.size();
+        long commit = Math.min(log.commitIndex(), reaches);
+        state.sendNow(
+                peer.key(),
+                lane,
+                new Message.AppendRequest(
+                        config.clusterId(),
+                        peer.key(),
+                        state.epoch(),
+                        peer.session(),
+                        before,
+                        entries,
+                        commit,
+                        leader.readSequence(),
+                        state.now(),
+                        log.commitIndex()));
+    }
+
+    void onLogRead(Input.LogRead read) {
+        Progress peer = leader.peer(read.peer());
+        if (peer == null || peer.session() != read.session() || !peer.isReadingLog()) {
+            return;
+        }
+        peer.finishedReadingLog();
+        boolean inLog = peer.next() > log.base().index();
+        if (read.entries().isEmpty() && inLog) {
+            // Retry at the next heartbeat. An immediate retry could loop on empty reads.
+            return;
+        }
+        if (peer.mode() == Progress.Mode.REPLICATE && inLog && read.entries().getFirst().index() == peer.next()) {
+            send(peer, read.entries());
+        }
+        pump(peer);
+    }
+
+    /** Whether the leader is still waiting for the read that failed. */
+    boolean awaits(Input.LogReadFailed read) {
+        Progress peer = leader.peer(read.peer());
+        return peer != null && peer.session() == read.session() && peer.isReadingLog();
+    }
+
+    /** Once the commit delay has passed, sends the commit index to the peers that still lack it. */
+    void noticeCommits() {
+        if (state.now() >= commitNoticeNanos) {
+            commitNoticeNanos = Outcome.NEVER;
+            leader.peers().stream().filter(this::lacksCommit).forEach(this::heartbeat);
+        }
+    }
+
+    /** Sends a heartbeat and retries requests that the peer has not answered. */
+    void beat(Progress peer) {
+        heartbeat(peer);
+        long then = state.now() - config.electionTimeoutNanos();
+        if (peer.mode() != Progress.Mode.SNAPSHOT && peer.isStuckSince(then)) {
+            if (peer.hasAnsweredSince(then)) {
+                checkForLostAppends(peer);
+            } else {
+                restartProbing(peer);
+            }
+        }
+        peer.probeAgain();
+        pump(peer);
+    }
+
+    /**
+     * Sends an empty append to a peer that answers heartbeats but not appends. If an append was lost, the peer reports
+     * a mismatch. If its disk is only slow, the session continues and its late responses still count.
+     */
+    private void checkForLostAppends(Progress peer) {
+        if (peer.next() > log.base().index()) {
+            append(peer, Lane.DATA, log.position(peer.next() - 1), List.of());
+        }
+    }
+
+    /**
+     * Probes again, but not before the start of the log. Only a mismatch may trigger a snapshot: sending one to a
+     * silent peer could be wasted work.
+     */
+    void restartProbing(Progress peer) {
+        peer.probe(Math.max(peer.match(), log.base().index()) + 1, state.nextSession());
+    }
+
+    /** Sends a heartbeat to every peer. The responses confirm the reads announced so far. */
+    void heartbeatAll() {
+        leader.peers().forEach(this::heartbeat);
+    }
+
+    // ---- snapshots, for peers that need entries that the leader has compacted
+
+    /** Starts a snapshot transfer. After a failed transfer, this does nothing until the next heartbeat. */
+    private void sendSnapshot(Progress peer) {
+        if (!peer.probeOutstanding()) {
+            peer.snapshot(state.nextSession(), log.base().index());
+            state.emit(new Effect.SendSnapshot(peer.key(), state.epoch(), peer.session()));
+        }
+    }
+
+    /** Handles a broken stream or a busy receiver. The peer is probed again at the next heartbeat. */
+    void onSnapshotLost(ReplicaKey lost) {
+        Progress peer = leader.peer(lost);
+        if (peer != null && peer.mode() == Progress.Mode.SNAPSHOT) {
+            restartProbing(peer);
+            peer.probeLater();
+        }
+    }
+
+    void onSnapshotResponse(ReplicaKey from, Message.SnapshotResponse response) {
+        Progress peer = leader.peer(from);
+        if (peer == null || response.epoch() != state.epoch() || !peer.isAnsweredBy(from)) {
+            return;
+        }
+        peer.heard(state.now());
+        if (response.result() == Message.SnapshotResult.REFUSED) {
+            state.refuse(from, "refuses the leader of its own epoch");
+            return;
+        }
+        peer.answered(Math.min(response.sentAtNanos(), state.now()), 0);
+        if (response.result() == Message.SnapshotResult.BUSY && response.session() == peer.session()) {
+            onSnapshotLost(from);
+            return;
+        }
+        boolean done = response.result() == Message.SnapshotResult.INSTALLED;
+        if (done && peer.mode() == Progress.Mode.SNAPSHOT && response.session() == peer.session()) {
+            // Probe as usual: the snapshot is installed, but the peer's new log base may not be durable yet.
+            peer.snapshotInstalled(log.lastIndex(), state.nextSession());
+            pump(peer);
+        }
+    }
+
+    /** Whether compacting up to this index would delete entries that a peer needs after its snapshot. */
+    boolean isNeededAfterSnapshot(long upTo) {
+        long then = state.now() - config.electionTimeoutNanos();
+        return leader.peers().stream().anyMatch(peer -> peer.needsAfterSnapshot(upTo, then));
+    }
+}

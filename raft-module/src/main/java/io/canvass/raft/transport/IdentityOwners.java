@@ -1,0 +1,127 @@
+package io.canvass.raft.transport;
+
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+
+import io.canvass.raft.core.ReplicaKey;
+
+/**
+ * Tracks which process holds each replica's identity, to detect copied data directories. Not thread-safe.
+ *
+ * <p>A process locks its directory and durably increments a start counter before any handshake. Two processes of one
+ * replica can therefore overlap only if the directory was copied. The connected process is preferred, because a copy
+ * may lack entries and votes that the original acknowledged.
+ *
+ * <p>Handshakes can be delayed or reordered, so one from an older process proves nothing. Each of these proves a copy:
+ *
+ * <ul>
+ *   <li>two processes have the same start count;
+ *   <li>an older process knows the process number of a newer one;
+ *   <li>an older process responds after the handshake of a newer one has arrived.
+ * </ul>
+ */
+final class IdentityOwners {
+    /** Maximum number of replicas to track. The least recently used is evicted. */
+    private static final int MAX_REPLICAS = 1024;
+
+    /** The result of a process's claim to a replica's identity. */
+    enum Claim {
+        ACCEPTED,
+        /** Refused for now: the holder may still be running, or the claimant may already have exited. */
+        DISPUTED,
+        /** Refused permanently: two processes are running on copies of one directory. */
+        PROVEN_COPY
+    }
+
+    /**
+     * @param outlived a claimant after whose handshake this process still responded; 0 if none
+     * @param refused a claimant that was refused in favour of this or an earlier holder, and not accepted since; 0 if
+     *     none
+     * @param settled whether an operator has resolved the dispute; this process is then preferred only while connected
+     */
+    private record Holder(Incarnation incarnation, long outlived, long refused, boolean settled) {
+        boolean precedes(Incarnation claimant) {
+            return settled || !claimant.isKnown() || claimant.starts() > incarnation.starts();
+        }
+
+        Holder refusing(Incarnation claimant) {
+            return refused == 0 ? new Holder(incarnation, outlived, claimant.process(), settled) : this;
+        }
+
+        /** A dispute outlasts restarts of the process that was accepted. */
+        Holder followedBy(Incarnation next) {
+            return new Holder(next, 0, settled || refused == next.process() ? 0 : refused, false);
+        }
+    }
+
+    private final Map<ReplicaKey, Holder> holders = new LinkedHashMap<>(16, 0.75f, true) {
+        private static final long serialVersionUID = 1;
+
+        @Override
+        protected boolean removeEldestEntry(Map.Entry<ReplicaKey, Holder> eldest) {
+            return size() > MAX_REPLICAS;
+        }
+    };
+
+    Optional<Incarnation> of(ReplicaKey replica) {
+        return Optional.ofNullable(holders.get(replica)).map(Holder::incarnation);
+    }
+
+    /**
+     * @param claimant {@link Incarnation#UNKNOWN} from an older release, which is accepted unless the holder is
+     *     connected
+     * @param rival the process in whose favour the claimant was refused earlier; 0 if none
+     * @param holderConnected whether the holder has an open stream
+     */
+    Claim claim(ReplicaKey replica, Incarnation claimant, long rival, boolean holderConnected) {
+        Holder holder = holders.get(replica);
+        if (holder == null || holder.incarnation().process() == claimant.process()) {
+            return accept(replica, claimant);
+        }
+        if (holder.precedes(claimant) && !holderConnected) {
+            return accept(replica, claimant);
+        }
+        holders.put(replica, holder.refusing(claimant));
+        return isProven(holder, claimant, rival) ? Claim.PROVEN_COPY : Claim.DISPUTED;
+    }
+
+    private Claim accept(ReplicaKey replica, Incarnation claimant) {
+        if (!claimant.isKnown()) {
+            holders.remove(replica);
+        } else if (of(replica).filter(claimant::equals).isEmpty()) {
+            Holder before = holders.get(replica);
+            holders.put(replica, before == null ? new Holder(claimant, 0, 0, false) : before.followedBy(claimant));
+        }
+        return Claim.ACCEPTED;
+    }
+
+    private static boolean isProven(Holder holder, Incarnation claimant, long rival) {
+        if (!claimant.isKnown()) {
+            return false;
+        }
+        return holder.precedes(claimant)
+                ? holder.outlived() == claimant.process()
+                : claimant.starts() == holder.incarnation().starts() || rival == holder.incarnation().process();
+    }
+
+    /** Records that this incarnation responded after the claimant's handshake arrived. */
+    void outlived(ReplicaKey replica, Incarnation incarnation, long claimant) {
+        holders.computeIfPresent(replica, (_, holder) -> holder.incarnation().equals(incarnation)
+                ? new Holder(incarnation, claimant, holder.refused(), holder.settled())
+                : holder);
+    }
+
+    /** Records that this incarnation has given up the replica's identity. */
+    void withdrawn(ReplicaKey replica, Incarnation incarnation) {
+        if (of(replica).filter(incarnation::equals).isPresent()) {
+            holders.remove(replica);
+        }
+    }
+
+    /** Records that an operator has resolved all disputes. */
+    void settled() {
+        holders.replaceAll((_, holder) ->
+                new Holder(holder.incarnation(), holder.outlived(), holder.refused(), holder.refused() != 0));
+    }
+}
