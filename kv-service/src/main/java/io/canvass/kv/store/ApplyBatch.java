@@ -288,7 +288,7 @@ final class ApplyBatch implements AutoCloseable {
         }
         database.write(writes);
         database.recent().applied(keys, revision);
-        if (broughtUp) {
+        if (hasSystemRows) {
             database.systemStateWritten(systemAfter);
         }
         return after;

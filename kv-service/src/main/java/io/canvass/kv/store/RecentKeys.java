@@ -72,9 +72,9 @@ final class RecentKeys {
     }
 
     /** Records a batch that was just written to the database. */
-    synchronized void applied(Map<byte[], Draft.Standing> keys, long reached) {
+    synchronized void applied(Map<byte[], ApplyBatch.Standing> keys, long reached) {
         revision = reached;
-        keys.forEach((key, standing) -> put(key, standing.state(), standing.value()));
+        keys.forEach((key, written) -> put(key, written.state(), written.value()));
     }
 
     /** Records what a reader found, unless a batch was applied meanwhile. */
