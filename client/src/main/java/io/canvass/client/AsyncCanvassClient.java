@@ -1,5 +1,6 @@
 package io.canvass.client;
 
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -61,5 +62,26 @@ public final class AsyncCanvassClient {
     /** @see Counter#add */
     public CompletableFuture<Long> add(Counter counter, long amount) {
         return calls.send(counter.request(amount)).thenApply(reply -> reply.json().number("value"));
+    }
+
+    /** Grants a lease, which the client renews until it is closed. */
+    public CompletableFuture<Lease> lease(Duration ttl) {
+        return Lease.grant(calls, ttl);
+    }
+
+    /**
+     * Acquires a lock, or the leadership of an election. Cancel the returned future to leave the queue. Cancelling a future derived from
+     * it has no such effect.
+     *
+     * @param wait zero to try only once
+     * @see CanvassLock#acquire
+     */
+    public CompletableFuture<Optional<HeldLock>> acquire(CanvassLock lock, Duration wait) {
+        return lock.acquireAsync(wait);
+    }
+
+    /** @see CanvassLock#holder */
+    public CompletableFuture<Optional<String>> holder(CanvassLock lock) {
+        return lock.holderAsync();
     }
 }

@@ -173,7 +173,7 @@ final class Calls implements AutoCloseable {
         if (closing == null) {
             return;
         }
-        CompletableFuture<?>[] ends = open.stream().map(Open::end).toArray(CompletableFuture[]::new);
+        CompletableFuture<?>[] ends = open.stream().map(Open::closeAsync).toArray(CompletableFuture[]::new);
         try {
             CompletableFuture.allOf(ends).get(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {

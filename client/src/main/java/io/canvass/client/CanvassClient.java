@@ -162,7 +162,7 @@ public final class CanvassClient implements AutoCloseable {
 
     /** A new lease, which this client renews until it is closed. */
     public Lease lease(Duration ttl) {
-        return Lease.grant(calls, ttl);
+        return Results.await(async.lease(ttl), Lease::abandon);
     }
 
     public CanvassLock lock(String name) {

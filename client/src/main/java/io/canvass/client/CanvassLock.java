@@ -5,7 +5,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
@@ -16,8 +16,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class CanvassLock {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
-    /** The longest that a node lets a request wait by default ({@code kv.lock.max-wait}). */
-    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
     private final Calls calls;
     private final Kind kind;
@@ -62,83 +60,58 @@ public final class CanvassLock {
 
     /** The name of the owner that holds it, which for an election is the leader. Empty if it is free. */
     public Optional<String> holder() {
-        return queue(calls.timeout()).string(kind.member);
+        return Results.await(holderAsync());
     }
 
-    private JsonObject queue(Duration within) {
-        try {
-            return Results.await(calls.send(Request.of("GET", path()), within)).json();
-        } catch (CanvassException e) {
-            if (e.type().equals("lock-not-found")) {
+    CompletableFuture<Optional<String>> holderAsync() {
+        return queue(calls.timeout()).thenApply(queue -> queue.string(kind.member));
+    }
+
+    /** This owner's token, if the owner holds the lock or waits for it. */
+    CompletableFuture<Optional<Long>> queuedToken(Duration within) {
+        return queue(within).thenApply(queue -> Stream.concat(Stream.of(queue), queue.objects("waiting").stream())
+                .filter(place -> place.string(kind.member).filter(member -> member.equals(owner)).isPresent())
+                .map(place -> place.number("token"))
+                .findFirst());
+    }
+
+    private CompletableFuture<JsonObject> queue(Duration within) {
+        return calls.send(Request.of("GET", path()), within).thenApply(Reply::json).exceptionally(failure -> {
+            CanvassException reason = Results.reason(failure);
+            if (reason.type().equals("lock-not-found")) {
                 return JsonObject.EMPTY;
             }
-            throw e;
-        }
+            throw reason;
+        });
     }
 
-    /** Empty if another owner holds it. */
+    /** Acquires the lock without waiting. The result is empty if another owner holds it. */
     public Optional<HeldLock> tryAcquire() {
         return acquire(Duration.ZERO);
     }
 
-    /** Waits for its turn; empty if that has not come in time. If its node fails, it joins the end of the queue at another one. */
+    /** Waits for the lock. The result is empty if the wait times out. If the node fails, the caller rejoins the queue at its end. */
     public Optional<HeldLock> acquire(Duration wait) {
-        long deadlineNanos = System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
-        while (true) {
-            long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
-            Duration step = Duration.ofNanos(Math.min(leftNanos, MAX_WAIT.toNanos()));
-            CanvassLock claimant = owner == null ? owner(UUID.randomUUID().toString()) : this;
-            Request request = claimant.claim();
-            if (step.toMillis() > 0) {
-                request.waiting(step);
-            }
-            Optional<HeldLock> held;
-            try {
-                held = claimant.acquire(request);
-            } catch (UnavailableException e) {
-                if (!e.type().equals(Call.WAIT_BROKEN)) {
-                    throw e;
-                }
-                claimant.leaveQueue(calls.timeout().plusNanos(Math.max(0, Math.min(deadlineNanos - System.nanoTime(), step.toNanos()))));
-                continue;
-            }
-            if (held.isPresent() || deadlineNanos - System.nanoTime() <= 0) {
-                return held;
-            }
-        }
+        return Results.await(acquireAsync(wait), held -> held.ifPresent(this::abandon));
     }
 
-    /**
-     * Gives up this owner's place after a broken wait. The node that had the request may be paused. When it wakes, it releases the place's
-     * token, even if that holds the lock by then. So the token must never be used.
-     */
-    private void leaveQueue(Duration within) {
-        JsonObject queue = queue(within);
-        try {
-            Stream.concat(Stream.of(queue), queue.objects("waiting").stream())
-                    .filter(place -> place.string(kind.member).filter(member -> member.equals(owner)).isPresent())
-                    .forEach(place -> Results.await(calls.send(release(place.number("token")))));
-        } catch (PreconditionFailedException e) {
-            // The node gave it up first.
-        }
+    CompletableFuture<Optional<HeldLock>> acquireAsync(Duration wait) {
+        return new Acquisition(calls, this, wait).start();
     }
 
-    private Optional<HeldLock> acquire(Request request) {
-        long sentNanos = System.nanoTime();
-        JsonObject taken;
-        try {
-            taken = Results.await(calls.send(request)).json();
-        } catch (CanvassException e) {
-            if (e.type().equals("lock-held")) {
-                return Optional.empty();
-            }
-            throw e;
+    /** This lock with its configured owner, or else with a new random one. */
+    CanvassLock withOwner() {
+        return owner == null ? owner(UUID.randomUUID().toString()) : this;
+    }
+
+    /** Disposes of a lock that was granted after the caller stopped waiting. */
+    void abandon(HeldLock held) {
+        if (owner == null) {
+            CompletableFuture<?> unused = held.closeAsync();
+        } else {
+            // The owner may have acquired it again, with the same token. A release would end that acquisition too.
+            held.stopRenewing();
         }
-        if (!request.longestWait().isZero()) {
-            // The TTL began at an unknown time during the wait. A renewal has a known start.
-            return acquire(claim());
-        }
-        return Optional.of(new HeldLock(calls, this, taken.number("token"), sentNanos).start());
     }
 
     /** Takes it, or renews it if this owner holds it. */

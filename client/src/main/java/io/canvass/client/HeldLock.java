@@ -61,16 +61,22 @@ public final class HeldLock implements AutoCloseable, Open {
         renewal.onLost(listener);
     }
 
+    /** Returns whether the lock was still open. */
+    boolean stopRenewing() {
+        renewal.stop();
+        return calls.ended(this);
+    }
+
     /** Releases the lock. */
     @Override
     public void close() {
-        Results.await(end());
+        Results.await(closeAsync());
     }
 
+    /** Like {@link #close}, without blocking. */
     @Override
-    public CompletableFuture<?> end() {
-        renewal.stop();
-        if (!calls.ended(this)) {
+    public CompletableFuture<?> closeAsync() {
+        if (!stopRenewing()) {
             return CompletableFuture.completedFuture(true);
         }
         return calls.send(lock.release(token)).handle((reply, failure) -> {

@@ -25,10 +25,24 @@ public final class Lease implements AutoCloseable, Open {
         return this;
     }
 
-    static Lease grant(Calls calls, Duration ttl) {
+    static CompletableFuture<Lease> grant(Calls calls, Duration ttl) {
         long sentNanos = System.nanoTime();
-        Reply reply = Results.await(calls.send(Request.of("POST", "/v1/leases").json(Map.of("ttl", ttl.toMillis() + "ms"))));
-        return new Lease(calls, reply.json().string("id").orElseThrow(), ttl, sentNanos).start();
+        CompletableFuture<Lease> result = new CompletableFuture<>();
+        CompletableFuture<?> unused = calls.send(Request.of("POST", "/v1/leases").json(Map.of("ttl", ttl.toMillis() + "ms")))
+                .thenApply(reply -> new Lease(calls, reply.json().string("id").orElseThrow(), ttl, sentNanos).start())
+                .whenComplete((lease, failure) -> {
+                    if (failure != null) {
+                        result.completeExceptionally(Results.reason(failure));
+                    } else if (!result.complete(lease)) {
+                        lease.abandon();
+                    }
+                });
+        return result;
+    }
+
+    /** Ends a lease that was granted after the caller stopped waiting. If that fails, the lease expires. */
+    void abandon() {
+        CompletableFuture<?> unused = closeAsync();
     }
 
     private CompletableFuture<Boolean> renew(Duration left) {
@@ -66,11 +80,12 @@ public final class Lease implements AutoCloseable, Open {
     /** Ends the lease and deletes its keys. */
     @Override
     public void close() {
-        Results.await(end());
+        Results.await(closeAsync());
     }
 
+    /** Like {@link #close}, without blocking. */
     @Override
-    public CompletableFuture<?> end() {
+    public CompletableFuture<?> closeAsync() {
         renewal.stop();
         if (!calls.ended(this)) {
             return CompletableFuture.completedFuture(true);

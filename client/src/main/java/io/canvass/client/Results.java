@@ -3,6 +3,7 @@ package io.canvass.client;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.function.Consumer;
 
 /** Waits for the results of asynchronous calls. */
 final class Results {
@@ -22,6 +23,16 @@ final class Results {
             Thread.currentThread().interrupt();
             throw new CanvassException(
                     "interrupted", "The thread was interrupted while it waited for the result", CanvassException.Outcome.UNKNOWN, e);
+        }
+    }
+
+    /** @param dispose gets a value that arrived together with an interrupt, which the caller will never see */
+    static <T> T await(CompletableFuture<T> result, Consumer<T> dispose) {
+        try {
+            return await(result);
+        } catch (CanvassException e) {
+            CompletableFuture<?> unused = result.thenAccept(dispose);
+            throw e;
         }
     }
 

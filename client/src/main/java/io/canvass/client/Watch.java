@@ -89,8 +89,9 @@ public final class Watch implements AutoCloseable, Open {
         closeQuietly(stream);
     }
 
+    /** Like {@link #close}, without blocking. */
     @Override
-    public CompletableFuture<?> end() {
+    public CompletableFuture<?> closeAsync() {
         close();
         return closed;
     }

@@ -17,6 +17,7 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassLock;
+import io.canvass.client.HeldLock;
 import io.canvass.spring.lock.CanvassLockProvider;
 import io.canvass.spring.lock.CanvassLockRegistry;
 import io.canvass.spring.lock.FencedLock;
@@ -79,6 +80,22 @@ class LocksIT {
         CanvassLock lock = client.lock(name).ttl(properties.ttl());
         assertThat(lock.tryAcquire()).isPresent();
         assertThat(lock.tryAcquire()).isEmpty();
+    }
+
+    @Test
+    void anAsynchronousCandidateWaitsUntilItIsElectedOrCancelled() throws Exception {
+        CanvassLock election = client.election(name).ttl(properties.ttl());
+        HeldLock leader = client.async().acquire(election, Duration.ZERO).get().orElseThrow();
+        var cancelled = client.async().acquire(election, Duration.ofHours(1));
+        awaitWaiters("elections", 1);
+        var next = client.async().acquire(election.owner("next"), Duration.ofHours(1));
+        awaitWaiters("elections", 2);
+        cancelled.cancel(true);
+        awaitWaiters("elections", 1);
+        assertThat(next).isNotDone();
+        leader.closeAsync().get();
+        assertThat(next.get().orElseThrow().token()).isGreaterThan(leader.token());
+        assertThat(client.async().holder(election).get()).contains("next");
     }
 
     @Test

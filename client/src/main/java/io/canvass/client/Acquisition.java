@@ -1,0 +1,116 @@
+package io.canvass.client;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+
+/** The requests that acquire one lock. No thread is blocked while they wait. */
+// Every callback either completes the result or sends the next request.
+@SuppressWarnings("FutureReturnValueIgnored")
+final class Acquisition {
+    /** The longest that a node lets a request wait by default ({@code kv.lock.max-wait}). */
+    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
+
+    private final Calls calls;
+    private final CanvassLock lock;
+    private final long deadlineNanos;
+    private final CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
+    private volatile CompletableFuture<?> waiting = new CompletableFuture<>();
+
+    Acquisition(Calls calls, CanvassLock lock, Duration wait) {
+        this.calls = calls;
+        this.lock = lock;
+        this.deadlineNanos = System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
+    }
+
+    CompletableFuture<Optional<HeldLock>> start() {
+        // A node removes a waiter from the queue when its connection closes.
+        result.whenComplete((held, failure) -> waiting.cancel(true));
+        attempt();
+        return result;
+    }
+
+    private Duration nextWait() {
+        return Duration.ofNanos(Math.max(0, Math.min(deadlineNanos - System.nanoTime(), MAX_WAIT.toNanos())));
+    }
+
+    private void attempt() {
+        if (result.isDone()) {
+            return;
+        }
+        CanvassLock claimant = lock.withOwner();
+        Duration wait = nextWait();
+        if (wait.toMillis() == 0) {
+            claim(claimant);
+            return;
+        }
+        Request request = claimant.claim();
+        request.waiting(wait);
+        CompletableFuture<Reply> sent = calls.send(request);
+        waiting = sent;
+        if (result.isDone()) {
+            sent.cancel(true);
+        }
+        // The TTL starts at an unknown time during the wait. A second claim renews it at a known time.
+        then(sent, reply -> claim(claimant), failure -> claimFailed(claimant, failure));
+    }
+
+    private void claim(CanvassLock claimant) {
+        long sentNanos = System.nanoTime();
+        Consumer<Reply> granted = reply -> {
+            HeldLock held = new HeldLock(calls, claimant, reply.json().number("token"), sentNanos).start();
+            if (!result.complete(Optional.of(held))) {
+                lock.abandon(held);
+            }
+        };
+        then(calls.send(claimant.claim()), granted, failure -> claimFailed(claimant, failure));
+    }
+
+    private void claimFailed(CanvassLock claimant, CanvassException failure) {
+        if (failure.type().equals(Call.WAIT_BROKEN)) {
+            then(claimant.queuedToken(calls.timeout().plus(nextWait())), this::leaveQueue, result::completeExceptionally);
+        } else if (!failure.type().equals("lock-held")) {
+            result.completeExceptionally(failure);
+        } else if (nextWait().isZero()) {
+            result.complete(Optional.empty());
+        } else {
+            attempt();
+        }
+    }
+
+    /**
+     * Leaves the queue after a broken wait, and starts again. The node that had the request may be paused. When it resumes, it may release
+     * the waiter's token, even if that token holds the lock by then. So the token must never be used.
+     */
+    private void leaveQueue(Optional<Long> token) {
+        if (token.isEmpty() || result.isDone()) {
+            attempt();
+            return;
+        }
+        then(calls.send(lock.release(token.get())), reply -> attempt(), failure -> {
+            if (failure instanceof PreconditionFailedException) {
+                // The node released it first.
+                attempt();
+            } else {
+                result.completeExceptionally(failure);
+            }
+        });
+    }
+
+    /** Runs a callback when the step ends. An exception in the callback fails the result. */
+    private <T> void then(CompletableFuture<T> step, Consumer<T> succeeded, Consumer<CanvassException> failed) {
+        step.whenComplete((value, failure) -> {
+            try {
+                if (failure == null) {
+                    succeeded.accept(value);
+                } else {
+                    failed.accept(Results.reason(failure));
+                }
+            } catch (RuntimeException e) {
+                result.completeExceptionally(Results.reason(e));
+            }
+        });
+    }
+}
