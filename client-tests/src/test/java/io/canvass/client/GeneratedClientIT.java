@@ -32,7 +32,7 @@ import org.openapitools.client.model.TakeLockRequest;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
-/** A client that compiles, and returns what a node answers. */
+/** The generated client compiles and can read a node's responses. */
 class GeneratedClientIT {
     @TempDir
     private static Path folder;

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A node of its own, from the jar that the service's module has built. */
+/** A separate node, from the jar that the service's module has built. */
 final class Node implements AutoCloseable {
     private static final Path JAR = Path.of("../kv-service/target/canvass-kv-service.jar");
     private static final Pattern PORT = Pattern.compile(" is up: .*HTTP on port ([0-9]+),");
@@ -25,7 +25,7 @@ final class Node implements AutoCloseable {
         this.port = port;
     }
 
-    /** Returns when it leads itself. */
+    /** Returns when the node is up. */
     static Node start(Path folder) throws IOException, InterruptedException {
         Path log = folder.resolve("log");
         Process process = new ProcessBuilder(List.of(

@@ -1,4 +1,4 @@
-/** What a generated client makes of a node's answers. */
+/** Tests of a client generated from the OpenAPI description. */
 @NullMarked
 package io.canvass.client;
 

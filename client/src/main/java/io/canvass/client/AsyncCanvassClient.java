@@ -45,7 +45,7 @@ public final class AsyncCanvassClient {
     /**
      * Up to 1000 keys that begin with the prefix, in order.
      *
-     * @param cursor of the page before; empty for the first page
+     * @param cursor from the previous page; empty for the first page
      */
     public CompletableFuture<Page> page(String prefix, Optional<String> cursor) {
         Request request = Request.of("GET", "/v1/kv").query("prefix64", Request.base64(prefix)).query("limit", 1000);

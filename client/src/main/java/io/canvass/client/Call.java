@@ -22,13 +22,13 @@ import org.jspecify.annotations.Nullable;
  * One request and all its attempts. If a node fails or is slow, the next one is asked at once; the first result counts. That is safe
  * because every write has an idempotency key. A node has at most one attempt in flight, so one that hangs cannot take them all.
  */
-// Callbacks end in the result, whatever their own futures hold.
+// Callbacks complete the result, so their own futures are not needed.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Call {
-    /** How often a node is checked that may keep a request for longer. */
+    /** Interval of the liveness checks during a waiting request. */
     private static final Duration CHECK = Duration.ofSeconds(3);
 
-    /** The type of the failure of a waiting request that a node may still have. */
+    /** The failure type of a waiting request that may still be queued at a node. */
     static final String WAIT_BROKEN = "wait-broken";
 
     private static final long FIRST_PAUSE_MILLIS = 50;
@@ -58,7 +58,7 @@ final class Call {
     }
 
     CompletableFuture<Reply> start() {
-        after(leftNanos(), this::timeIsOver);
+        after(leftNanos(), this::timedOut);
         attempt();
         return result;
     }
@@ -107,7 +107,7 @@ final class Call {
         }
     }
 
-    /** A node that keeps a request for long is asked whether it still runs. If it does not answer, the attempt fails. */
+    /** Checks that the node of a waiting request is alive. If it does not answer, the attempt fails. */
     private void check(URI node, CompletableFuture<?> exchange) {
         if (exchange.isDone()) {
             return;
@@ -177,7 +177,7 @@ final class Call {
     private void next(URI failed, Optional<Duration> retryAfter) {
         calls.nodes().failed(failed);
         if (mayBeApplied && !request.longestWait().isZero()) {
-            // Not safe to repeat: see CanvassLock.leaveQueue.
+            // Not safe to repeat: see Acquisition.leaveQueue.
             after(TimeUnit.MILLISECONDS.toNanos(FIRST_PAUSE_MILLIS), this::waitBroke);
             return;
         }
@@ -191,13 +191,13 @@ final class Call {
         long pause = TimeUnit.MILLISECONDS.toNanos(Math.max(growing, Math.min(asked, MAX_PAUSE_MILLIS)));
         if (!isInFlight() && pause >= leftNanos()) {
             // There is no time for another attempt.
-            timeIsOver();
+            timedOut();
         } else {
             after(pause, this::attempt);
         }
     }
 
-    private synchronized void timeIsOver() {
+    private synchronized void timedOut() {
         giveUp(new UnavailableException(
                 "unavailable",
                 "No node of " + calls.nodes() + " served the request in time. The last failure: " + lastFailure,

@@ -22,9 +22,9 @@ import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
-/** Sends requests, each to as many nodes as it takes. Thread-safe. */
+/** Sends requests with failover, and owns the client's threads. Thread-safe. */
 final class Calls implements AutoCloseable {
-    /** Without a reachable node nothing can be released. */
+    /** Limits how long closing waits for releases, in case no node is reachable. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
     private static final Pattern TOKEN = Pattern.compile("[ -~]*");
@@ -75,7 +75,7 @@ final class Calls implements AutoCloseable {
         return send(request, timeout.plus(request.longestWait()));
     }
 
-    /** The same with a timeout of its own. */
+    /** Like {@link #send(Request)}, with the given timeout. */
     CompletableFuture<Reply> send(Request request, Duration within) {
         if (!request.isRead()) {
             // Lets any node apply a repeated write only once.
@@ -157,12 +157,12 @@ final class Calls implements AutoCloseable {
         return timer;
     }
 
-    /** It ends with the client unless it ended before. */
+    /** Registers a resource to be closed with the client. */
     void opened(Open one) {
         open.add(one);
     }
 
-    /** Returns whether it was open. */
+    /** Unregisters a resource, and returns whether it was registered. */
     boolean ended(Open one) {
         return open.remove(one);
     }
@@ -179,7 +179,7 @@ final class Calls implements AutoCloseable {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {
-            // They end by themselves after their TTL.
+            // Locks and leases that were not released expire after their TTL.
         }
         timer.shutdownNow();
         inFlight.forEach(Call::clientClosed);

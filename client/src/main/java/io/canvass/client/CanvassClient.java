@@ -47,7 +47,7 @@ public final class CanvassClient implements AutoCloseable {
         return new Builder();
     }
 
-    /** What a client needs to know. */
+    /** The settings of a client. */
     public static final class Builder {
         private List<String> nodes = List.of();
         private Supplier<String> token = () -> "";
@@ -68,13 +68,13 @@ public final class CanvassClient implements AutoCloseable {
             return token(() -> secret);
         }
 
-        /** The same for a token that is replaced now and then. Asked for each request. */
+        /** Supplies a token that is rotated. The supplier is called for each request. */
         public Builder token(Supplier<String> secret) {
             token = secret;
             return this;
         }
 
-        /** How long a call may take, all attempts included: 1 ms to 1 day, 10 s unless it is set. */
+        /** How long a call may take, all attempts included: 1 ms to 1 day. The default is 10 s. */
         public Builder timeout(Duration value) {
             if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
                 throw new IllegalArgumentException(
@@ -84,7 +84,7 @@ public final class CanvassClient implements AutoCloseable {
             return this;
         }
 
-        /** Certificates for HTTPS. Without it, those that the JVM trusts. */
+        /** Certificates for HTTPS. The default is the JVM's trust store. */
         public Builder sslContext(SSLContext value) {
             sslContext = value;
             return this;
@@ -113,7 +113,7 @@ public final class CanvassClient implements AutoCloseable {
         return async;
     }
 
-    /** Empty if there is no such key. Every write that was acknowledged before is seen. */
+    /** Reads a key, and sees every write that was acknowledged earlier. The result is empty if the key does not exist. */
     public Optional<Entry> get(String key) {
         return Results.await(async.get(key));
     }
@@ -123,7 +123,7 @@ public final class CanvassClient implements AutoCloseable {
         return Results.await(async.put(key, value, options));
     }
 
-    /** The same with a value in UTF-8. */
+    /** Writes a text value as UTF-8. */
     public Written put(String key, String value, WriteOption... options) {
         return put(key, value.getBytes(StandardCharsets.UTF_8), options);
     }

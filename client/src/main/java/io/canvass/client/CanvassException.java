@@ -10,9 +10,9 @@ public class CanvassException extends RuntimeException {
 
     /** Whether a write that failed changed the store. */
     public enum Outcome {
-        /** It did not and will not. */
+        /** The write was not applied and never will be. */
         NOT_APPLIED,
-        /** It may have, or still may. */
+        /** The write may have been applied, or may still be. */
         UNKNOWN
     }
 

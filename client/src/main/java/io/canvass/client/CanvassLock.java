@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock, or an election, that one client at a time holds. Those that wait get it in the order in which they came. Immutable and
+ * A lock, or an election, that one client at a time holds. Waiters acquire it in order of arrival. Immutable and
  * thread-safe. It is not reentrant: each acquisition is a new owner, unless {@link #owner} is set.
  */
 public final class CanvassLock {
@@ -48,12 +48,12 @@ public final class CanvassLock {
         return new CanvassLock(calls, kind, name, null, DEFAULT_TTL);
     }
 
-    /** How long it outlives its holder if the process crashes; 10 s unless it is set. Well above a second, the time of an election. */
+    /** How long the lock outlives a crashed holder; the default is 10 s. Keep it well above the election timeout. */
     public CanvassLock ttl(Duration value) {
         return new CanvassLock(calls, kind, name, owner, value);
     }
 
-    /** The name that others see; random unless it is set. Two owners must never have the same name. */
+    /** The owner name that other clients see, random by default. Two owners must never have the same name. */
     public CanvassLock owner(String value) {
         return new CanvassLock(calls, kind, name, value, ttl);
     }
@@ -114,7 +114,7 @@ public final class CanvassLock {
         }
     }
 
-    /** Takes it, or renews it if this owner holds it. */
+    /** The request that acquires the lock, or renews it if this owner holds it. */
     Request claim() {
         return Request.of("PUT", path()).json(Map.of(kind.member, Objects.requireNonNull(owner), "ttl", ttl.toMillis() + "ms"));
     }

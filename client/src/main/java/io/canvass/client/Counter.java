@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A number in the store. Additions of many clients don't get lost. Immutable. */
+/** A number in the store. Additions are atomic. Immutable. */
 public final class Counter {
     private final CanvassClient client;
     private final String name;
@@ -26,7 +26,7 @@ public final class Counter {
         return with("max", max);
     }
 
-    /** If an addition creates the counter, it is deleted after this time. One that exists keeps its time. */
+    /** If an addition creates the counter, it is deleted after this time. An existing counter keeps its expiry. */
     public Counter ttl(Duration ttl) {
         return with("ttl", ttl.toMillis() + "ms");
     }

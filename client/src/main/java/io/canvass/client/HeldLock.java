@@ -6,8 +6,8 @@ import java.util.concurrent.CompletableFuture;
 /**
  * A lock that this client holds and renews until it is closed. Thread-safe.
  *
- * <p>A process that was paused may believe that it holds a lock that another one has by now. Send {@link #token} with each write to what
- * the lock protects, and let that refuse a lower token than it has seen.
+ * <p>A process that was paused may believe that it holds a lock that has a new holder. Send {@link #token} with each write to
+ * the protected resource, which must reject a token lower than the highest it has seen.
  */
 public final class HeldLock implements AutoCloseable, Open {
     private final Calls calls;
@@ -38,7 +38,7 @@ public final class HeldLock implements AutoCloseable, Open {
         });
     }
 
-    /** If it was lost, the renewal took it again under another token, which nobody asked for. */
+    /** Renewing a lost lock acquires it with a new token. That acquisition is released again. */
     private CompletableFuture<Boolean> isSame(Reply reply) {
         long renewed = reply.json().number("token");
         return renewed == token
@@ -80,7 +80,7 @@ public final class HeldLock implements AutoCloseable, Open {
             return CompletableFuture.completedFuture(true);
         }
         return calls.send(lock.release(token)).handle((reply, failure) -> {
-            // Otherwise it was lost, and another owner holds it.
+            // A failed precondition means that the lock was already lost.
             if (failure != null && !(Results.reason(failure) instanceof PreconditionFailedException)) {
                 throw Results.reason(failure);
             }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads and writes JSON (RFC 8259). Objects are maps, arrays are lists, integers are {@code Long} and other numbers {@code Double}. A
- * library would have to be one that no application uses in another version.
+ * JSON library could conflict with the application's version of it.
  */
 final class Json {
     private static final int MAX_DEPTH = 100;

@@ -62,7 +62,7 @@ public final class Lease implements AutoCloseable, Open {
         return "/v1/leases/" + id;
     }
 
-    /** The ID that the store knows it by. */
+    /** The lease's ID in the store. */
     public String id() {
         return id;
     }

@@ -10,19 +10,19 @@ import java.util.concurrent.atomic.AtomicInteger;
 
 /** The cluster's nodes. Requests go to one of them until it fails. Thread-safe. */
 final class Nodes {
-    /** A node that has not answered for so long may hang. */
+    /** Time without a response after which the next node is tried. */
     static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final List<URI> urls;
     private final AtomicInteger preferred;
 
-    /** @throws IllegalArgumentException if a URL is not one of an HTTP server */
+    /** @throws IllegalArgumentException if a URL is not a valid HTTP or HTTPS URL */
     Nodes(List<String> urls) {
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("CanvassClient needs the URL of at least one node." + Hints.NODES);
         }
         this.urls = urls.stream().map(Nodes::parse).distinct().toList();
-        // Each client begins with another one, so that the nodes share the load.
+        // Each client starts with a random node, so that the nodes share the load.
         this.preferred = new AtomicInteger(ThreadLocalRandom.current().nextInt(this.urls.size()));
     }
 

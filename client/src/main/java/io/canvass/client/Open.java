@@ -2,8 +2,8 @@ package io.canvass.client;
 
 import java.util.concurrent.CompletableFuture;
 
-/** What a client keeps alive in the store. */
+/** A lock, lease or watch that is closed with its client. */
 interface Open {
-    /** Ends it; a second time, does nothing. */
+    /** Closes the resource. Later calls do nothing. */
     CompletableFuture<?> closeAsync();
 }

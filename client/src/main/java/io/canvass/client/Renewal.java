@@ -10,7 +10,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Keeps something alive that ends after a TTL, and notices when it has ended. The time counts from when the last successful renewal was
+ * Renews a lock or a lease, and detects its loss. The TTL counts from when the last successful renewal was
  * sent, because the store counts from when it arrived. Thread-safe.
  */
 final class Renewal {
@@ -27,8 +27,8 @@ final class Renewal {
     private final List<Runnable> listeners = new ArrayList<>();
 
     /**
-     * @param sentNanos when the request was sent that began it
-     * @param renew gets the time that is left; false if what it renews is lost
+     * @param sentNanos when the granting request was sent
+     * @param renew gets the remaining time, and returns false if the lock or lease is lost
      */
     Renewal(Calls calls, Duration ttl, long sentNanos, Function<Duration, CompletableFuture<Boolean>> renew) {
         this.calls = calls;
@@ -56,7 +56,7 @@ final class Renewal {
         return !over && validUntilNanos - System.nanoTime() > 0;
     }
 
-    /** Called once, at once if it is lost already. */
+    /** The listener is called once, immediately if the loss has already happened. */
     void onLost(Runnable listener) {
         synchronized (this) {
             if (!lost) {

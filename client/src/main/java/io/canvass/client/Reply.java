@@ -32,7 +32,7 @@ final class Reply {
         return Json.readObject(body);
     }
 
-    /** What an error response says; without members if it comes from a proxy. */
+    /** The problem details of an error response; empty if a proxy sent it. */
     JsonObject problem() {
         try {
             return json();

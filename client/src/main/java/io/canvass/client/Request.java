@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-/** One request, before it is known which node gets it. */
+/** A request that can be sent to any node. */
 final class Request {
     /** Other keys are written in base64url, so that no proxy changes their path. */
     private static final Pattern PLAIN_KEY = Pattern.compile("(?!\\.{1,2}(/|$))[\\w.~-]+(/(?!\\.{1,2}(/|$))[\\w.~-]+){0,32}");
@@ -72,7 +72,7 @@ final class Request {
         return header("Content-Type", "application/json");
     }
 
-    /** The node may keep the request for so long before it answers. */
+    /** Sets how long the node may wait before it responds. */
     Request waiting(Duration atMost) {
         wait = atMost;
         waitEndNanos = System.nanoTime() + atMost.toNanos();

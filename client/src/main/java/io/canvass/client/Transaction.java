@@ -56,12 +56,12 @@ public final class Transaction {
         return add("delete", named(key));
     }
 
-    /** The result has what the operations before this one wrote. */
+    /** Reads a key. The read sees the earlier writes of this transaction. */
     public Transaction get(String key) {
         return add("get", named(key));
     }
 
-    /** What follows is executed if a condition does not hold. */
+    /** The following operations are executed if a condition does not hold. */
     public Transaction otherwise() {
         current = alternative;
         return this;

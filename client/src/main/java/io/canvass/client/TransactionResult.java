@@ -4,7 +4,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a transaction did.
+ * The result of a transaction.
  *
  * @param succeeded whether all conditions held
  * @param revision of the store after it

@@ -19,11 +19,11 @@ import java.util.concurrent.TimeoutException;
 
 /**
  * Reports every change of some keys until it is closed. If its node stops, hangs or disconnects, it resumes at another one, at the same
- * revision: nothing is missed and nothing is reported twice. If that is impossible, {@link WatchListener} is told.
+ * revision: nothing is missed and nothing is reported twice. If that is impossible, it notifies the {@link WatchListener}.
  */
 public final class Watch implements AutoCloseable, Open {
     private static final Duration PROGRESS = Duration.ofSeconds(2);
-    /** Without an event for so long the node hangs, or the connection is dead. */
+    /** Time without an event after which the connection is considered dead. */
     private static final long SILENCE_NANOS = PROGRESS.multipliedBy(5).dividedBy(2).toNanos();
     private static final long MAX_PAUSE_MILLIS = 1000;
     private static final int MAX_ROUNDS = 5;
@@ -120,7 +120,7 @@ public final class Watch implements AutoCloseable, Open {
                 end(e);
                 return;
             } catch (RuntimeException | Error e) {
-                // Most likely the listener's own.
+                // The listener most likely threw this exception.
                 end(new CanvassException("client-error", "The watch failed: " + e, CanvassException.Outcome.NOT_APPLIED, e));
                 return;
             }
@@ -222,7 +222,7 @@ public final class Watch implements AutoCloseable, Open {
             for (String line = lines.readLine(); line != null && !closed.isDone(); line = lines.readLine()) {
                 JsonObject event = parse(line);
                 take(event.string("event").orElse(""), event);
-                // After the listener, which may take its time.
+                // Done after the listener returns, because it may be slow.
                 lastEventNanos = System.nanoTime();
             }
             throw new IOException("The stream ended");

@@ -2,11 +2,11 @@ package io.canvass.client;
 
 import java.util.List;
 
-/** Gets what a {@link Watch} sees, one call after the other, on the watch's thread. */
+/** Receives the events of a {@link Watch}, one at a time, on the watch's thread. */
 public interface WatchListener {
     /**
      * The keys that exist when the watch begins. Called only by a watch that asks for them, and again if changes were missed because
-     * their history is not kept any more: then these entries replace all that was seen before.
+     * their history was compacted. These entries then replace all earlier ones.
      */
     default void initial(List<Entry> entries, long revision) {}
 

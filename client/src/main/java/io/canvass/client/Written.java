@@ -5,7 +5,7 @@ import java.util.Optional;
 /**
  * The result of a write.
  *
- * @param revision of the store that the write made
+ * @param revision the store revision that the write created
  * @param createRevision the revision that created the key
  * @param version the number of writes since then, from 1
  * @param lease the ID of the lease that the key is attached to

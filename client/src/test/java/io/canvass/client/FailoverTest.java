@@ -52,7 +52,7 @@ class FailoverTest {
     private static FakeNode.Behaviour broken(String how) {
         return switch (how) {
             case "hangs" -> FakeNode.hangs();
-            case "hangs up" -> FakeNode.hangsUp();
+            case "disconnects" -> FakeNode.disconnects();
             default -> FakeNode.answers(503, STOPPING);
         };
     }
@@ -64,8 +64,8 @@ class FailoverTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"hangs", "hangs up", "stops"})
-    void anotherNodeServesWhatABrokenOneDoesNot(String how) {
+    @ValueSource(strings = {"hangs", "disconnects", "stops"})
+    void aRequestFailsOverToAnotherNode(String how) {
         assertThat(pair(Duration.ofSeconds(20), broken(how), FakeNode.answers(200, WRITTEN)).put("k", "v").revision()).isEqualTo(7);
     }
 
@@ -88,7 +88,7 @@ class FailoverTest {
 
     @Test
     void aRefusalAfterALostAttemptHasAnUnknownOutcome() {
-        CanvassClient client = pair(Duration.ofSeconds(20), FakeNode.hangsUp(),
+        CanvassClient client = pair(Duration.ofSeconds(20), FakeNode.disconnects(),
                 FakeNode.answers(507, "{\"type\":\"/problems/quota-exceeded\",\"outcome\":\"not-applied\"}"));
         assertThat(outcome(client)).isEqualTo(CanvassException.Outcome.UNKNOWN);
     }
@@ -110,7 +110,7 @@ class FailoverTest {
         CanvassClient client = client(Duration.ofSeconds(20), node(exchange -> {
             requests.add(exchange.getRequestMethod() + Objects.toString(exchange.getRequestHeaders().getFirst("If-Match"), ""));
             String queue = "{\"token\":1,\"waiting\":[{\"owner\":\"other\",\"token\":2},{\"owner\":\"me\",\"token\":3}]}";
-            (requests.size() == 1 ? FakeNode.hangsUp() : FakeNode.answers(200, queue)).answer(exchange);
+            (requests.size() == 1 ? FakeNode.disconnects() : FakeNode.answers(200, queue)).answer(exchange);
         }));
         client.lock("l").owner("me").acquire(Duration.ofMinutes(1)).orElseThrow().close();
         assertThat(requests).startsWith("PUT", "GET", "DELETE\"3\"", "PUT");
@@ -120,7 +120,7 @@ class FailoverTest {
     void aRepeatedWriteHasTheSameIdempotencyKey() {
         AtomicInteger attempts = new AtomicInteger();
         FakeNode broken = node(exchange ->
-                (attempts.incrementAndGet() == 1 ? FakeNode.hangsUp() : FakeNode.answers(200, WRITTEN)).answer(exchange));
+                (attempts.incrementAndGet() == 1 ? FakeNode.disconnects() : FakeNode.answers(200, WRITTEN)).answer(exchange));
         client(Duration.ofSeconds(20), broken).put("k", "v");
         assertThat(broken.requests()).hasSizeGreaterThan(1);
         assertThat(broken.requests().stream().map(headers -> headers.getFirst("Idempotency-Key")).distinct())
@@ -129,7 +129,7 @@ class FailoverTest {
     }
 
     @Test
-    void aWriteThatNobodyAnsweredHasAnUnknownOutcome() {
+    void anUnansweredWriteHasAnUnknownOutcome() {
         CanvassClient client = client(Duration.ofMillis(300), node(FakeNode.hangs()));
         assertThat(outcome(client)).isEqualTo(CanvassException.Outcome.UNKNOWN);
     }
@@ -145,8 +145,9 @@ class FailoverTest {
         FakeNode gone = node(FakeNode.hangs());
         gone.close();
         CanvassClient client = client(Duration.ofSeconds(3), gone);
-        assertThat(outcome(client)).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
-        assertThatThrownBy(() -> client.put("k", "v")).hasMessageContaining(gone.url());
+        UnavailableException failure = catchThrowableOfType(UnavailableException.class, () -> client.put("k", "v"));
+        assertThat(failure.outcome()).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
+        assertThat(failure).hasMessageContaining(gone.url());
     }
 
     private static CanvassException.Outcome outcome(CanvassClient client) {
@@ -167,7 +168,7 @@ class FailoverTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kv-1:8080", "", "ftp://kv-1", "http://", "http://kv 1", "http://kv-1:port", "http://kv-1:99999", "http://kv-1?a"})
-    void aUrlThatCannotBeThatOfANodeIsRefused(String url) {
+    void anInvalidNodeUrlIsRejected(String url) {
         assertThatThrownBy(() -> CanvassClient.of(url)).hasMessageContaining("http://kv-1:8080");
     }
 }

@@ -15,13 +15,13 @@ import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 
-/** A server that answers as a test wants it. */
+/** An HTTP server with scripted responses. */
 final class FakeNode implements AutoCloseable {
     private final HttpServer server;
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final List<Headers> requests = new CopyOnWriteArrayList<>();
 
-    /** Says how a request is answered. */
+    /** Produces the response to a request. */
     interface Behaviour {
         void answer(HttpExchange exchange) throws IOException;
     }
@@ -56,7 +56,7 @@ final class FakeNode implements AutoCloseable {
     }
 
     /** The connection is closed without an answer. */
-    static Behaviour hangsUp() {
+    static Behaviour disconnects() {
         return exchange -> {
             throw new IOException("Closed by the test");
         };

@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class JsonTest {
     @Test
-    void whatIsWrittenIsReadAgain() {
+    void valuesSurviveARoundTrip() {
         Map<String, Object> object = Map.of(
                 "text", "a \"quoted\" \\ line\n\u0001 \u00e4 \ud83d\ude00",
                 "list", List.of(1L, -9223372036854775808L, true, List.of(), Map.of()));
@@ -28,12 +28,12 @@ class JsonTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"", "{", "[1", "[1,]", "{\"a\"}", "{\"a\":1", "\"a", "nul", "1 2", "{a:1}", "\"\\u12", "\"\\x\"", "-", "<html>"})
-    void anythingElseIsRefused(String text) {
+    void invalidJsonIsRejected(String text) {
         assertThatThrownBy(() -> Json.read(text)).isInstanceOf(IllegalArgumentException.class);
     }
 
     @Test
-    void aDeepTextIsRefusedAndDoesNotOverflowTheStack() {
+    void deepNestingIsRejectedAndDoesNotOverflowTheStack() {
         assertThatThrownBy(() -> Json.read("[".repeat(1_000_000))).isInstanceOf(IllegalArgumentException.class);
     }
 }

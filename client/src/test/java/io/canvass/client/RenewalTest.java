@@ -34,7 +34,7 @@ class RenewalTest {
     }
 
     @Test
-    void itIsRenewedAgainAndAgain() throws InterruptedException {
+    void renewalsRepeat() throws InterruptedException {
         CountDownLatch renewals = new CountDownLatch(2);
         begin(Duration.ofSeconds(3), left -> {
             renewals.countDown();
@@ -44,14 +44,14 @@ class RenewalTest {
     }
 
     @Test
-    void whatTheStoreDoesNotKnowAnyMoreIsLost() throws InterruptedException {
+    void aRejectedRenewalReportsALoss() throws InterruptedException {
         Renewal renewal = begin(Duration.ofSeconds(3), left -> CompletableFuture.completedFuture(false));
         assertThat(lost.await(30, TimeUnit.SECONDS)).isTrue();
         assertThat(renewal.isValid()).isFalse();
     }
 
     @Test
-    void whatNobodyRenewsIsLostWhenItsTimeIsOver() throws InterruptedException {
+    void anUnansweredRenewalReportsALossAfterTheTtl() throws InterruptedException {
         Renewal renewal = begin(TTL, left -> new CompletableFuture<>());
         assertThat(lost.await(30, TimeUnit.SECONDS)).isTrue();
         assertThat(renewal.isValid()).isFalse();
@@ -68,7 +68,7 @@ class RenewalTest {
     }
 
     @Test
-    void whatIsStoppedIsNotLost() {
+    void stoppingReportsNoLoss() {
         Renewal renewal = begin(Duration.ofHours(1), left -> CompletableFuture.completedFuture(true));
         renewal.stop();
         assertThat(renewal.isValid()).isFalse();

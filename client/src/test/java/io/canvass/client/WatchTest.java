@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A watch never ends without telling its listener. */
+/** A watch never ends without notifying its listener. */
 @Timeout(60)
 class WatchTest {
     private static final String CONNECTED = "{\"event\":\"connected\",\"revision\":4}\n";
@@ -90,7 +90,7 @@ class WatchTest {
     }
 
     @Test
-    void aListenerThatFailsIsToldThatTheWatchEnded() throws Exception {
+    void aListenerThatFailsIsNotifiedThatTheWatchEnded() throws Exception {
         try (FakeNode node = new FakeNode(exchange -> send(exchange, CONNECTED + CHANGE));
                 CanvassClient client = CanvassClient.of(node.url());
                 Watch watch = client.watch("k", listener(() -> {

@@ -9,7 +9,7 @@ import io.canvass.spring.config.LiveProperties;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** A rate limit: each instance makes up orders, and all together accept only so many in a minute. */
+/** A rate limit: each instance generates orders, and all instances share one limit per minute. */
 @Component
 class Orders {
     private final CanvassClient client;

@@ -70,7 +70,7 @@ class LocksIT {
         await().forever().until(() -> send(kind, HttpRequest.newBuilder()).contains("\"waiters\":" + count));
     }
 
-    /** As an operator would. */
+    /** Releases another owner's lock, as an operator would. */
     private void takeAway(String kind, long token) throws Exception {
         send(kind, HttpRequest.newBuilder().DELETE().header("If-Match", "\"" + token + "\""));
     }

@@ -17,7 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** A node of its own, with HTTPS and authentication. */
+/** A separate node, with HTTPS and authentication. */
 @Tag("long")
 @Timeout(300)
 class SecureStoreIT {
