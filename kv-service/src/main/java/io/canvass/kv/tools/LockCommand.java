@@ -3,8 +3,6 @@ package io.canvass.kv.tools;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.HeldLock;
@@ -15,11 +13,9 @@ import picocli.CommandLine.Parameters;
 /** {@code kvctl lock}. */
 @Command(
         name = "lock",
-        description = "Run a command while holding a lock, and end it if the lock is lost. The command finds the fencing token in"
-                + " CANVASS_TOKEN. The exit status is that of the command.")
+        description = "Run a command while holding a lock. If the lock is lost, the command and its descendants get SIGTERM, and SIGKILL"
+                + " after 10 seconds. The fencing token is in CANVASS_FENCING_TOKEN. The exit status is that of the command.")
 final class LockCommand extends StoreCommand {
-    private static final long END_SECONDS = 10;
-
     @Parameters(index = "0", paramLabel = "NAME")
     private String name = "";
 
@@ -49,21 +45,20 @@ final class LockCommand extends StoreCommand {
                 .acquire(wait)
                 .orElseThrow(() -> new ToolException(ExitStatus.REFUSED, "Another owner holds the lock '" + name + "'."));
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
-        builder.environment().put("CANVASS_TOKEN", Long.toString(lock.token()));
+        builder.environment().put("CANVASS_FENCING_TOKEN", Long.toString(lock.token()));
         Process process = start(builder);
-        AtomicBoolean lost = new AtomicBoolean();
-        lock.onLost(() -> {
-            lost.set(true);
-            end(process);
-        });
+        ProcessTree tree = new ProcessTree(process);
+        lock.onLost(tree::terminate);
         // Ctrl-C and SIGTERM: the command ends before the lock is free.
         Thread interrupted = new Thread(() -> {
-            end(process);
+            tree.terminate();
             client.close();
         });
         Runtime.getRuntime().addShutdownHook(interrupted);
         int status = process.waitFor();
-        if (!isStopping(interrupted) && lost.get()) {
+        // Returning releases the lock, so the children must have ended first.
+        boolean terminated = tree.wasTerminated();
+        if (!isStopping(interrupted) && terminated) {
             throw new ToolException(ExitStatus.UNKNOWN, "The lock '" + name + "' was lost, and the command was ended.");
         }
         return status;
@@ -83,18 +78,6 @@ final class LockCommand extends StoreCommand {
             return !Runtime.getRuntime().removeShutdownHook(hook);
         } catch (IllegalStateException e) {
             return true;
-        }
-    }
-
-    private static void end(Process process) {
-        process.destroy();
-        try {
-            if (!process.waitFor(END_SECONDS, TimeUnit.SECONDS)) {
-                process.destroyForcibly();
-            }
-        } catch (InterruptedException e) {
-            process.destroyForcibly();
-            Thread.currentThread().interrupt();
         }
     }
 }

@@ -64,14 +64,14 @@ class StoreCommandsTest extends ApiTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"put k", "put k v -f x", "put k v --ttl 30", "put k v --if-absent --if-revision 3", "del --prefix", "lock n"})
-    void aWrongCommandLineIsRefusedAndAsksNobody(String command) {
+    void anInvalidCommandLineIsAUsageError(String command) {
         assertThat(run(command.split(" "))).isEqualTo(ExitStatus.USAGE);
         assertThat(err.toString()).doesNotContain("\tat ");
     }
 
     @Test
     void aCommandRunsUnderItsLock() {
-        assertThat(run("lock", key, "--", "sh", "-c", "test \"$CANVASS_TOKEN\" -gt 0 && exit 7")).isEqualTo(7);
+        assertThat(run("lock", key, "--", "sh", "-c", "test \"$CANVASS_FENCING_TOKEN\" -gt 0 && exit 7")).isEqualTo(7);
         try (CanvassClient other = CanvassClient.of(url)) {
             assertThat(other.lock(key).tryAcquire()).as("the lock is free again").isPresent();
             Path never = folder.resolve("never");
@@ -79,5 +79,20 @@ class StoreCommandsTest extends ApiTest {
             assertThat(never).doesNotExist();
         }
         assertThat(run("lock", key, "/no/such/command")).isEqualTo(ExitStatus.USAGE);
+    }
+
+    @Test
+    void losingTheLockEndsTheChildrenOfTheCommand() throws IOException {
+        // The child releases the lock itself, after it has set its trap.
+        Path child = Files.writeString(folder.resolve("child"), """
+                trap 'touch "$0.ended"; exit' TERM
+                sleep 100 &
+                curl -s -o /dev/null -X DELETE -H "If-Match: \\"$CANVASS_FENCING_TOKEN\\"" "$1"
+                wait
+                """);
+        String parent = "sh \"$0\" \"$1\" >/dev/null 2>&1 & wait";
+        assertThat(run("lock", key, "--ttl", "6s", "--", "sh", "-c", parent, child.toString(), url + "/v1/locks/" + key))
+                .isEqualTo(ExitStatus.UNKNOWN);
+        assertThat(folder.resolve("child.ended")).exists();
     }
 }
