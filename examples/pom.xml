@@ -55,16 +55,6 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <!-- A short compilation ends before the JVM's best compiler pays off. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-maven-plugin</artifactId>
       </plugin>
@@ -75,6 +65,7 @@
           <forkCount>1</forkCount>
           <systemPropertyVariables>
             <canvass.test.cache>${project.build.directory}/canvass-test</canvass.test.cache>
+            <canvass.test.aot>wait</canvass.test.aot>
           </systemPropertyVariables>
         </configuration>
       </plugin>

@@ -60,16 +60,6 @@
     <plugins>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <compilerArgs combine.children="append">
-            <!-- A short compilation ends before the JVM's best compiler pays off. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-          </compilerArgs>
-        </configuration>
-      </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>
         <version>3.11.0</version>
         <executions>
@@ -105,6 +95,7 @@
           <forkCount>1</forkCount>
           <systemPropertyVariables>
             <canvass.test.cache>${project.build.directory}/canvass-test</canvass.test.cache>
+            <canvass.test.aot>wait</canvass.test.aot>
           </systemPropertyVariables>
         </configuration>
       </plugin>
@@ -113,7 +104,7 @@
 
   <profiles>
     <profile>
-      <!-- What programs that use the library get beside it. -->
+      <!-- Adds the sources and Javadoc jars. -->
       <id>release</id>
       <build>
         <plugins>

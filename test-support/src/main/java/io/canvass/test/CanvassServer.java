@@ -2,11 +2,12 @@ package io.canvass.test;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.List;
 
 import io.canvass.client.CanvassClient;
 import org.jspecify.annotations.Nullable;
 
-/** A real node on loopback, with temporary data. It runs in a child process, so its libraries never meet those of the test. */
+/** A real node on loopback, with temporary data. It runs in a child process, so its libraries cannot conflict with those of the test. */
 public final class CanvassServer implements AutoCloseable {
     private static @Nullable CanvassServer shared;
 
@@ -26,13 +27,33 @@ public final class CanvassServer implements AutoCloseable {
      */
     public static CanvassServer start(String... settings) {
         try {
-            return new CanvassServer(NodeProcess.start(Installation.command(), settings));
+            return new CanvassServer(startProcess(settings));
         } catch (IOException e) {
             throw new UncheckedIOException("Canvass could not be started", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted while Canvass was starting", e);
         }
+    }
+
+    private static NodeProcess startProcess(String... settings) throws IOException, InterruptedException {
+        String mode = System.getProperty("canvass.test.aot", "true");
+        if (!List.of("true", "false", "wait").contains(mode)) {
+            throw new IllegalArgumentException("The system property canvass.test.aot must be true, false or wait, but is " + mode);
+        }
+        Installation installation = Installation.get();
+        StartCache cache = new StartCache(installation);
+        if (mode.equals("wait") && !cache.isReady()) {
+            cache.buildAndWait();
+        }
+        if (!mode.equals("false") && cache.isReady()) {
+            return NodeProcess.start(cache.command(settings.length == 0), settings);
+        }
+        NodeProcess node = NodeProcess.start(installation.java("-cp", installation.classPath()), settings);
+        if (mode.equals("true")) {
+            cache.buildInBackground();
+        }
+        return node;
     }
 
     /** One node for all tests of this JVM. It starts at the first call and ends with the JVM; do not close it. */

@@ -13,7 +13,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
@@ -22,35 +21,46 @@ import java.util.zip.CheckedInputStream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipOutputStream;
 
-import io.canvass.client.CanvassClient;
-
-/** The unpacked server and its AOT cache. They are made once for each build of Canvass and each JDK, and shared between test runs. */
+/** The unpacked server. It is installed once for each build of Canvass, and shared between test runs. */
 final class Installation {
     private static final String SERVER = "canvass-kv-service.jar";
-    private static final String MAIN = "NodeMain.class";
+    /** The classes that child processes need. They must have no nested classes. */
+    private static final List<String> CLASSES = List.of("NodeMain.class", "NodeProcess.class", "StartCache.class", "Installation.class");
 
     private final Path javaHome;
     private final Path folder;
 
-    private Installation(Path javaHome, Path folder) {
+    Installation(Path javaHome, Path folder) {
         this.javaHome = javaHome;
         this.folder = folder;
     }
 
-    /** Installs what is missing, and returns the command that starts a node, up to the main class. */
-    static synchronized List<String> command() throws IOException, InterruptedException {
+    /** Unpacks the server unless an earlier run has done so. */
+    static synchronized Installation get() throws IOException, InterruptedException {
         Path javaHome = JavaHome.find().toRealPath();
         Path cache = Path.of(System.getProperty("canvass.test.cache", System.getProperty("user.home") + "/.cache/canvass-test"));
-        String build = String.format("%08x%08x", checksum(SERVER), checksum(MAIN));
-        Path folder = Files.createDirectories(cache.resolve(build)).toRealPath();
+        long build = checksum(SERVER);
+        for (String name : CLASSES) {
+            build = 31 * build + checksum(name);
+        }
+        Path folder = Files.createDirectories(cache.resolve(Long.toHexString(build))).toRealPath();
         try (FileChannel lock = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
             // Excludes other test JVMs until the channel is closed.
             lock.lock();
             Installation installation = new Installation(javaHome, folder);
             installation.unpack();
-            boolean aot = Boolean.parseBoolean(System.getProperty("canvass.test.aot", "true"));
-            return aot ? installation.java("-XX:AOTCache=" + installation.aotCache()) : installation.java();
+            return installation;
         }
+    }
+
+    Path folder() {
+        return folder;
+    }
+
+    /** A folder for files that work only with this JDK. */
+    Path jdkFolder() throws IOException {
+        String jdk = javaHome + Files.readString(javaHome.resolve("release"));
+        return Files.createDirectories(folder.resolve("jdk-" + Integer.toHexString(jdk.hashCode())));
     }
 
     private static URL resource(String name) {
@@ -68,16 +78,19 @@ final class Installation {
         }
     }
 
-    private List<String> java(String... options) {
+    String classPath() {
+        return folder.resolve("main.jar") + File.pathSeparator + folder.resolve("server").resolve(SERVER);
+    }
+
+    /** The command that runs Java with these arguments. */
+    List<String> java(String... options) {
         List<String> command = new ArrayList<>(List.of(
                 javaHome.resolve("bin/java").toString(),
                 "-Xms128m",
                 "-Xmx384m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
-                "--enable-native-access=ALL-UNNAMED",
-                "-cp",
-                folder.resolve("main.jar") + File.pathSeparator + folder.resolve("server").resolve(SERVER)));
+                "--enable-native-access=ALL-UNNAMED"));
         command.addAll(List.of(options));
         return command;
     }
@@ -100,31 +113,14 @@ final class Installation {
             throw new IOException("Could not unpack " + packed + ": " + output);
         }
         Files.delete(packed);
-        try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(folder.resolve("main.jar")));
-                InputStream main = resource(MAIN).openStream()) {
-            jar.putNextEntry(new ZipEntry("io/canvass/test/" + MAIN));
-            main.transferTo(jar);
+        try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(folder.resolve("main.jar")))) {
+            for (String name : CLASSES) {
+                jar.putNextEntry(new ZipEntry("io/canvass/test/" + name));
+                try (InputStream in = resource(name).openStream()) {
+                    in.transferTo(jar);
+                }
+            }
         }
         Files.createFile(complete);
-    }
-
-    private Path aotCache() throws IOException, InterruptedException {
-        Path cache = folder.resolve(Integer.toHexString((javaHome + Files.readString(javaHome.resolve("release"))).hashCode()) + ".aot");
-        if (Files.exists(cache)) {
-            return cache;
-        }
-        System.getLogger(CanvassServer.class.getName()).log(System.Logger.Level.INFO, "Preparing quick starts of Canvass, once, in " + folder);
-        Path partial = folder.resolve("partial.aot");
-        Files.deleteIfExists(partial);
-        try (NodeProcess node = NodeProcess.start(java("-XX:AOTCacheOutput=" + partial))) {
-            try (CanvassClient client = CanvassClient.builder().nodes(node.url()).timeout(Duration.ofMinutes(1)).build()) {
-                client.put("key", "value");
-                client.get("key");
-            }
-            if (!node.exit() || !Files.exists(partial)) {
-                throw new IOException(javaHome + " wrote no AOT cache. Set the system property canvass.test.aot=false to start without one.");
-            }
-        }
-        return Files.move(partial, cache, StandardCopyOption.ATOMIC_MOVE);
     }
 }

@@ -7,6 +7,8 @@ import java.util.Arrays;
 
 /** The main class of the child process. It ends the node when the test's JVM ends, even if that is killed. It uses only the JDK. */
 final class NodeMain {
+    static final String APPLICATION = "io.canvass.kv.CanvassApplication";
+
     private NodeMain() {}
 
     /** @param args the temporary folder, then the node's arguments */
@@ -14,9 +16,11 @@ final class NodeMain {
         Thread watcher = new Thread(() -> endWithParent(new File(args[0])), "parent-watcher");
         watcher.setDaemon(true);
         watcher.start();
-        Class.forName("io.canvass.kv.CanvassApplication")
-                .getMethod("main", String[].class)
-                .invoke(null, (Object) Arrays.copyOfRange(args, 1, args.length));
+        callMain(APPLICATION, Arrays.copyOfRange(args, 1, args.length));
+    }
+
+    static void callMain(String className, String[] args) throws ReflectiveOperationException {
+        Class.forName(className).getMethod("main", String[].class).invoke(null, (Object) args);
     }
 
     /** A byte on standard input asks for a normal exit. The end of the input means that the parent has ended. */

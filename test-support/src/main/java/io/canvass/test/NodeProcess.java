@@ -15,6 +15,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.canvass.client.CanvassClient;
+
 /** The process of a node, and its temporary folder. */
 final class NodeProcess implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile(" is up: .*HTTP on port ([0-9]+),");
@@ -49,6 +51,8 @@ final class NodeProcess implements AutoCloseable {
         NodeProcess node = new NodeProcess(
                 builder(command).directory(folder.toFile()).redirectOutput(folder.resolve("log").toFile()).start(), folder);
         try {
+            // A JVM's first HTTP client is slow to create. Do that while the node starts. This opens no connection.
+            CanvassClient.of("http://127.0.0.1").close();
             node.url = "http://127.0.0.1:" + node.awaitPort();
             return node;
         } catch (IOException | InterruptedException | RuntimeException e) {
@@ -65,7 +69,7 @@ final class NodeProcess implements AutoCloseable {
     }
 
     /** One argument for each name, because Spring Boot would join repeated ones to a list. */
-    private static Collection<String> arguments(String... settings) {
+    static Collection<String> arguments(String... settings) {
         Map<String, String> byName = new LinkedHashMap<>();
         for (String setting : Stream.concat(DEFAULTS.stream(), Stream.of(settings)).toList()) {
             if (setting.indexOf('=') < 1 || setting.startsWith("-")) {
