@@ -14,11 +14,13 @@
   <properties>
     <!-- No library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.install.skip>true</maven.install.skip>
+    <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
   </properties>
 
   <dependencies>
     <dependency>
-      <!-- The node that the client asks, which is built before this module. Its classes are not used. -->
+      <!-- Makes Maven build the server first. Its classes are not used. -->
       <groupId>io.canvass</groupId>
       <artifactId>canvass-kv-service</artifactId>
       <scope>test</scope>
@@ -30,7 +32,7 @@
       </exclusions>
     </dependency>
 
-    <!-- What generated clients depend on, in the versions that the generator writes. -->
+    <!-- The dependencies of generated clients, in the versions that the generator writes. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp</artifactId>
@@ -105,7 +107,7 @@
               <goal>generate</goal>
             </goals>
             <configuration>
-              <!-- A test of the service holds what a node serves under /v3/api-docs against this file. -->
+              <!-- A test of the service checks that /v3/api-docs matches this file. -->
               <inputSpec>${project.basedir}/../kv-service/src/main/resources/openapi.yaml</inputSpec>
               <generatorName>java</generatorName>
               <cleanupOutput>true</cleanupOutput>
@@ -130,7 +132,10 @@
             <configuration>
               <proc>none</proc>
               <showWarnings>false</showWarnings>
-              <compilerArgs combine.self="override"/>
+              <compilerArgs combine.self="override">
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseSerialGC</arg>
+              </compilerArgs>
               <annotationProcessorPaths combine.self="override"/>
             </configuration>
           </execution>

@@ -13,6 +13,7 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
   </properties>
 
   <dependencies>
@@ -42,7 +43,7 @@
 
   <profiles>
     <profile>
-      <!-- What programs that use the library get beside it. -->
+      <!-- Adds the sources and Javadoc jars. -->
       <id>release</id>
       <build>
         <plugins>

@@ -55,12 +55,6 @@
     </dependency>
 
     <dependency>
-      <groupId>io.canvass</groupId>
-      <artifactId>canvass-test</artifactId>
-      <version>${project.version}</version>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>
       <scope>test</scope>
@@ -100,10 +94,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
-          <compilerArgs combine.children="append">
-            <!-- A short compilation ends before the JVM's best compiler pays off. -->
-            <arg>-J-XX:TieredStopAtLevel=1</arg>
-          </compilerArgs>
           <annotationProcessorPaths combine.children="append">
             <path>
               <groupId>org.springframework.boot</groupId>
@@ -130,7 +120,24 @@
 
   <profiles>
     <profile>
-      <!-- What programs that use the library get beside it. -->
+      <!-- With -Dmaven.test.skip, the starter builds without the server. -->
+      <id>with-tests</id>
+      <activation>
+        <property>
+          <name>!maven.test.skip</name>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>io.canvass</groupId>
+          <artifactId>canvass-test</artifactId>
+          <version>${project.version}</version>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- Adds the sources and Javadoc jars. -->
       <id>release</id>
       <build>
         <plugins>

@@ -32,7 +32,7 @@ final class Node implements AutoCloseable {
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar", JAR.toAbsolutePath().toString(),
                         "--server.address=127.0.0.1", "--server.port=0", "--kv.peer.host=127.0.0.1", "--kv.peer.port=0",
-                        "--kv.data-dir=" + folder.resolve("data")))
+                        "--kv.shutdown.lame-duck=0s", "--kv.data-dir=" + folder.resolve("data")))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
