@@ -33,7 +33,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.InstanceOfAssertFactories.MAP;
 
-/** A client that compiles, and returns what a node answers. */
+/** The generated client compiles and can read a node's responses. */
 class GeneratedClientIT {
     @TempDir
     private static Path folder;

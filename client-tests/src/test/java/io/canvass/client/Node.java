@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A node of its own, from the jar that the service's module has built. */
+/** A separate node, from the jar that the service's module has built. */
 final class Node implements AutoCloseable {
     private static final Path JAR = Path.of("../kv-service/target/canvass-kv-service.jar");
     private static final Pattern PORT = Pattern.compile(" is up: .*HTTP on port ([0-9]+),");
@@ -25,14 +25,14 @@ final class Node implements AutoCloseable {
         this.port = port;
     }
 
-    /** Returns when it leads itself. */
+    /** Returns when the node is up. */
     static Node start(Path folder) throws IOException, InterruptedException {
         Path log = folder.resolve("log");
         Process process = new ProcessBuilder(List.of(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-jar", JAR.toAbsolutePath().toString(),
                         "--server.address=127.0.0.1", "--server.port=0", "--kv.peer.host=127.0.0.1", "--kv.peer.port=0",
-                        "--kv.data-dir=" + folder.resolve("data")))
+                        "--kv.shutdown.lame-duck=0s", "--kv.data-dir=" + folder.resolve("data")))
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
