@@ -350,6 +350,13 @@
 
   <profiles>
     <profile>
+      <!-- For bin/bench raft. It downloads Apache Ratis and SOFAJRaft. -->
+      <id>raft-benchmarks</id>
+      <modules>
+        <module>benchmarks/raft</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Error Prone and NullAway as errors, for every module with hand-written Java. -->
       <id>checked-java</id>
       <activation>

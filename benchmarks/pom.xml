@@ -12,7 +12,7 @@
   <description>The load generator and the comparisons with peers. Not part of the tests.</description>
 
   <properties>
-    <!-- No library. -->
+    <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

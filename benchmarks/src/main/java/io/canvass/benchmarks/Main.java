@@ -5,27 +5,36 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 
-/** The command line: {@code load} and {@code fdatasync}. */
+import io.canvass.benchmarks.compare.Comparison;
+import io.canvass.benchmarks.load.Fdatasync;
+import io.canvass.benchmarks.load.LoadOptions;
+import io.canvass.benchmarks.load.LoadRun;
+import io.canvass.benchmarks.load.Report;
+import io.canvass.benchmarks.load.UsageException;
+
+/** The command line. */
 public final class Main {
     private static final String HELP = """
             Usage: java -jar canvass-benchmarks.jar COMMAND [options]
 
-              load        sends requests and reports throughput and latency; load --help says more
+              compare, raft
+                          compare Canvass with other systems; start them with bin/bench
+              load        sends requests and reports throughput and latency; see load --help
               fdatasync DIR [--json]
-                          the median time that a disk takes to make 1 KiB durable
+                          measures the time that a disk takes to make 1 KiB durable
             """;
     private static final int BAD_USAGE = 2;
 
     private Main() {}
 
-    /** Runs one command; ends the process with 0, with 1 when the command failed, with 2 on a bad command line. */
-    public static void main(String[] args) throws InterruptedException {
+    /** Runs one command. The exit status is 0 on success, 1 on failure and 2 for invalid usage. */
+    public static void main(String[] args) {
         try {
             System.exit(run(Arrays.asList(args)));
         } catch (UsageException e) {
             System.err.println(e.getMessage());
             System.exit(BAD_USAGE);
-        } catch (IOException e) {
+        } catch (IOException | InterruptedException e) {
             System.err.println("Failed: " + e.getMessage());
             System.exit(1);
         }
@@ -35,6 +44,8 @@ public final class Main {
         String command = args.isEmpty() ? "" : args.getFirst();
         List<String> rest = args.isEmpty() ? List.of() : args.subList(1, args.size());
         return switch (command) {
+            case "compare" -> Comparison.compare(rest);
+            case "raft" -> Comparison.raft(rest);
             case "load" -> load(rest);
             case "fdatasync" -> fdatasync(rest);
             case "--help", "-h", "help" -> {

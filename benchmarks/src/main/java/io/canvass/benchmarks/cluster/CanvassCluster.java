@@ -1,0 +1,116 @@
+package io.canvass.benchmarks.cluster;
+
+import java.io.IOException;
+import java.net.http.HttpRequest;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+
+/** Runs Canvass through a checkout's {@code bin/cluster}, with the JVM flags and AOT cache of that script. */
+public final class CanvassCluster extends Cluster {
+    private final Path checkout;
+    private final boolean authentication;
+    private final Map<String, String> environment;
+    private final String adminToken = UUID.randomUUID().toString();
+
+    public CanvassCluster(Spec spec, Path checkout, Map<String, String> environment, boolean authentication) {
+        super(spec);
+        this.checkout = checkout;
+        this.authentication = authentication;
+        this.environment = new HashMap<>(environment);
+        this.environment.put("KV_RAFT_ELECTIONTIMEOUT", spec.electionMillis() + "ms");
+        this.environment.put("KV_RAFT_HEARTBEATINTERVAL", spec.heartbeatMillis() + "ms");
+    }
+
+    @Override
+    void launch() throws IOException, InterruptedException {
+        if (authentication) {
+            environment.put("KV_SECURITY_AUTHENTICATION", "true");
+            environment.put("KV_SECURITY_ADMINTOKENFILE", Files.writeString(spec.directory().resolve("admin-token"), adminToken).toString());
+        }
+        script("up", "--http-port=" + spec.httpPort(), "--peer-port=" + spec.peerPort());
+        if (authentication) {
+            createClientToken();
+        }
+    }
+
+    /** The load uses a role limited to one prefix, as an application does, so that permission checks are measured too. */
+    private void createClientToken() throws IOException, InterruptedException {
+        int leader = leader();
+        send(request(leader, "PUT", "/v1/auth/roles/bench",
+                "{\"rights\":[{\"right\":\"read\",\"prefix\":\"bench/\"},{\"right\":\"write\",\"prefix\":\"bench/\"}]}"));
+        String created = send(request(leader, "POST", "/v1/auth/tokens", "{\"name\":\"bench\",\"roles\":[\"bench\"]}"));
+        Files.writeString(tokenFile(), field(created, "token"));
+    }
+
+    private Path tokenFile() {
+        return spec.directory().resolve("client-token");
+    }
+
+    @Override
+    public Duration restart(int node) throws IOException, InterruptedException {
+        script("start", Integer.toString(node));
+        // The script writes the PID file when it launches the JVM, after its own checks.
+        return Duration.between(Files.getLastModifiedTime(directory(node).resolve("pid")).toInstant(), Instant.now());
+    }
+
+    private void script(String... args) throws IOException, InterruptedException {
+        ProcessBuilder command = new ProcessBuilder(checkout.resolve("bin/cluster").toString(), "--dir=" + spec.directory());
+        command.command().addAll(List.of(args));
+        command.environment().putAll(environment);
+        Processes.run(command);
+    }
+
+    @Override
+    Optional<ProcessHandle> findProcess(int node) throws IOException {
+        Path file = directory(node).resolve("pid");
+        if (!Files.exists(file)) {
+            return Optional.empty();
+        }
+        // The PID of a node that exited may belong to another process by now.
+        return ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
+                .filter(process -> process.info().commandLine().orElse("").contains(directory(node).toString()));
+    }
+
+    @Override
+    Path directory(int node) {
+        return spec.directory().resolve("kv-" + node);
+    }
+
+    @Override
+    boolean leads(int node) throws IOException, InterruptedException {
+        return field(send(request(node, "GET", "/actuator/health/cluster/raft", "")), "role").equals("LEADER");
+    }
+
+    @Override
+    List<String> clientArguments() {
+        return authentication ? List.of("--token-file", tokenFile().toString()) : List.of();
+    }
+
+    @Override
+    int importBatchSize() {
+        return Math.max(1, 8_000_000 / (spec.payload() + 64));
+    }
+
+    @Override
+    void importBatch(int node, Map<String, String> values) throws IOException, InterruptedException {
+        StringBuilder body = new StringBuilder();
+        values.forEach((key, value) -> body.append("{\"key\":\"").append(key).append("\",\"value\":\"").append(value).append("\"}\n"));
+        String response = send(request(node, "POST", "/v1/import", body.toString()).setHeader("Content-Type", "application/x-ndjson"));
+        if (Integer.parseInt(field(response, "imported")) != values.size()) {
+            throw new IOException("The import is incomplete: " + response);
+        }
+    }
+
+    @Override
+    HttpRequest.Builder request(int node, String method, String path, String body) {
+        HttpRequest.Builder request = super.request(node, method, path, body);
+        return authentication ? request.header("Authorization", "Bearer " + adminToken) : request;
+    }
+}

@@ -1,0 +1,200 @@
+package io.canvass.benchmarks.cluster;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SplittableRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+
+import io.canvass.benchmarks.load.LoadOptions;
+import io.canvass.benchmarks.load.LoadRun;
+import io.canvass.benchmarks.load.Report;
+import io.canvass.benchmarks.load.ServerUsage;
+
+/** Three voters on the loopback interface, numbered from 1. */
+public abstract class Cluster {
+    public static final List<Integer> NODES = List.of(1, 2, 3);
+
+    final Spec spec;
+    private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    private int keys;
+    private int loadSeconds;
+
+    Cluster(Spec spec) {
+        this.spec = spec;
+    }
+
+    /** Starts a stopped node, and returns the time from its launch until it was ready. */
+    public abstract Duration restart(int node) throws IOException, InterruptedException;
+
+    abstract void launch() throws IOException, InterruptedException;
+
+    abstract Optional<ProcessHandle> findProcess(int node) throws IOException;
+
+    abstract Path directory(int node);
+
+    abstract boolean leads(int node) throws IOException, InterruptedException;
+
+    /** The options of {@code load} that select this cluster's protocol and credentials. */
+    abstract List<String> clientArguments();
+
+    abstract int importBatchSize();
+
+    abstract void importBatch(int node, Map<String, String> values) throws IOException, InterruptedException;
+
+    public String name() {
+        return spec.name();
+    }
+
+    public void start() throws IOException, InterruptedException {
+        Processes.requireFreePorts(spec.httpPort(), NODES.size());
+        Processes.requireFreePorts(spec.peerPort(), NODES.size());
+        Files.createDirectories(spec.directory());
+        launch();
+    }
+
+    /** Kills the nodes and deletes their data. Their logs are kept. */
+    public void destroy() throws IOException, InterruptedException {
+        for (int node : NODES) {
+            Optional<ProcessHandle> process = findProcess(node);
+            if (process.isPresent()) {
+                process.get().destroyForcibly();
+                Processes.awaitExit(process.get());
+            }
+            Processes.deleteData(directory(node));
+        }
+        http.shutdownNow();
+    }
+
+    public URI url(int node) {
+        return URI.create("http://127.0.0.1:" + (spec.httpPort() + node - 1));
+    }
+
+    public ProcessHandle process(int node) throws IOException {
+        return findProcess(node).orElseThrow(() -> new IOException("A node is not running. See " + directory(node).resolve("log")));
+    }
+
+    public List<Long> pids() throws IOException {
+        return List.of(process(1).pid(), process(2).pid(), process(3).pid());
+    }
+
+    public ServerUsage usage(int node) throws IOException {
+        ServerUsage usage = ServerUsage.of(List.of(process(node).pid()));
+        if (usage.residentBytes() <= 0) {
+            throw new IOException("Cannot read the resource usage of " + name() + " from /proc");
+        }
+        return usage;
+    }
+
+    public int leader() throws IOException, InterruptedException {
+        AtomicInteger leader = new AtomicInteger();
+        Processes.await("a leader of " + name(), () -> {
+            for (int node : NODES) {
+                if (leads(node)) {
+                    leader.set(node);
+                    return true;
+                }
+            }
+            return false;
+        });
+        return leader.get();
+    }
+
+    /** Imports keys until the cluster has {@code total}. Each value is different, so that the data does not compress away. */
+    public void fill(int total) throws IOException, InterruptedException {
+        int leader = leader();
+        SplittableRandom random = new SplittableRandom(keys);
+        byte[] bytes = new byte[spec.payload()];
+        while (keys < total) {
+            Map<String, String> values = new LinkedHashMap<>();
+            for (int key = keys; key < Math.min(total, keys + importBatchSize()); key++) {
+                random.nextBytes(bytes);
+                String digits = Integer.toString(1_000_000_000 + key).substring(1);
+                values.put("bench/" + digits, Base64.getEncoder().encodeToString(bytes).substring(0, bytes.length));
+            }
+            importBatch(leader, values);
+            keys += values.size();
+        }
+    }
+
+    /** The load generator's options for this cluster, followed by more options separated by spaces. */
+    public LoadOptions loadOptions(String more) throws IOException, InterruptedException {
+        List<String> args = new ArrayList<>(clientArguments());
+        args.addAll(List.of("--pids", pids().stream().map(String::valueOf).collect(Collectors.joining(","))));
+        args.addAll(List.of("--payload", Integer.toString(spec.payload()), "--keys", Integer.toString(keys), "--target"));
+        for (int node : spec.spread() ? NODES : List.of(leader())) {
+            args.add(url(node).toString());
+        }
+        args.addAll(List.of(more.split(" ", -1)));
+        return LoadOptions.parse(args);
+    }
+
+    /** Runs the load generator, and appends its report to {@code runs.jsonl} in the cluster's directory. */
+    public Report load(String options, int warmup, int seconds) throws IOException, InterruptedException {
+        Report report = new LoadRun(loadOptions(options + " --warmup " + warmup + " --seconds " + seconds)).run();
+        Files.writeString(spec.directory().resolve("runs.jsonl"), report.json() + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+        loadSeconds += warmup + seconds;
+        return report;
+    }
+
+    /** Sends writes for the first half of the time and reads for the second half. Fails if either has no success. */
+    public void mixedLoad(int seconds) throws IOException, InterruptedException {
+        for (String op : List.of("put", "get")) {
+            int half = op.equals("put") ? seconds - seconds / 2 : seconds / 2;
+            if (half > 0 && !load("--connections 64 --op " + op, 0, half).succeeded()) {
+                throw new IOException("No " + op + " succeeded. See the logs in " + spec.directory());
+            }
+        }
+    }
+
+    /** The total time under load since the start. */
+    public int loadSeconds() {
+        return loadSeconds;
+    }
+
+    HttpRequest.Builder request(int node, String method, String path, String body) {
+        return HttpRequest.newBuilder(url(node).resolve(path))
+                .timeout(Duration.ofSeconds(60))
+                .header("Content-Type", "application/json")
+                .method(method, body.isEmpty() ? HttpRequest.BodyPublishers.noBody() : HttpRequest.BodyPublishers.ofString(body));
+    }
+
+    String send(HttpRequest.Builder request) throws IOException, InterruptedException {
+        HttpResponse<String> response = http.send(request.build(), HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() / 100 != 2) {
+            throw new IOException(response.uri() + " returned " + response.statusCode() + ": " + response.body());
+        }
+        return response.body();
+    }
+
+    /** The first string or number with this name in a JSON text. */
+    static String field(String json, String name) throws IOException {
+        Matcher matcher = Pattern.compile("\"" + name + "\":\"?([^\",}]*)").matcher(json);
+        if (!matcher.find()) {
+            throw new IOException("The response has no field '" + name + "': " + json);
+        }
+        return matcher.group(1);
+    }
+
+    /** @param spread whether load goes to all nodes instead of the leader */
+    public record Spec(String name, Path directory, int httpPort, int peerPort, int electionMillis, int payload, boolean spread) {
+        int heartbeatMillis() {
+            return electionMillis / 10;
+        }
+    }
+}

@@ -1,0 +1,33 @@
+package io.canvass.benchmarks.compare;
+
+import java.util.Locale;
+
+/** The rows of {@code compare}, in the order in which they run. The order lets neighbouring rows share clusters. */
+enum Row {
+    IDLE("CPU and memory of an idle node"),
+    SYNC("check with strace that every write is synced"),
+    BASELINE("PUT and GET at 64 connections, against the checkout in --baseline"),
+    PUT("PUT, against etcd's HTTP gateway"),
+    GET("linearizable GET, against etcd's HTTP gateway"),
+    GRPC("PUT and GET, against etcd's gRPC API"),
+    MEMORY("memory of three nodes after sustained load"),
+    SCALE("latency and restart time with many keys"),
+    COLD("PUT and GET on nodes that have just started"),
+    AUTH("the same with authentication on, against authentication off"),
+    STOP("graceful stop of the leader under load"),
+    FAILOVER("time from a leader kill to the first acknowledged write");
+
+    private final String description;
+
+    Row(String description) {
+        this.description = description;
+    }
+
+    String id() {
+        return name().toLowerCase(Locale.ROOT);
+    }
+
+    String help() {
+        return String.format(Locale.ROOT, "  %-20s %s%n", id(), description);
+    }
+}
