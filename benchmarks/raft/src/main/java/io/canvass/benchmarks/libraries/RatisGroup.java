@@ -13,6 +13,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.grpc.GrpcConfigKeys;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
@@ -79,7 +80,9 @@ public final class RatisGroup implements RaftGroup {
                 .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
-        return server.submitClientRequestAsync(request).thenAccept(reply -> {
+        // The server's own method blocks on a thread handoff, which would limit the number of proposals in flight.
+        RaftClientAsynchronousProtocol division = (RaftClientAsynchronousProtocol) server.getDivision(groupId);
+        return division.submitClientRequestAsync(request).thenAccept(reply -> {
             if (!reply.isSuccess()) {
                 throw new IllegalStateException(reply.getException());
             }
