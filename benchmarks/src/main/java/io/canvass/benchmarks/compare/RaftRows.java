@@ -67,7 +67,7 @@ final class RaftRows {
         }
         if (options.get(Setting.SETTLE) > 0) {
             for (WorkerProcess worker : workers) {
-                worker.load(64, 0, options.get(Setting.SETTLE));
+                worker.load(64, 0, 2 * options.get(Setting.SETTLE));
             }
         }
     }

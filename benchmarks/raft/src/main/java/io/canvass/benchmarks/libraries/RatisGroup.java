@@ -61,6 +61,8 @@ public final class RatisGroup implements RaftGroup {
         RaftServerConfigKeys.Log.Appender.setWaitTimeMin(properties, TimeDuration.ZERO);
         RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.RetryCache.setExpiryTime(properties, TimeDuration.ONE_SECOND);
+        // Three replicas share one heap.
+        RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         return properties;
     }
 
