@@ -3,8 +3,11 @@ package io.canvass.raft.core;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An in-memory cache of the newest log entries, for replication and apply. Its size is limited in bytes. */
+/** An in-memory cache of the newest log entries, for replication and apply. Its size is limited in bytes and entries. */
 final class LogTail {
+    /** Small entries that stayed longer would reach the old generation, grow the heap and cause full collections. */
+    static final int MAX_APPLIED_ENTRIES = 4096;
+
     private final int maxBytes;
     private Entry[] ring = new Entry[1024];
     private long firstIndex;
@@ -53,7 +56,7 @@ final class LogTail {
      * not yet durable or not yet applied.
      */
     void evict(long keepAbove) {
-        while (bytes > maxBytes && firstIndex <= keepAbove) {
+        while ((bytes > maxBytes || keepAbove - firstIndex >= MAX_APPLIED_ENTRIES) && firstIndex <= keepAbove) {
             int first = slot(firstIndex);
             bytes -= ring[first].sizeBytes();
             clear(first);
