@@ -21,6 +21,8 @@ import org.springframework.util.FileSystemUtils;
 final class TrainingCluster implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern UP = Pattern.compile(" is up: .* HTTP on port (\\d+),");
+    /** The compiler flags that nodes should run with; see docs/performance.md. */
+    private static final List<String> LESS_INLINING = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8");
 
     private final Path cache;
     private final Path folder;
@@ -41,6 +43,7 @@ final class TrainingCluster implements AutoCloseable {
         String voters = voters(count);
         for (int node = 0; node < count; node++) {
             List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+            command.addAll(LESS_INLINING);
             command.addAll(flags);
             command.addAll(List.of(
                     node == 0 ? "-XX:AOTCacheOutput=" + folder.resolve("cache") : "-XX:TieredStopAtLevel=1",

@@ -46,7 +46,10 @@ final class TrainingLoad {
 
     /** Moves the leadership to the given node and sends it most requests. The rest go to the recording node. */
     void run(Duration time, int leader) throws IOException, InterruptedException {
-        send("POST", urls.get(leader) + "/v1/cluster/leader", "{\"to\":\"" + TrainingCluster.nodeId(leader) + "\"}");
+        int status = send("POST", urls.get(leader) + "/v1/cluster/leader", "{\"to\":\"" + TrainingCluster.nodeId(leader) + "\"}");
+        if (status != HttpURLConnection.HTTP_OK) {
+            System.err.println("A leadership transfer failed with status " + status + ". The cache may cover only one role.");
+        }
         long deadline = System.nanoTime() + time.toNanos();
         Callable<Boolean> client = () -> {
             ThreadLocalRandom random = ThreadLocalRandom.current();
@@ -77,7 +80,9 @@ final class TrainingLoad {
         }
         int status = connection.getResponseCode();
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-            in.readAllBytes();
+            if (in != null) {
+                in.readAllBytes();
+            }
         }
         return status;
     }
