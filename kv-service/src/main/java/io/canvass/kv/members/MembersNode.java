@@ -34,6 +34,8 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     private static final long TICK_MILLIS = 1000;
     /** Random jitter, so that nodes don't tick together. */
     private static final long JITTER_MILLIS = 200;
+    /** A new cluster accepts transactions and leases only after a tick has recorded the members' versions. */
+    private static final long FIRST_TICK_MILLIS = 200;
 
     private static final Logger LOG = LoggerFactory.getLogger(MembersNode.class);
 
@@ -76,7 +78,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
 
     /** Called once. */
     void start() {
-        schedule();
+        var _ = thread.schedule(this::run, FIRST_TICK_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void schedule() {

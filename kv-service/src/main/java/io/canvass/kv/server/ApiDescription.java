@@ -7,6 +7,7 @@ import io.swagger.v3.core.util.Yaml31;
 import io.swagger.v3.oas.models.OpenAPI;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Lazy;
 
 /**
  * Loads {@code openapi.yaml}, which springdoc serves at {@code /v3/api-docs}. The file is handwritten, because handlers parse
@@ -17,6 +18,7 @@ class ApiDescription {
     static final String FILE = "/openapi.yaml";
 
     @Bean
+    @Lazy
     OpenAPI openApi() {
         return read();
     }
