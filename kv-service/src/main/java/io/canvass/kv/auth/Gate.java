@@ -65,9 +65,14 @@ public final class Gate {
 
     /** Audits an admitted request after its response. */
     public void answered(HttpServletRequest request, Access access, int status) {
-        if (isChange(request) && (access.isAdministrative() || audit.tellsWrites()) && status != 401 && status != 403) {
+        if (isAudited(request, access) && status != 401 && status != 403) {
             audit.changed(Callers.of(request, security), status);
         }
+    }
+
+    /** Whether {@link #answered} writes to the log, which can block. */
+    public boolean isAudited(HttpServletRequest request, Access access) {
+        return isChange(request) && (access.isAdministrative() || audit.tellsWrites());
     }
 
     private static boolean isChange(HttpServletRequest request) {

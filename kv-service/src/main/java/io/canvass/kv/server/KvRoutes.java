@@ -152,7 +152,8 @@ final class KvRoutes implements PendingReply.Handler {
         }
 
         boolean isInMemory() {
-            return admitted == null || admitted.caller().call(reply.inMemory()::getAsBoolean);
+            return admitted == null
+                    || (!gate.isAudited(request, admitted.access()) && admitted.caller().call(reply.inMemory()::getAsBoolean));
         }
 
         void finish() {

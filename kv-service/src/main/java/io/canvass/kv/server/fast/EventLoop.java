@@ -4,7 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.Selector;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Queue;
@@ -14,16 +14,20 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.ReadGroup;
 import jakarta.servlet.ServletContext;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One thread that serves lent connections. Each turn reads all waiting requests, starts them together, and sends the responses
  * that are ready. Other threads may call only {@link #borrow}, {@link #execute} and {@link #stop}.
  */
 final class EventLoop implements Runnable {
+    private static final Logger LOG = LoggerFactory.getLogger(EventLoop.class);
     private static final long SWEEP_MILLIS = 100;
 
     private final PendingReply.Handler routes;
@@ -35,8 +39,8 @@ final class EventLoop implements Runnable {
     private final AtomicBoolean asleep = new AtomicBoolean();
     private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
     private final Set<LentConnection> connections = new HashSet<>();
-    private final List<LentConnection> readable = new ArrayList<>();
-    private final List<LentConnection> received = new ArrayList<>();
+    private final Queue<LentConnection> readable = new ArrayDeque<>();
+    private final Queue<LentConnection> received = new ArrayDeque<>();
     private ReadGroup reads = new ReadGroup();
     private long sweptNanos = System.nanoTime();
     private volatile boolean stopping;
@@ -84,29 +88,47 @@ final class EventLoop implements Runnable {
     public void run() {
         try (selector) {
             while (!(stopping && arrivals.isEmpty() && connections.isEmpty())) {
-                turn();
+                try {
+                    turn();
+                } catch (IOException | RuntimeException | Error e) {
+                    abandon(e);
+                }
             }
         } catch (IOException e) {
-            throw new UncheckedIOException(e);
+            LOG.debug("Could not close the selector", e);
         } finally {
-            // After an unexpected failure, this leaves new requests to Tomcat.
-            stopping = true;
             stopped.complete(true);
         }
+    }
+
+    /** Leaves new requests to Tomcat, and finishes the started ones without relying on the selector. */
+    private void abandon(Throwable failure) {
+        if (!stopping) {
+            CompletableFuture<?> _ = stop();
+            LOG.error("An event loop of the fast path failed. Tomcat serves its connections from now on", failure);
+        }
+        drain(arrivals);
+        serve();
+        LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(SWEEP_MILLIS));
     }
 
     private void turn() throws IOException {
         select();
         // Register first: a returning connection's cancelled key is removed only by a select.
         drain(arrivals);
-        readable.forEach(connection -> connection.run(connection::readable));
-        readable.clear();
-        if (!received.isEmpty()) {
-            requests.add(received.size());
-            received.forEach(connection -> connection.run(() -> connection.begin(routes)));
-            received.clear();
-            reads = new ReadGroup();
+        for (LentConnection connection = readable.poll(); connection != null; connection = readable.poll()) {
+            connection.run(connection::readable);
         }
+        serve();
+    }
+
+    private void serve() {
+        requests.add(received.size());
+        while (!received.isEmpty()) {
+            LentConnection connection = received.remove();
+            connection.run(() -> connection.begin(routes));
+        }
+        reads = new ReadGroup();
         drain(tasks);
         sweep();
     }

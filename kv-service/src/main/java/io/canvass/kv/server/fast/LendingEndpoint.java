@@ -38,9 +38,15 @@ public final class LendingEndpoint extends NioEndpoint {
             // Tomcat holds the connection's lock here, so no other request thread is using it.
             @Override
             protected void doRun() {
-                if (!lent.contains(socketWrapper) && !(event == SocketEvent.OPEN_READ && lend(socketWrapper))) {
-                    super.doRun();
+                try {
+                    if (lent.contains(socketWrapper) || (event == SocketEvent.OPEN_READ && lend(socketWrapper))) {
+                        return;
+                    }
+                } catch (RuntimeException | Error e) {
+                    closeLent(socketWrapper);
+                    throw e;
                 }
+                super.doRun();
             }
         };
     }

@@ -46,7 +46,7 @@ final class LentConnection {
 
     void readable() throws IOException {
         if (current != null) {
-            // The client has sent ahead or has left. That can wait until this request is answered.
+            // The client has sent its next request or disconnected. Look at that after this response.
             key.interestOps(0);
         } else {
             received(socket.read());
