@@ -2,7 +2,7 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
-  <!-- Without this project's parent: whoever imports a BOM gets all that its parent manages, Spring Boot's versions among it. -->
+  <!-- No parent POM: importing this BOM would also import the parent's managed versions, including Spring Boot's. -->
   <groupId>io.canvass</groupId>
   <artifactId>canvass-bom</artifactId>
   <version>0.1.0-SNAPSHOT</version>
@@ -49,7 +49,7 @@
   <build>
     <pluginManagement>
       <plugins>
-        <!-- As in the parent of the others. -->
+        <!-- Keep in sync with the root POM. -->
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>

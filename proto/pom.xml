@@ -55,7 +55,7 @@
 
   <profiles>
     <profile>
-      <!-- What programs that embed the library get beside it. -->
+      <!-- Additional artifacts for programs that embed the library. -->
       <id>release</id>
       <build>
         <plugins>

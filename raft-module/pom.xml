@@ -125,7 +125,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Mutants of the core against its own tests (docs/testing.md, Mutants). Bound to a phase before the tests, which need not
+      <!-- Mutation testing of the core (docs/testing.md). Bound to a phase before the tests, so that they do not
            run a second time: mvn -Pmutation -pl proto,raft-module process-test-classes -->
       <id>mutation</id>
       <build>

@@ -3,8 +3,8 @@ package io.canvass.launch;
 import java.lang.reflect.InvocationTargetException;
 
 /**
- * Starts the service, or says which Java it needs. This package alone is compiled for Java 17, on which Spring Boot's loader still runs:
- * the service's own classes would end it with a stack trace.
+ * Starts the service, or reports which Java version it needs. Only this package is compiled for Java 17, the oldest
+ * version that Spring Boot's loader supports. Loading the service's classes there would fail with a stack trace.
  */
 public final class Launcher {
     static final int OLDEST_JAVA = 25;

@@ -1,4 +1,4 @@
-/** What runs before the service, on whatever Java there is. */
+/** Checks the Java version before the service starts. */
 @NullMarked
 package io.canvass.launch;
 

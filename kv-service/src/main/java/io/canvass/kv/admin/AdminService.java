@@ -22,7 +22,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
     /** Maximum concurrent requests from all peers. Each runs on a virtual thread. */
     static final int MAX_IN_FLIGHT = 64;
 
-    /** The same upper limit as that of the timeout setting. */
+    /** Equals the maximum of the timeout setting. */
     private static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(AdminService.class);

@@ -9,10 +9,10 @@ import io.canvass.kv.replica.Replica;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Snapshots for people, of this node's replica. */
+/** Creates the beans that back up this node's replica. */
 @Configuration(proxyBeanMethods = false)
 class BackupConfiguration {
-    /** Closed before the replica is, so that no snapshot under way holds up its end. */
+    /** Closed before the replica, so that a running backup does not delay shutdown. */
     @Bean(destroyMethod = "close")
     Backups backups(Replica replica, ClusterPlan plan, KvProperties properties) throws IOException {
         KvProperties.Backup bounds = properties.backup();

@@ -28,7 +28,7 @@ import org.springframework.util.FileSystemUtils;
 
 /**
  * Restores a snapshot into an empty data directory, for one node of a new cluster. Every voter must be given the same
- * snapshot, voter list and revision raise, so that all start with the same log and state.
+ * snapshot, voter list and revision increase, so that all start with the same log and state.
  */
 public final class Restore {
     /**
@@ -144,8 +144,8 @@ public final class Restore {
     }
 
     /**
-     * Derives the cluster ID from the inputs. A node restored with a different snapshot, voter list or raise gets a
-     * different ID, so the others refuse it instead of diverging.
+     * Derives the cluster ID from the snapshot, voter list and revision increase. A node restored with different inputs
+     * gets a different ID, so the others refuse it instead of diverging.
      */
     private UUID newId(SnapshotCheck.Verified verified) {
         if (voters.voters().size() == 1) {

@@ -26,7 +26,7 @@ public record MemoryPlan(long cacheBytes, long writeBufferBytes) {
     private static final long LEAST_BYTES = 64 * MIB;
 
     private static final long LEAST_WRITE_BUFFER_BYTES = 16 * MIB;
-    /** More would make flushes rarer, and stops and snapshots longer. */
+    /** Larger write buffers would flush less often, but would slow down shutdown and snapshots. */
     private static final long MOST_WRITE_BUFFER_BYTES = 128 * MIB;
 
     private static final int WRITE_BUFFER_SHARE = 8;

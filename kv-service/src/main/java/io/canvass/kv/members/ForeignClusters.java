@@ -72,8 +72,8 @@ final class ForeignClusters {
     }
 
     /**
-     * Even with the same cluster ID, a node is foreign if it bootstrapped on a directory that this log has never
-     * listed.
+     * A node is foreign if its cluster ID differs. It is also foreign if it is an initial voter whose directory ID has
+     * never appeared in this node's log.
      */
     private static boolean isForeign(NodeInfo answer, RaftStatus status) {
         if (!(answer.state() instanceof NodeInfo.Formed formed)) {

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * in turn until it finds the leader. Thread-safe.
  */
 final class Joiner {
-    /** A node that has heard from the leader within this time has been added, even if its log does not show it yet. */
+    /** Leader contact within this time means that this node is a member, even if its log does not show that yet. */
     static final Duration SILENCE = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);

@@ -109,7 +109,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         }
     }
 
-    /** Whether the command's result size or leases must be read from the store before it is proposed. */
+    /** Whether proposing this command needs a store read first, to estimate its result size or look up its leases. */
     private static boolean needsDisk(Command command) {
         return command.hasTxn()
                 || command.hasAdd()

@@ -145,7 +145,7 @@ final class WriteAttempt {
         }
         Leadership leadership = context.raft().leadership();
         Optional<VersionGate.Refusal> tooNew = VersionGate.refusal(requiredVersion, context.raft().configuration());
-        // A leader of release 0.1 proposes fields that it does not know and then halts on them, so never send it any.
+        // Never send newer fields to a leader of release 0.1. It would propose them and then halt.
         if (tooNew.isPresent() && (leadership.here() || requiredVersion > RaftConfig.SECURITY_VERSION)) {
             tooNew(waiting, tooNew.get());
             return;

@@ -81,7 +81,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
         pipeline.addValve(new ProblemErrorReportValve(replies::getObject));
         pipeline.addValve(new ClientConnection.Known());
         if (host instanceof StandardHost standard) {
-            // Otherwise the host adds the default one when it starts.
+            // Otherwise Tomcat adds its default error report valve at startup.
             standard.setErrorReportValveClass(ProblemErrorReportValve.class.getName());
         }
     }

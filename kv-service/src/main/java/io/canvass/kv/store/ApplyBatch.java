@@ -139,7 +139,7 @@ final class ApplyBatch implements AutoCloseable {
         return known != null ? known : database.keyState(database.latest(), key);
     }
 
-    /** The value of a key that this draft has written. */
+    /** The value of a key that this batch has written. */
     Optional<ByteString> draftedValue(byte[] key) {
         return Optional.ofNullable(keys.get(key)).map(Standing::value);
     }

@@ -7,7 +7,7 @@ package io.canvass.kv.store;
 public final class ApplyLimits {
     /** Maximum number of keys and lock tickets that one entry may delete. */
     public static final int MAX_DELETED_KEYS = 10_000;
-    /** Bytes of keys and values that the reads of one transaction may return. */
+    /** Maximum total size, in bytes, of the keys and values that one transaction returns. */
     public static final long MAX_RESULT_BYTES = 8L << 20;
     /** Maximum number of stored results for idempotency keys. */
     public static final long MAX_RECEIPTS = 100_000;

@@ -30,7 +30,7 @@ import org.rocksdb.WriteOptions;
  * that purpose. Thread-safe, except that no call may overlap {@link #close}.
  */
 final class Database implements AutoCloseable {
-    /** In the order of the handles. */
+    /** The order matches the column family handles. */
     private static final List<String> FAMILIES = List.of("default", "meta", "index", "versions", "changes");
 
     private final RocksDB rocks;
@@ -205,8 +205,8 @@ final class Database implements AutoCloseable {
     }
 
     /**
-     * System rows use the {@code default} column family. Every database has it, so older releases can open the store
-     * while it is empty.
+     * System rows use the {@code default} column family, which every RocksDB database has. Older releases can therefore
+     * open the store until the first system row is written.
      */
     ColumnFamilyHandle system() {
         return handles.get(0);

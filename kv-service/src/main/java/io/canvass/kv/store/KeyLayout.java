@@ -133,7 +133,7 @@ final class KeyLayout {
         return row;
     }
 
-    /** The user's key of a row of {@code versions}. */
+    /** Extracts the user key from a {@code versions} row key. */
     static byte[] keyOf(byte[] row) {
         int end = row.length - Long.BYTES - END_BYTES;
         if (end < 0) {
@@ -148,12 +148,12 @@ final class KeyLayout {
         return length == end ? key : Arrays.copyOf(key, length);
     }
 
-    /** Whether two rows of {@code versions} belong to the same user's key. */
+    /** Whether two {@code versions} rows belong to the same user key. */
     static boolean sameKey(byte[] oneRow, byte[] otherRow) {
         return Arrays.equals(oneRow, 0, oneRow.length - Long.BYTES, otherRow, 0, otherRow.length - Long.BYTES);
     }
 
-    /** The revision of a row of {@code versions}. */
+    /** Extracts the revision from a {@code versions} row key. */
     static long revisionOf(byte[] row) {
         return ~ByteBuffer.wrap(row).getLong(row.length - Long.BYTES);
     }
@@ -195,7 +195,7 @@ final class KeyLayout {
         return ByteBuffer.allocate(1 + Integer.BYTES + key.length).put(kind).putInt(key.length).put(key).array();
     }
 
-    /** One change of a row of {@code changes}. */
+    /** One change in a {@code changes} row. */
     @SuppressWarnings("ArrayRecordComponent") // Never compared.
     record Changed(byte kind, byte[] key) {}
 
@@ -220,7 +220,7 @@ final class KeyLayout {
         return Arrays.copyOf(key, key.length + 1);
     }
 
-    /** The first key after all that begin with {@code prefix}; empty if there is no such key. */
+    /** The exclusive upper bound of the keys with this prefix; empty if there is no bound. */
     static Optional<byte[]> endOf(byte[] prefix) {
         int length = prefix.length;
         while (length > 0 && prefix[length - 1] == (byte) 0xff) {

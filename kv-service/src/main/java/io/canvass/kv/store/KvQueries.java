@@ -116,7 +116,7 @@ public interface KvQueries extends KvReader {
      * @param skip the number of changes of {@code revision} that were already read
      */
     record FeedPosition(long revision, int skip) {
-        /** Before all changes of {@code revision}. */
+        /** The position before the first change of {@code revision}. */
         public static FeedPosition at(long revision) {
             return new FeedPosition(revision, 0);
         }

@@ -5,7 +5,7 @@ import java.util.Optional;
 
 import io.canvass.raft.core.Bytes;
 
-/** Reads of the applied state of this node. Thread-safe; never waits for replication. */
+/** Reads this node's applied state. Thread-safe; never waits for replication. */
 public interface KvReader {
     /** Returns the key's current value and the revision at which it was read. */
     Lookup get(Bytes key);

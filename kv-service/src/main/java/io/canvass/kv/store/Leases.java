@@ -104,8 +104,8 @@ final class Leases {
     }
 
     /**
-     * Until {@link #useNone}, these leases don't end when nothing is attached to them: the transaction attaches a key again. Without
-     * this, a transaction that replaces the last key of an anonymous lease would find no lease for the new key.
+     * Keeps these leases alive until {@link #useNone}, even with nothing attached. Otherwise a transaction that replaces
+     * the last key of an anonymous lease would find no lease for the new key.
      */
     void use(SortedSet<Long> ids) {
         inUse = ids;

@@ -156,7 +156,7 @@ final class StateDirectories {
             try {
                 Files.createLink(target, file);
             } catch (IOException | UnsupportedOperationException e) {
-                // Another file system, or one without links.
+                // The target is on another file system, or hard links are not supported.
                 Files.copy(file, target, StandardCopyOption.REPLACE_EXISTING);
             }
         } else {

@@ -56,7 +56,7 @@ final class LockCommand extends StoreCommand {
             lost.set(true);
             end(process);
         });
-        // Ctrl-C and SIGTERM: the command ends before the lock is free.
+        // On Ctrl-C or SIGTERM, stop the command before releasing the lock.
         Thread interrupted = new Thread(() -> {
             end(process);
             client.close();
@@ -77,7 +77,7 @@ final class LockCommand extends StoreCommand {
         }
     }
 
-    /** Whether this process was interrupted, and the hook does the rest. */
+    /** Whether this process is shutting down. If so, the shutdown hook cleans up. */
     private static boolean isStopping(Thread hook) {
         try {
             return !Runtime.getRuntime().removeShutdownHook(hook);

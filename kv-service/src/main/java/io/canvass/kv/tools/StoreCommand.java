@@ -20,7 +20,7 @@ abstract class StoreCommand implements Callable<Integer> {
     /** @return the exit status */
     abstract int run(CanvassClient client) throws Exception;
 
-    /** Checks what needs no node. */
+    /** Validates the arguments before any node is contacted. */
     void check() {}
 
     final void print(String line) {

@@ -8,7 +8,7 @@ import io.canvass.client.CanvassClient;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** What all commands take that read or write keys. */
+/** Options shared by the commands that read or write keys. */
 final class StoreOptions {
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;

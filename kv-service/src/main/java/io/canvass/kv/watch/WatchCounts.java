@@ -48,7 +48,7 @@ final class WatchCounts {
         return compacted.sum();
     }
 
-    /** Streams that the node ended when it stopped, or could not read its state. */
+    /** Streams that ended because the node stopped or could not read its state. */
     long goodbyeEnds() {
         return goodbyes.sum();
     }

@@ -123,7 +123,7 @@ class BypassesTest {
         assertForbidden(http.json("/v1/leases", "{\"ttl\":\"30s\"}", reader));
     }
 
-    /** CVE-2019-12291: a rule for a prefix let keys be deleted that do not begin with it. */
+    /** CVE-2019-12291: a prefix rule allowed deleting keys outside the prefix. */
     @Test
     void aRangeIsDeletedOnlyWhereAllOfItIsAllowed() {
         for (String range : List.of("prefix=b", "start=a", "start=a&end=c", "start=b&end=c", "all=true")) {

@@ -237,7 +237,7 @@ class EveryEndpointTest {
 
     private static void check(Rule rule, Right right, String key, boolean may, List<String> wrong) {
         Wire.Reply reply = send(rule, key, requireNonNull(HOLDERS.get(right)));
-        // A line of a batch has a status of its own.
+        // Each line of a batch has its own status.
         boolean refused = reply.status() == 403 || reply.text().contains("/problems/forbidden");
         if (refused == may || reply.status() == 401 || reply.status() >= 500) {
             wrong.add(rule.method() + " " + rule.target() + " of " + key + " with " + right + ": " + reply.status() + " "

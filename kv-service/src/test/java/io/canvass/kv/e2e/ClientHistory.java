@@ -71,7 +71,7 @@ final class ClientHistory {
         return reply.outcome();
     }
 
-    /** The history of the first key that is not linearizable, one operation a line. */
+    /** The history of the first key that is not linearizable, with one operation per line. */
     Optional<String> violation() {
         // Omit rejected writes. If one was applied anyway, the checker sees a value that no operation wrote.
         List<Operation> judged = Linearizability.withoutUnseen(all.stream()

@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The Java client while one node after the other hangs or is killed. */
+/** Tests the Java client while each node in turn is paused or killed. */
 @Timeout(600)
 class JavaClientIT {
     private static final int ROUNDS = Integer.getInteger("canvass.client.rounds", 1);
@@ -87,7 +87,7 @@ class JavaClientIT {
         return numbers;
     }
 
-    /** Adds 1 again and again, and keeps the sums. */
+    /** Increments a counter repeatedly and records the results. */
     private static final class Adder extends Thread {
         private final CanvassClient client;
         private final List<Long> sums = new CopyOnWriteArrayList<>();

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** Kills, pauses and full stops of a cluster, in turn. Each ends before the next one begins. */
+/** Injects node kills, node pauses and whole-cluster stops, one at a time. */
 final class NodeFaults {
     private static final int KINDS = 3;
 

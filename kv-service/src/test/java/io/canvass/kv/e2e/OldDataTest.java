@@ -51,7 +51,10 @@ class OldDataTest {
         }
     }
 
-    /** It could not apply a transaction that replaces the last key of an anonymous lease, and marked its state as damaged. */
+    /**
+     * The old release failed on a transaction that replaces an anonymous lease's last key, and marked its state as
+     * damaged.
+     */
     @Test
     void aNodeThatStoppedAtATransactionStartsAgainWithAllItsKeys() throws IOException {
         unpack("release-0.1-stopped");

@@ -66,7 +66,7 @@ final class Workload implements AutoCloseable {
         return acknowledgedAtNanos.size();
     }
 
-    /** The longest time so far in which no write of any client was acknowledged. */
+    /** The longest interval so far without an acknowledged write. */
     Duration longestPause() {
         long now = System.nanoTime();
         List<Long> times = acknowledgedAtNanos.stream().sorted().toList();

@@ -25,7 +25,7 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.runtime.ReplicaQueues;
 import io.canvass.raft.runtime.RoundOutcome;
 
-/** A replica that returns scripted results in order. Without one, it reports that it is not the leader. */
+/** A replica that returns scripted results in order. When none is left, it reports that it is not the leader. */
 public final class FakeRaft implements RaftAccess {
     private boolean leased;
     private final Queue<CompletableFuture<Applied<Result>>> answers = new ArrayDeque<>();

@@ -22,7 +22,7 @@ import static io.canvass.kv.store.TestLog.putWithLease;
 import static io.canvass.kv.store.TestLog.putWithTtl;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A transaction that removes keys of a lease and puts others with it. */
+/** Tests transactions that delete a lease's keys and attach new ones. */
 class KvStoreTxnLeaseTest extends StoreTest {
     private static final long TTL_MILLIS = 30_000;
 

@@ -13,7 +13,7 @@ import io.canvass.proto.kv.v1.Right;
 import io.canvass.proto.kv.v1.RoleDelete;
 import io.canvass.proto.kv.v1.RolePut;
 
-/** Changes of roles and principals, and commands on behalf of a principal that exists. */
+/** Generates changes to roles and principals, and commands that run as an existing principal. */
 final class LiveRights {
     private static final List<String> ROLES = List.of("reader", "writer");
     private static final List<String> PRINCIPALS = List.of("ann", "bob");

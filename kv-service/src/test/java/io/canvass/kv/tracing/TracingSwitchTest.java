@@ -48,7 +48,7 @@ class TracingSwitchTest {
                 .run(settings);
     }
 
-    /** Without a stereotype, so that no component scan of another test finds it. */
+    /** Has no Spring stereotype annotation, so that other tests' component scans skip it. */
     @EnableAutoConfiguration
     @Import(TracingConfiguration.class)
     static class App {}

@@ -83,7 +83,7 @@ final class EventStream implements AutoCloseable {
         }
     }
 
-    /** The lines up to an empty one. */
+    /** Reads up to the next blank line. */
     List<String> block() {
         List<String> lines = new ArrayList<>();
         for (String line = line().orElse(""); !line.isEmpty(); line = line().orElse("")) {

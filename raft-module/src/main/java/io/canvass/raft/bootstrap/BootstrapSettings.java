@@ -24,7 +24,7 @@ public record BootstrapSettings(
         Reach reach,
         boolean newCluster,
         long listenNanos) {
-    /** From where a peer port can be reached. */
+    /** Which machines can reach a peer port. */
     public enum Reach {
         /** Loopback only, so any members of an earlier cluster must be on this machine. */
         THIS_MACHINE,

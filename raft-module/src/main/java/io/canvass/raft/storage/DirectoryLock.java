@@ -75,7 +75,7 @@ final class DirectoryLock implements AutoCloseable {
 
     private static StorageException unlockable(Path directory, IOException e) {
         return DirectoryErrors.of(directory, "an error when locking " + FILE + " (" + e + ")",
-                "a local file system with locks, where this user may write",
+                "a writable local file system that supports file locks",
                 "Check permissions, free space, and where this directory is mounted from.", e);
     }
 

@@ -87,13 +87,13 @@ final class LogDatabase implements AutoCloseable {
         long found = database.db.getLatestSequenceNumber();
         if (found < expected) {
             database.close();
-            throw UnreadableException.damaged("a database that ends with change " + found + ", where change " + expected
+            throw UnreadableException.damaged("a database that ends at sequence number " + found + ", although " + expected
                     + " was acknowledged");
         }
         return database;
     }
 
-    /** Returns the sequence number up to which the database must hold everything. */
+    /** Returns the highest sequence number that the database must contain. */
     private static long checkWriteAheadLog(Path path) throws UnreadableException {
         try {
             return WriteAheadLog.check(path);

@@ -23,7 +23,10 @@ final class WalBlock {
     private static final int MASK_DELTA = 0xA282EAD8;
     private static final int MASK_ROTATION = 15;
 
-    /** Which part of a record a fragment is. Recycled files have further types; the Raft store has none. */
+    /**
+     * A fragment's position in its record. The types for recycled files are omitted, because the Raft store does not
+     * recycle.
+     */
     enum Part {
         WHOLE,
         FIRST,

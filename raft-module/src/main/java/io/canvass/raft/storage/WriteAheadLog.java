@@ -43,7 +43,7 @@ final class WriteAheadLog {
         }
         long last = files.stream().mapToLong(WalFile::next).max().orElse(WalFile.NONE) - 1;
         if (last >= 0 && last < acknowledged) {
-            throw UnreadableException.damaged("a write-ahead log that ends with change " + last + ", where change "
+            throw UnreadableException.damaged("a write-ahead log that ends at sequence number " + last + ", although "
                     + acknowledged + " was acknowledged");
         }
         return Math.max(last, acknowledged);

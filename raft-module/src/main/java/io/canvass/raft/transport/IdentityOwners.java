@@ -49,7 +49,7 @@ final class IdentityOwners {
             return refused == 0 ? new Holder(incarnation, outlived, claimant.process(), settled) : this;
         }
 
-        /** A dispute outlasts restarts of the process that was accepted. */
+        /** A dispute persists even if the accepted process restarts. */
         Holder followedBy(Incarnation next) {
             return new Holder(next, 0, settled || refused == next.process() ? 0 : refused, false);
         }

@@ -49,9 +49,9 @@ final class LaneLink implements DialledStream.Owner {
     private enum Demand {
         /** Always. */
         STEADY,
-        /** For now, because it was requested recently. */
+        /** The lane is dialled because it was requested recently. */
         WANTED,
-        /** Not until it is requested. */
+        /** The lane is not dialled until it is requested. */
         RESTING
     }
 

@@ -24,7 +24,7 @@ final class PeerServer {
     /** Maximum concurrent calls per connection. The client queues any further calls. */
     private static final int MAX_CALLS_PER_CONNECTION = 1024;
 
-    /** Connections without a call are closed after this. */
+    /** The idle timeout for connections without a call. */
     private static final Duration MAX_IDLE = Duration.ofMinutes(5);
 
     /** Clients that ping more than twice as often as a peer would are disconnected. */

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * Runs on the connection's event loop.
  */
 final class TlsGate extends ChannelDuplexHandler {
-    /** The type of the record that a TLS client begins with. */
+    /** The type of the first record that a TLS client sends. */
     static final int HANDSHAKE_RECORD = 0x16;
 
     private static final int PLAIN_PREFACE = 'P';

@@ -37,7 +37,7 @@ public record TransportConfig(
     public static final Duration MAX_CONNECT_TIMEOUT = Duration.ofMinutes(1);
     public static final Duration DEFAULT_CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
-    /** gRPC's clients ping no more often than this. */
+    /** gRPC's minimum client ping interval. */
     public static final Duration MIN_KEEP_ALIVE_INTERVAL = Duration.ofSeconds(10);
 
     public static final Duration MAX_KEEP_ALIVE_INTERVAL = Duration.ofMinutes(10);

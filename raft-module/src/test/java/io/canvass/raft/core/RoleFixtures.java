@@ -26,7 +26,7 @@ final class RoleFixtures {
         return builder.start().at(T);
     }
 
-    /** Remembers n2 as the leader, from before its start. */
+    /** Knows from its stored state that n2 is the leader. */
     static CoreFixture unattachedWithHint(CoreFixture.Builder builder) {
         return builder.stored(5, NONE, N2).start().at(T);
     }

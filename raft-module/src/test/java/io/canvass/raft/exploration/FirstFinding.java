@@ -11,7 +11,7 @@ import io.canvass.raft.planted.Finding;
  * options of {@code bin/explore} and returns a {@link Finding}, with the path to any violation.
  */
 public final class FirstFinding implements Function<List<String>, List<String>> {
-    /** Instantiated by reflection inside a variant. */
+    /** Public because {@code Variant} calls it by reflection. */
     public FirstFinding() {}
 
     @Override

@@ -18,7 +18,7 @@ public final class FirstFindingOfSome implements Function<List<String>, List<Str
             "--led 1 --timeouts 2 --in-flight 3 --lease-reads 1 --pauses 1",
             "--timeouts 2 --in-flight 3 --heartbeats 0 --old-peer 1");
 
-    /** Instantiated by reflection inside a variant. */
+    /** Public because {@code Variant} calls it by reflection. */
     public FirstFindingOfSome() {}
 
     @Override

@@ -108,7 +108,7 @@ record History(
         for (Entry entry : committed) {
             boolean held = entry.index() <= leader.log().size()
                     && leader.log().get((int) entry.index() - 1).equals(entry);
-            // Late votes may elect a leader when a later one has committed already.
+            // Delayed votes can elect a leader after the leader of a later epoch has committed entries.
             if (!held && committedIn.get((int) entry.index() - 1) < epoch) {
                 throw new Violation("LeaderCompleteness", node + " leads epoch " + epoch + " without committed " + entry);
             }

@@ -39,7 +39,7 @@ final class StepChecker {
             long commitAfter,
             List<Effect> effects) {}
 
-    /** What the judge remembers of a replica between its steps, see {@link Replica}. */
+    /** The state that the checker keeps for a replica between steps. See {@link Replica}. */
     record Memory(SortedSet<String> granted, boolean contact, long resignedEpoch) {}
 
     private StepChecker() {}

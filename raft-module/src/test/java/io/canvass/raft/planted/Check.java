@@ -26,7 +26,7 @@ record Check(
     /** A check that takes longer counts as failed. Correct code finishes much sooner, even on a slow machine. */
     private static final Duration LIMIT = Duration.ofMinutes(4);
 
-    /** Without the runtime, whose tests run whole nodes for minutes. */
+    /** Skips the runtime package, because its tests run whole nodes and take minutes. */
     static final Check UNIT_TESTS = new Check(
             "unit tests",
             "test",

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A machine with large results builds only those that a caller waits for, and few at a time. */
+/** A state machine builds large results only for waiting callers, and only a few at a time. */
 class LargeResultsTest {
     /** Applies at most two entries per call, and builds a result only if a caller waits for it. */
     private static final class FrugalMachine implements StateMachine<String> {

@@ -173,7 +173,7 @@ class SlowReadTest {
             new Configuration.Member(ReplicaKey.ofNode("n2"), "127.0.0.1:2"),
             new Configuration.Member(ReplicaKey.ofNode("n3"), "127.0.0.1:3")));
 
-    /** A replica that took entries of epoch 1 which were never committed. */
+    /** A replica with uncommitted entries from epoch 1. */
     private void store(Path raft, Formation formation) {
         try (RaftStore store = RocksRaftStore.open(raft, formation)) {
             store.recovered(0);

@@ -151,7 +151,7 @@ class SnapshotOverTransportTest {
         begin(2);
         assertThat(awaitEnd(2)).isEqualTo(Ending.INSTALLED);
         assertArrived();
-        // The break adds one manifest and one end marker. Only the chunks that it cut off are sent twice.
+        // Resuming sends an extra manifest and end marker. Only chunks lost with the stream are sent twice.
         int whole = FILES * (FILE_BYTES / (1 << 20) + 1) + 2;
         assertThat(taken.get()).isEqualTo(whole + 1);
     }

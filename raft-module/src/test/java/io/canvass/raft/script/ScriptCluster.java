@@ -155,7 +155,7 @@ final class ScriptCluster implements AutoCloseable {
         failure = failure == null ? why : failure;
     }
 
-    /** Remembers the entries, from index 1 on, that a snapshot stands for. */
+    /** Records the entries that a snapshot covers, starting at index 1. */
     void keepSnapshot(LogPosition position, List<Entry> log) {
         snapshots.put(position, List.copyOf(log));
     }
@@ -164,7 +164,7 @@ final class ScriptCluster implements AutoCloseable {
         return Objects.requireNonNull(snapshots.get(base.position()), () -> "Nobody took a snapshot up to " + base.position());
     }
 
-    /** For the snapshots that a replica sends and receives; in memory. */
+    /** In-memory storage for the snapshots that a replica sends and receives. */
     Path directoryOf(ScriptedReplica replica) {
         return files.getPath("/" + replica.name());
     }

@@ -31,7 +31,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
     private static final long ON_COMMAND = 1L << 60;
 
     private static final Duration NEVER = Duration.ofDays(1000);
-    /** These threads have their turns first, in this order, so that a write is synced before anything else happens. */
+    /** These threads run first, in this order, so that a write is synced before anything else happens. */
     private static final List<String> URGENT = List.of("raft-core", "raft-log-writer");
 
     private final ScriptCluster cluster;
@@ -126,7 +126,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
         }
     }
 
-    /** After {@link #ring} the loop reads the clock first to compare it with its deadline, then for the time of the step. */
+    /** After {@link #ring}, the loop reads the clock twice: to check its deadline, and then to timestamp the step. */
     @Override
     public long nanoTime() {
         boolean due = rings;

@@ -173,7 +173,7 @@ final class ScriptedReplica {
 
     // ---- disk
 
-    /** Syncs this many of the oldest writes, and those that are in one batch with them. */
+    /** Syncs this many of the oldest writes, and any others in the same batch. */
     void sync(int count) {
         List<Long> unsynced = process().unsynced();
         if (unsynced.size() < count) {

@@ -1,6 +1,6 @@
 /**
- * Runs the scripts of {@code src/test/resources/raft}. A script drives a few production nodes on models of the disk and the network:
- * nothing happens but what the script says. What the nodes did is compared with the transcript beside it.
+ * Runs the scripts in {@code src/test/resources/raft}. A script controls every event of a few production nodes, on a
+ * simulated disk and network. The nodes' actions are compared with the script's transcript.
  */
 @NullMarked
 package io.canvass.raft.script;

@@ -82,7 +82,7 @@ final class Epilogue {
                         .toList();
     }
 
-    /** The leader, when all have followed it for a while. */
+    /** Returns the leader once all replicas have followed it for a while. */
     private @Nullable SimulatedReplica steady() {
         long until = simulation.now() + BOUND_NANOS;
         if (!simulation.runUntil(this::allFollowOne, until - simulation.now())) {

@@ -1,6 +1,6 @@
 package io.canvass.raft.simulation;
 
-/** Random runs with a state machine of a service in place of {@link Registers}. */
+/** Runs random simulations with a service's state machine instead of {@link Registers}. */
 public final class MachineRuns {
     private MachineRuns() {}
 

@@ -137,7 +137,7 @@ final class Network {
                 on.stream()));
     }
 
-    /** The streams of one lane between two servers break, and their nodes are told. */
+    /** Breaks one lane's streams between two servers, and notifies both nodes. */
     void breakStreams(SimulatedReplica one, SimulatedReplica other, Lane lane) {
         if (!onStreams) {
             one.streamLost(other.key(), lane);

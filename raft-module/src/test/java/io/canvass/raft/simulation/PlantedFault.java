@@ -111,7 +111,7 @@ enum PlantedFault {
         }
     },
 
-    /** Any answer of a follower confirms all reads that wait. */
+    /** Any response from a follower confirms all pending reads. */
     READ_CONFIRMED_BY_OLD_ANSWER {
         @Override
         Input tamper(SimulatedReplica replica, Input input) {

@@ -90,7 +90,7 @@ class ReturningServersTest {
         SimulatedReplica leader = first.leads() ? first : other;
         assertThat(script.epoch(leader)).isEqualTo(epoch + 1);
 
-        // It can send and hears nothing.
+        // The replica can send but not receive.
         script.network.mend(higher.number(), first.number());
         script.network.mend(higher.number(), other.number());
         long asked = higher.core().status().preVoteRounds();

@@ -184,7 +184,7 @@ record RunOptions(
                 random.nextBoolean());
     }
 
-    /** Empty in half of the runs. Otherwise one third, two thirds or all of the servers. */
+    /** Picks the servers that have lease reads off: none in half of the runs, otherwise a third, two thirds or all. */
     private static Set<Integer> leaseless(int draw) {
         int thirds = draw < LEASELESS_DRAWS / 2 ? 0 : draw - LEASELESS_DRAWS / 2;
         Set<Integer> numbers = new HashSet<>();

@@ -117,7 +117,7 @@ final class SimulatedReplica {
         return disk.formattedWith();
     }
 
-    /** Whether this entry was ever durable in a matching directory of this server, including lost ones. */
+    /** Whether the given replica durably stored this entry, on this server's current disk or on a lost one. */
     boolean everHeld(ReplicaKey as, Entry entry) {
         if (!lost && as.matches(key()) && holds(afterCrash(), entry)) {
             return true;
@@ -204,7 +204,7 @@ final class SimulatedReplica {
 
     // ---- starting and stopping
 
-    /** Starts its process. One with an empty disk looks for its cluster first. */
+    /** Starts the replica's process. If the disk is empty, the process runs discovery first. */
     void start() {
         if (lost && !looksForCluster) {
             looksForCluster = true;

@@ -14,8 +14,8 @@ import static io.canvass.raft.simulation.Scenario.T;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * One of five voters needs one more grant. That grant and a heartbeat are in flight, and the tests deliver them in both
- * orders.
+ * In a cluster of five, a voter is one grant short of a majority. That grant and a heartbeat are in flight, and the tests
+ * deliver them in both orders.
  */
 class StaleGrantScenariosTest {
     private final Scenario script = Scenario.ofVoters(5);

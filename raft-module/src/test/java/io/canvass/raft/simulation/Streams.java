@@ -102,7 +102,7 @@ final class Streams {
         return table.greeting(greeting.from(), greeting.lane()).incarnation();
     }
 
-    /** Whether the stream is in use at this end now. */
+    /** Handles the handshake's result, and returns whether this end accepted the stream. */
     private boolean admits(Stream stream, Welcome<Stream> welcome) {
         return switch (welcome) {
             case Welcome.Accepted<Stream>(Optional<Stream> replaced, Optional<StreamTable.Lost> lost) -> {

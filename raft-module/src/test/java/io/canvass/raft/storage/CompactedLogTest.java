@@ -28,7 +28,7 @@ class CompactedLogTest {
         return parent.resolve("raft");
     }
 
-    /** Entries 2 to 8, two of each epoch from 1 on; 5 is a configuration. */
+    /** Entries 2 to 8, two per epoch starting at epoch 1. Entry 5 is a configuration. */
     @BeforeEach
     void writeALog() {
         try (RocksRaftStore store = Stores.open(directory())) {
@@ -110,7 +110,7 @@ class CompactedLogTest {
         }
     }
 
-    /** Entries are deleted just before the reader learns the new base, so it must check the stored base. */
+    /** Compaction deletes entries before it updates the reader's base. The reader must therefore check the base on disk. */
     @Test
     void readerWithAnOutdatedBaseReportsNoDamage() throws Exception {
         for (LogBase base : List.of(Stores.base(4, 2), Stores.base(LAST, 4))) {

@@ -209,7 +209,7 @@ class DamagedStoreTest {
 
     @Test
     void aLostTableFileIsRefused() throws Exception {
-        // The open flushes what the write-ahead log held, so that there are table files to lose.
+        // Opening flushes the write-ahead log, which creates the SST files that this test deletes.
         Stores.open(directory()).close();
         List<Path> tables;
         try (var files = Files.list(directory().resolve(DataDirectory.DATABASE))) {

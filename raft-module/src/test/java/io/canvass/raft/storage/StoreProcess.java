@@ -61,7 +61,7 @@ final class StoreProcess implements AutoCloseable {
         return process.pid();
     }
 
-    /** Reads on until a line starts with this. */
+    /** Reads until a line starts with this prefix. */
     String awaitLine(String prefix) throws IOException {
         List<String> seen = new ArrayList<>();
         for (String line = output.readLine(); line != null; line = output.readLine()) {

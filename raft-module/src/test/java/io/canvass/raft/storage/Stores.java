@@ -101,7 +101,7 @@ final class Stores {
         }
     }
 
-    /** The log from the bootstrap entry on. */
+    /** The whole log, starting at the bootstrap entry. */
     static List<Entry> logOf(RaftStore store, long lastIndex) {
         return store.read(1, lastIndex, NO_LIMIT);
     }

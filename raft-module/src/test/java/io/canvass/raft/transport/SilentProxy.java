@@ -40,7 +40,7 @@ final class SilentProxy implements AutoCloseable {
                 Thread.ofVirtual().start(() -> pump(near, far));
                 Thread.ofVirtual().start(() -> pump(far, near));
             } catch (IOException e) {
-                // The proxy is closed, or its target is.
+                // The proxy or its target is closed.
             }
         }
     }
@@ -56,7 +56,7 @@ final class SilentProxy implements AutoCloseable {
                 count = from.getInputStream().read(buffer);
             }
         } catch (IOException e) {
-            // One end was closed, so both are.
+            // One end was closed, so close the other too.
         }
     }
 

@@ -24,7 +24,7 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     static final String HOST = "127.0.0.1";
     static final InetAddress LOOPBACK = InetAddress.ofLiteral(HOST);
 
-    /** Long enough for the slowest machine; no test waits for it to pass. */
+    /** A timeout long enough for slow machines. Passing tests never reach it. */
     private static final Duration PATIENCE = Duration.ofSeconds(60);
 
     final GrpcTransport transport;

@@ -2,11 +2,11 @@ package io.canvass.kv.http.problem;
 
 import io.canvass.kv.security.DeniedException;
 
-/** What a request is answered that was refused for who it came from. */
+/** The error responses for requests that fail authentication or authorization. */
 public final class Denials {
     private Denials() {}
 
-    /** 401 with the way to say who one is, or 403. */
+    /** Returns 401 with an authentication challenge, or 403. */
     public static Problem of(DeniedException denied) {
         String detail = String.valueOf(denied.getMessage());
         return switch (denied.why()) {

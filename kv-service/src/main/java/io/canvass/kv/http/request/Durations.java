@@ -15,7 +15,7 @@ import io.canvass.kv.http.problem.ProblemException;
 public final class Durations {
     static final String FORM = "a whole number with its unit: ms, s, m, h or d, such as 500ms or 30s";
 
-    /** Few enough digits that no unit overflows. */
+    /** Limits the number of digits, so that the value cannot overflow in any unit. */
     private static final Pattern FORMAT = Pattern.compile("([0-9]{1,9})(ms|s|m|h|d)");
 
     private Durations() {}

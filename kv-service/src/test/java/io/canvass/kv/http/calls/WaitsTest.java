@@ -48,7 +48,7 @@ class WaitsTest {
 
     private static TestServer shared;
 
-    /** Each waits for five minutes if nothing ends it. */
+    /** Each request waits for up to five minutes. */
     enum Kind {
         LONG_POLL("GET /v1/kv/missing?wait=5m", "If-None-Match: \"0\"\r\n", ""),
         LOCK("PUT /v1/locks/l?wait=5m", "", "{\"owner\":\"waiter\",\"ttl\":\"1m\"}"),
