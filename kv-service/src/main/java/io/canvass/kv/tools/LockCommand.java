@@ -72,7 +72,7 @@ final class LockCommand extends StoreCommand {
         }
     }
 
-    /** Whether this process was interrupted, and the hook does the rest. */
+    /** Whether this process is shutting down. If so, the shutdown hook cleans up. */
     private static boolean isStopping(Thread hook) {
         try {
             return !Runtime.getRuntime().removeShutdownHook(hook);
