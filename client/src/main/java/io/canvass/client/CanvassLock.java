@@ -5,19 +5,17 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock, or an election, that one client at a time holds. Those that wait get it in the order in which they came. Immutable and
+ * A lock, or an election, that one client at a time holds. Waiters acquire it in order of arrival. Immutable and
  * thread-safe. It is not reentrant: each acquisition is a new owner, unless {@link #owner} is set.
  */
 public final class CanvassLock {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
-    /** The longest that a node lets a request wait by default ({@code kv.lock.max-wait}). */
-    private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
     private final Calls calls;
     private final Kind kind;
@@ -50,98 +48,73 @@ public final class CanvassLock {
         return new CanvassLock(calls, kind, name, null, DEFAULT_TTL);
     }
 
-    /** How long it outlives its holder if the process crashes; 10 s unless it is set. Well above a second, the time of an election. */
+    /** How long the lock outlives a crashed holder; the default is 10 s. Keep it well above the election timeout. */
     public CanvassLock ttl(Duration value) {
         return new CanvassLock(calls, kind, name, owner, value);
     }
 
-    /** The name that others see; random unless it is set. Two owners must never have the same name. */
+    /** The owner name that other clients see, random by default. Two owners must never have the same name. */
     public CanvassLock owner(String value) {
         return new CanvassLock(calls, kind, name, value, ttl);
     }
 
     /** The name of the owner that holds it, which for an election is the leader. Empty if it is free. */
     public Optional<String> holder() {
-        return queue(calls.timeout()).string(kind.member);
+        return Results.await(holderAsync());
     }
 
-    private JsonObject queue(Duration within) {
-        try {
-            return Results.await(calls.send(Request.of("GET", path()), within)).json();
-        } catch (CanvassException e) {
-            if (e.type().equals("lock-not-found")) {
+    CompletableFuture<Optional<String>> holderAsync() {
+        return queue(calls.timeout()).thenApply(queue -> queue.string(kind.member));
+    }
+
+    /** This owner's token, if the owner holds the lock or waits for it. */
+    CompletableFuture<Optional<Long>> queuedToken(Duration within) {
+        return queue(within).thenApply(queue -> Stream.concat(Stream.of(queue), queue.objects("waiting").stream())
+                .filter(place -> place.string(kind.member).filter(member -> member.equals(owner)).isPresent())
+                .map(place -> place.number("token"))
+                .findFirst());
+    }
+
+    private CompletableFuture<JsonObject> queue(Duration within) {
+        return calls.send(Request.of("GET", path()), within).thenApply(Reply::json).exceptionally(failure -> {
+            CanvassException reason = Results.reason(failure);
+            if (reason.type().equals("lock-not-found")) {
                 return JsonObject.EMPTY;
             }
-            throw e;
-        }
+            throw reason;
+        });
     }
 
-    /** Empty if another owner holds it. */
+    /** Acquires the lock without waiting. The result is empty if another owner holds it. */
     public Optional<HeldLock> tryAcquire() {
         return acquire(Duration.ZERO);
     }
 
-    /** Waits for its turn; empty if that has not come in time. If its node fails, it joins the end of the queue at another one. */
+    /** Waits for the lock. The result is empty if the wait times out. If the node fails, the caller rejoins the queue at its end. */
     public Optional<HeldLock> acquire(Duration wait) {
-        long deadlineNanos = System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
-        while (true) {
-            long leftNanos = Math.max(0, deadlineNanos - System.nanoTime());
-            Duration step = Duration.ofNanos(Math.min(leftNanos, MAX_WAIT.toNanos()));
-            CanvassLock claimant = owner == null ? owner(UUID.randomUUID().toString()) : this;
-            Request request = claimant.claim();
-            if (step.toMillis() > 0) {
-                request.waiting(step);
-            }
-            Optional<HeldLock> held;
-            try {
-                held = claimant.acquire(request);
-            } catch (UnavailableException e) {
-                if (!e.type().equals(Call.WAIT_BROKEN)) {
-                    throw e;
-                }
-                claimant.leaveQueue(calls.timeout().plusNanos(Math.max(0, Math.min(deadlineNanos - System.nanoTime(), step.toNanos()))));
-                continue;
-            }
-            if (held.isPresent() || deadlineNanos - System.nanoTime() <= 0) {
-                return held;
-            }
+        return Results.await(acquireAsync(wait), held -> held.ifPresent(this::abandon));
+    }
+
+    CompletableFuture<Optional<HeldLock>> acquireAsync(Duration wait) {
+        return new Acquisition(calls, this, wait).start();
+    }
+
+    /** This lock with its configured owner, or else with a new random one. */
+    CanvassLock withOwner() {
+        return owner == null ? owner(UUID.randomUUID().toString()) : this;
+    }
+
+    /** Disposes of a lock that was granted after the caller stopped waiting. */
+    void abandon(HeldLock held) {
+        if (owner == null) {
+            CompletableFuture<?> unused = held.closeAsync();
+        } else {
+            // The owner may have acquired it again, with the same token. A release would end that acquisition too.
+            held.stopRenewing();
         }
     }
 
-    /**
-     * Gives up this owner's place after a broken wait. The node that had the request may be paused. When it wakes, it releases the place's
-     * token, even if that holds the lock by then. So the token must never be used.
-     */
-    private void leaveQueue(Duration within) {
-        JsonObject queue = queue(within);
-        try {
-            Stream.concat(Stream.of(queue), queue.objects("waiting").stream())
-                    .filter(place -> place.string(kind.member).filter(member -> member.equals(owner)).isPresent())
-                    .forEach(place -> Results.await(calls.send(release(place.number("token")))));
-        } catch (PreconditionFailedException e) {
-            // The node gave it up first.
-        }
-    }
-
-    private Optional<HeldLock> acquire(Request request) {
-        long sentNanos = System.nanoTime();
-        JsonObject taken;
-        try {
-            taken = Results.await(calls.send(request)).json();
-        } catch (CanvassException e) {
-            if (e.type().equals("lock-held")) {
-                return Optional.empty();
-            }
-            throw e;
-        }
-        if (!request.longestWait().isZero()) {
-            // The TTL began at an unknown time during the wait. A renewal has a known start.
-            return acquire(claim());
-        }
-        return Optional.of(new HeldLock(calls, this, taken.number("token"), sentNanos).start());
-    }
-
-    /** Takes it, or renews it if this owner holds it. */
+    /** The request that acquires the lock, or renews it if this owner holds it. */
     Request claim() {
         return Request.of("PUT", path()).json(Map.of(kind.member, Objects.requireNonNull(owner), "ttl", ttl.toMillis() + "ms"));
     }
