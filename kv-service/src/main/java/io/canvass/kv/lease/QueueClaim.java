@@ -95,13 +95,15 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
     /**
      * @param longer added to the TTL of an anonymous lease
      * @param claimId identifies the request in the log; 0 if it will never withdraw
+     * @param token restricts the command to this ticket; 0 if it may create one
      */
-    Command acquire(Duration longer, long claimId) {
+    Command acquire(Duration longer, long claimId, long token) {
         LockAcquire.Builder acquire = LockAcquire.newBuilder()
                 .setSpace(kind.space())
                 .setName(ByteString.copyFrom(name.array()))
                 .setOwner(ByteString.copyFromUtf8(claimant))
                 .setClaim(claimId)
+                .setToken(token)
                 .setWait(!waitTime.isZero());
         lease.ifPresentOrElse(
                 acquire::setLease,

@@ -128,6 +128,14 @@ final class QueueWait {
         }
         Refused refused = result.getRefused();
         Optional<Ticket> holder = refused.hasHolder() ? Optional.of(refused.getHolder()) : Optional.empty();
+        if (refused.getReason() == Refused.Reason.NOT_HOLDER) {
+            return placeIsGone(holder);
+        }
+        if (refused.getReason() == Refused.Reason.LOCK_HELD && place.isPresent()) {
+            // The owner is still queued, but with another request's lease.
+            giveUp();
+            return QueueProblems.outcomeUnknown(claim.kind(), refused.getDetail()).asException();
+        }
         return (switch (refused.getReason()) {
             case LOCK_HELD -> QueueProblems.held(claim.kind(), holder, left(holder), refused.getDetail());
             case QUEUE_FULL -> QueueProblems.full(claim.kind(), refused, left(holder));
@@ -137,9 +145,10 @@ final class QueueWait {
 
     private Result acquire(Duration longer) {
         askedNanos = System.nanoTime();
+        long token = claimId == 0 || place.isEmpty() ? 0 : token();
         Result result;
         try {
-            result = parts.cluster().write(claim.acquire(longer, claimId), Problem.Repeat.SAFE);
+            result = parts.cluster().write(claim.acquire(longer, claimId, token), Problem.Repeat.SAFE);
         } catch (ProblemException e) {
             if (claimId != 0 && isUnsupported(e)) {
                 claimId = 0;
@@ -160,8 +169,7 @@ final class QueueWait {
     /** The request is already queued, so its outcome is unknown even if this command was not applied. */
     private ProblemException afterFailure(ProblemException failure) {
         if (isDenial(failure)) {
-            giveUp();
-            return failure;
+            return leave(failure);
         }
         return QueueProblems.outcomeUnknown(claim.kind(), failure.problem().detail()).asException();
     }
@@ -250,7 +258,7 @@ final class QueueWait {
             return LeaseProblems.notFound(claim.lease().getAsLong()).asException();
         }
         return QueueProblems.held(claim.kind(), holder, left(holder),
-                        "The place in the queue was removed: it was released by its token, or its lease was revoked.")
+                        "The place in the queue was removed: it was released by its token, or its lease was revoked or expired.")
                 .asException();
     }
 
@@ -261,15 +269,34 @@ final class QueueWait {
     private ProblemException over(Waits.End end) {
         return switch (end) {
             case CLIENT_LEFT -> timedOut(giveUp());
-            case NODE_STOPS -> {
-                giveUp();
-                yield QueueProblems.draining(claim.kind()).asException();
-            }
-            case RIGHT_LOST, NOT_A_MEMBER -> {
-                giveUp();
-                yield rule.problem(end);
-            }
+            case NODE_STOPS -> leave(QueueProblems.draining(claim.kind()).asException());
+            case RIGHT_LOST, NOT_A_MEMBER -> leave(rule.problem(end));
         };
+    }
+
+    /** Withdraws, and returns the failure to report. If the place is kept, the failure names its token. */
+    private ProblemException leave(ProblemException failure) {
+        LockReleased withdrawal = giveUp();
+        if (!withdrawal.getKept()) {
+            return failure;
+        }
+        String why = failure.problem().detail() + " " + placeStays();
+        return keepsLeasedPlace(withdrawal) && !isDenial(failure)
+                ? QueueProblems.outcomeUnknown(claim.kind(), why).asException()
+                : failure.problem().withDetail(why).asException();
+    }
+
+    /** The client keeps its own lease alive, so it must not assume that such a place will expire. */
+    private boolean keepsLeasedPlace(LockReleased withdrawal) {
+        return withdrawal.getKept() && claim.lease().isPresent();
+    }
+
+    private String placeStays() {
+        return "Token " + token() + " stays in the queue, because another request may be using it.";
+    }
+
+    private long token() {
+        return place.orElseThrow().ticket().getToken();
     }
 
     /**
@@ -281,7 +308,7 @@ final class QueueWait {
         if (claimId == 0) {
             return LockReleased.newBuilder().setKept(true).build();
         }
-        LockRelease release = QueueClaim.release(claim.kind(), claim.name(), place.orElseThrow().ticket().getToken());
+        LockRelease release = QueueClaim.release(claim.kind(), claim.name(), token());
         Result result;
         try {
             result = parts.cluster().giveUp(release.toBuilder().setClaim(claimId).build());
@@ -295,11 +322,8 @@ final class QueueWait {
 
     private ProblemException timedOut(LockReleased withdrawal) {
         String why = "The " + claim.kind().noun() + " did not become free within " + Durations.format(claim.waitTime()) + ". "
-                + (withdrawal.getKept()
-                        ? "Token " + place.orElseThrow().ticket().getToken() + " stays in the queue, because another request may be using it."
-                        : "The request has left the queue.");
-        if (withdrawal.getKept() && claim.lease().isPresent()) {
-            // The client keeps this lease alive, so it must not assume that the place will expire.
+                + (withdrawal.getKept() ? placeStays() : "The request has left the queue.");
+        if (keepsLeasedPlace(withdrawal)) {
             return QueueProblems.outcomeUnknown(claim.kind(), why).asException();
         }
         Optional<Ticket> holder = claimId == 0

@@ -91,8 +91,8 @@ public final class Commands {
                 command.getAdd().hasTtlMillis() ? RaftConfig.PRINCIPALS_VERSION : RaftConfig.TRANSACTIONS_VERSION;
             case COMPACT, DELETE_RANGE, TXN, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE ->
                 RaftConfig.TRANSACTIONS_VERSION;
-            case LOCK_ACQUIRE -> lockVersion(command.getLockAcquire().getClaim());
-            case LOCK_RELEASE -> lockVersion(command.getLockRelease().getClaim());
+            case LOCK_ACQUIRE -> lockVersion(command.getLockAcquire().getClaim() != 0 || command.getLockAcquire().getToken() != 0);
+            case LOCK_RELEASE -> lockVersion(command.getLockRelease().getClaim() != 0);
             case ROLE_PUT, ROLE_DELETE, PRINCIPAL_DELETE -> RaftConfig.SECURITY_VERSION;
             case PRINCIPAL_PUT ->
                 command.getPrincipalPut().getOwnLeases() ? RaftConfig.PRINCIPALS_VERSION : RaftConfig.SECURITY_VERSION;
@@ -105,8 +105,8 @@ public final class Commands {
         return command.hasAuthority() ? Math.max(RaftConfig.SECURITY_VERSION, ofKind) : ofKind;
     }
 
-    private static int lockVersion(long claim) {
-        return claim == 0 ? RaftConfig.TRANSACTIONS_VERSION : RaftConfig.LOCK_CLAIMS_VERSION;
+    private static int lockVersion(boolean usesClaims) {
+        return usesClaims ? RaftConfig.LOCK_CLAIMS_VERSION : RaftConfig.TRANSACTIONS_VERSION;
     }
 
     /**

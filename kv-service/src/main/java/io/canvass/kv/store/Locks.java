@@ -57,9 +57,17 @@ final class Locks {
         }
         Optional<Queue> queue = queue(lock);
         Optional<OwnerRecord> known = draft.row(SystemLayout.owner(lock, owner)).map(OwnerRecord::decode);
+        boolean followUp = ask.getToken() != 0;
+        if (followUp && known.filter(found -> found.token() == ask.getToken()).isEmpty()) {
+            return notQueued(lock, ask.getToken());
+        }
         if (known.isPresent() && queue.isPresent()) {
-            Result.Builder result = again(ask, lock, queue.get(), known.get().token());
-            if (!result.hasRefused()) {
+            boolean superseded = followUp && !known.get().isLatest(ask.getClaim());
+            Result.Builder result = again(ask, lock, queue.get(), known.get().token(), superseded);
+            if (superseded && result.hasLockTaken()) {
+                // Requests can arrive out of order, so the client may rely on this result. No other claim may undo it.
+                changeClaims(SystemLayout.owner(lock, owner), known.get(), known.get().with(0));
+            } else if (!followUp && !result.hasRefused()) {
                 changeClaims(SystemLayout.owner(lock, owner), known.get(), known.get().with(ask.getClaim()));
             }
             return result;
@@ -126,8 +134,12 @@ final class Locks {
         AGAIN
     }
 
-    /** Renews the owner's existing ticket and reports whether it is holding or waiting. */
-    private Result.Builder again(LockAcquire ask, LockName lock, Queue queue, long token) throws RocksDBException {
+    /**
+     * Renews the owner's existing ticket and reports whether it is holding or waiting.
+     *
+     * @param superseded whether a later request may rely on the ticket's current lease and TTL
+     */
+    private Result.Builder again(LockAcquire ask, LockName lock, Queue queue, long token, boolean superseded) throws RocksDBException {
         Ticket ticket = ticket(lock, token);
         long lease = ticket.getLease();
         LeaseRecord record = leases.stored(lease)
@@ -138,7 +150,12 @@ final class Locks {
         }
         boolean same = ask.hasLease() ? ask.getLease() == lease : record.anonymous();
         if (same) {
-            leases.renew(lease, record, ask.hasLease() ? record.ttlMillis() : ask.getTtlMillis());
+            long ttlMillis = ask.hasLease() ? record.ttlMillis() : ask.getTtlMillis();
+            leases.renew(lease, record, superseded ? Math.max(ttlMillis, record.ttlMillis()) : ttlMillis);
+        } else if (superseded) {
+            return Result.newBuilder()
+                    .setRefused(Refusals.of(Refused.Reason.LOCK_HELD, "Another request moved the place to a different lease.")
+                            .setHolder(ticket(lock, queue.head())));
         } else {
             Optional<Refused> refused = whyNoLease(ask);
             if (refused.isPresent()) {
@@ -175,10 +192,7 @@ final class Locks {
         LockName lock = new LockName((byte) ask.getSpaceValue(), ask.getName().toByteArray());
         Optional<byte[]> row = draft.row(SystemLayout.ticket(lock, ask.getToken()));
         if (row.isEmpty()) {
-            Refused.Builder refused = Refusals.of(
-                    Refused.Reason.NOT_HOLDER, "Token " + ask.getToken() + " is not, or no longer, in the queue.");
-            queue(lock).ifPresent(queue -> refused.setHolder(ticket(lock, queue.head())));
-            return Result.newBuilder().setRefused(refused);
+            return notQueued(lock, ask.getToken());
         }
         Ticket ticket = decode(ask.getToken(), row.get());
         boolean kept = ask.getClaim() != 0 && !withdraw(lock, ticket, ask.getClaim());
@@ -189,6 +203,12 @@ final class Locks {
         LockReleased.Builder released = LockReleased.newBuilder().setKept(kept);
         queue(lock).ifPresent(queue -> released.setHolder(ticket(lock, queue.head())));
         return Result.newBuilder().setLockReleased(released);
+    }
+
+    private Result.Builder notQueued(LockName lock, long token) {
+        Refused.Builder refused = Refusals.of(Refused.Reason.NOT_HOLDER, "Token " + token + " is not, or no longer, in the queue.");
+        queue(lock).ifPresent(queue -> refused.setHolder(ticket(lock, queue.head())));
+        return Result.newBuilder().setRefused(refused);
     }
 
     /** Withdraws one request's claim. Returns true if it was the only one, and the caller must remove the ticket. */

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * still has its request, so several requests can share a ticket. Only the last one to withdraw removes it. A request
  * that reported success never withdraws, so a holder cannot lose its lock in this way.
  *
- * @param claims the IDs of the requests. Empty if not all of them are known: then no withdrawal removes the ticket
+ * @param claims the IDs of the requests, oldest first. Empty if not all of them are known: then no withdrawal removes the ticket
  */
 record OwnerRecord(long token, List<Long> claims) {
     /** Affects the replicated state, so a change needs a new protocol version. */
@@ -33,6 +33,10 @@ record OwnerRecord(long token, List<Long> claims) {
 
     OwnerRecord without(long claim) {
         return new OwnerRecord(token, claims.stream().filter(other -> other != claim).toList());
+    }
+
+    boolean isLatest(long claim) {
+        return !claims.isEmpty() && claims.getLast() == claim;
     }
 
     boolean isClaimedOnlyBy(long claim) {

@@ -1,7 +1,7 @@
 package io.canvass.kv.store;
 
 import java.util.ArrayList;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +30,7 @@ final class LeaseModel {
     private final StoreModel store;
     private final TreeMap<Long, LeaseInfo> leases = new TreeMap<>();
     private final TreeMap<ByteString, List<Ticket>> locks = new TreeMap<>(StoreModel.ORDER);
-    /** The requests that have claimed each token. Claim 0 can never be withdrawn. */
+    /** The requests that have claimed each token, oldest first. Claim 0 can never be withdrawn. */
     private final TreeMap<Long, Set<Long>> claims = new TreeMap<>();
     private long last;
     private String author = "";
@@ -174,7 +174,11 @@ final class LeaseModel {
         List<Ticket> queue = new ArrayList<>(queue(name));
         for (int i = 0; i < queue.size(); i++) {
             Ticket ticket = queue.get(i);
-            if (ticket.getOwner().equals(ask.getOwner())) {
+            if (ticket.getOwner().equals(ask.getOwner()) && (ask.getToken() == 0 || ask.getToken() == ticket.getToken())) {
+                List<Long> all = List.copyOf(claimsOn(ticket.getToken()));
+                if (ask.getToken() != 0 && (all.contains(0L) || all.getLast() != ask.getClaim())) {
+                    return superseded(ask, queue, i);
+                }
                 queue.set(i, kept(ask, ticket, index));
                 locks.put(name, queue);
                 endIfBare(ticket.getLease());
@@ -183,6 +187,9 @@ final class LeaseModel {
                 }
                 return i == 0 || ask.getWait() ? standing(queue, i, true) : held(queue);
             }
+        }
+        if (ask.getToken() != 0) {
+            return notQueued(queue.stream().findFirst());
         }
         if (!queue.isEmpty() && !ask.getWait()) {
             return held(queue);
@@ -198,6 +205,24 @@ final class LeaseModel {
         return standing(queue, queue.size() - 1, false);
     }
 
+    private Result.Builder superseded(LockAcquire ask, List<Ticket> queue, int place) {
+        long id = queue.get(place).getLease();
+        if (ask.hasLease() ? ask.getLease() != id : !existing(id).getAnonymous()) {
+            return held(queue);
+        }
+        renew(id, Math.max(existing(id).getTtlMillis(), ask.getTtlMillis()));
+        if (place == 0) {
+            claim(ask.getToken(), 0);
+        }
+        return place == 0 || ask.getWait() ? standing(queue, place, true) : held(queue);
+    }
+
+    private static Result.Builder notQueued(Optional<Ticket> holder) {
+        Refused.Builder refused = Refused.newBuilder().setReason(Refused.Reason.NOT_HOLDER);
+        holder.ifPresent(refused::setHolder);
+        return Result.newBuilder().setRefused(refused);
+    }
+
     private void claim(long token, long claim) {
         Set<Long> all = claimsOn(token);
         all.add(claim);
@@ -207,7 +232,7 @@ final class LeaseModel {
     }
 
     private Set<Long> claimsOn(long token) {
-        return claims.computeIfAbsent(token, _ -> new HashSet<>());
+        return claims.computeIfAbsent(token, _ -> new LinkedHashSet<>());
     }
 
     private Ticket kept(LockAcquire ask, Ticket ticket, long index) {
@@ -241,9 +266,7 @@ final class LeaseModel {
                 .findFirst();
         Optional<Ticket> holder = queue(ask.getName()).stream().findFirst();
         if (found.isEmpty()) {
-            Refused.Builder refused = Refused.newBuilder().setReason(Refused.Reason.NOT_HOLDER);
-            holder.ifPresent(refused::setHolder);
-            return Result.newBuilder().setRefused(refused);
+            return notQueued(holder);
         }
         if (ask.getClaim() != 0) {
             claimsOn(ask.getToken()).remove(ask.getClaim());

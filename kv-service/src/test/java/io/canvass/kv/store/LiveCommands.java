@@ -117,7 +117,12 @@ final class LiveCommands {
     }
 
     private Command lock() {
-        return TestLog.claimed(unclaimedLock(), random.nextInt(3));
+        Command command = TestLog.claimed(unclaimedLock(), random.nextInt(3));
+        List<Ticket> queue = model.leases().queue(command.getLockAcquire().getName());
+        if (!command.hasLockAcquire() || queue.isEmpty() || random.nextInt(3) != 0) {
+            return command;
+        }
+        return command.toBuilder().setLockAcquire(command.getLockAcquire().toBuilder().setToken(pick(queue).getToken())).build();
     }
 
     private Command unclaimedLock() {
