@@ -12,7 +12,7 @@
   <description>A client generated from the description of the API, as users generate theirs. Tests only.</description>
 
   <properties>
-    <!-- No library. -->
+    <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
     <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
@@ -32,7 +32,7 @@
       </exclusions>
     </dependency>
 
-    <!-- The dependencies of generated clients, in the versions that the generator writes. -->
+    <!-- The dependencies of generated clients, in the versions that the generator specifies. -->
     <dependency>
       <groupId>com.squareup.okhttp3</groupId>
       <artifactId>okhttp</artifactId>
@@ -72,7 +72,7 @@
       <version>3.0.2</version>
     </dependency>
     <dependency>
-      <!-- The last one with javax.annotation.Generated, which is what the generator writes by default. -->
+      <!-- The last version with javax.annotation.Generated, which the generator uses by default. -->
       <groupId>jakarta.annotation</groupId>
       <artifactId>jakarta.annotation-api</artifactId>
       <version>1.3.5</version>
@@ -127,7 +127,7 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <executions>
           <execution>
-            <!-- Generated code: it has to compile, and no more. -->
+            <!-- Generated code only has to compile. -->
             <id>default-compile</id>
             <configuration>
               <proc>none</proc>
@@ -149,7 +149,7 @@
         </configuration>
       </plugin>
       <plugin>
-        <!-- Nothing is shipped. -->
+        <!-- This module has no artifact to ship. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
         <executions>

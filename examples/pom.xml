@@ -14,7 +14,7 @@
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
     <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
-    <!-- No library. -->
+    <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>
 

@@ -88,10 +88,7 @@ class GeneratedClientIT {
         assertThat(new OperationsApi(client).getAlarms().getAlarms()).isEmpty();
     }
 
-    /**
-     * Calls a method with its first arguments. All others are null: an optional parameter more or less in the description changes
-     * nothing here.
-     */
+    /** Calls a method and passes null for the remaining arguments, so that new optional API parameters do not break this test. */
     private static <T> T call(Class<T> type, Object api, String name, Object... first) throws Exception {
         Method method = Stream.of(api.getClass().getMethods())
                 .filter(candidate -> candidate.getName().equals(name))

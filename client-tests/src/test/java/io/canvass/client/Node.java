@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** A separate node, from the jar that the service's module has built. */
+/** A node in a separate process, started from the kv-service jar. */
 final class Node implements AutoCloseable {
     private static final Path JAR = Path.of("../kv-service/target/canvass-kv-service.jar");
     private static final Pattern PORT = Pattern.compile(" is up: .*HTTP on port ([0-9]+),");

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
 // Every callback either completes the result or sends the next request.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Acquisition {
-    /** The longest that a node lets a request wait by default ({@code kv.lock.max-wait}). */
+    /** The server's default limit on a wait ({@code kv.lock.max-wait}). */
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
     private final Calls calls;

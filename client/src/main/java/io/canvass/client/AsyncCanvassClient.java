@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls of {@link CanvassClient} that don't block. Each completes exceptionally with a {@link CanvassException}. Thread-safe. */
+/** Non-blocking versions of the {@link CanvassClient} calls. A failed call completes with a {@link CanvassException}. Thread-safe. */
 public final class AsyncCanvassClient {
     private final Calls calls;
 
@@ -30,20 +30,20 @@ public final class AsyncCanvassClient {
                 .thenApply(reply -> Written.of(reply.json()));
     }
 
-    /** Whether the key existed. */
+    /** Deletes a key. The result is true if the key existed. */
     public CompletableFuture<Boolean> delete(String key, WriteOption... options) {
         return calls.send(WriteOption.apply(Request.ofKey("DELETE", key), options))
                 .thenApply(reply -> reply.json().number("deleted") > 0);
     }
 
-    /** Deletes all keys that begin with the prefix, in one revision. The result is their number. */
+    /** Deletes all keys that begin with the prefix, in one revision. The result is the number of deleted keys. */
     public CompletableFuture<Long> deletePrefix(String prefix) {
         return calls.send(Request.of("DELETE", "/v1/kv").query("prefix64", Request.base64(prefix)))
                 .thenApply(reply -> reply.json().number("deleted"));
     }
 
     /**
-     * Up to 1000 keys that begin with the prefix, in order.
+     * Reads up to 1000 keys that begin with the prefix, in order.
      *
      * @param cursor from the previous page; empty for the first page
      */

@@ -19,8 +19,9 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and all its attempts. If a node fails or is slow, the next one is asked at once; the first result counts. That is safe
- * because every write has an idempotency key. A node has at most one attempt in flight, so one that hangs cannot take them all.
+ * One request and all its attempts. If a node fails or is slow, the next node is tried immediately, and the first result is
+ * used. This is safe because every write has an idempotency key. Each node has at most one attempt in flight, so attempts
+ * cannot pile up on a hung node.
  */
 // Callbacks complete the result, so their own futures are not needed.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -40,7 +41,7 @@ final class Call {
     private final Duration patience;
     private final CompletableFuture<Reply> result = new CompletableFuture<>();
     // Guarded by this.
-    /** The nodes without an attempt in flight, the next one first. */
+    /** The nodes without an attempt in flight, in the order they will be tried. */
     private final Queue<URI> idle;
     private final Set<URI> untrusted = new HashSet<>();
     private int attempts;
@@ -173,7 +174,7 @@ final class Call {
         };
     }
 
-    /** Other nodes are asked at once, and all of them again after a pause. */
+    /** Tries the next node immediately. After all nodes have failed, pauses before the next round. */
     private void next(URI failed, Optional<Duration> retryAfter) {
         calls.nodes().failed(failed);
         if (mayBeApplied && !request.longestWait().isZero()) {

@@ -16,8 +16,8 @@ public interface CallObserver {
      * Called on the caller's thread before the first attempt.
      *
      * @param resource the part of the API, such as {@code kv} or {@code locks}; never a key
-     * @param headers of the request; the observer may add some
-     * @return gets {@code ok} or the {@link CanvassException#type} when the call ends
+     * @param headers the request headers, which the observer may add to
+     * @return a callback that receives {@code ok} or the {@link CanvassException#type} when the call ends
      */
     Consumer<String> started(String method, String resource, Map<String, String> headers);
 }

@@ -41,8 +41,8 @@ final class Calls implements AutoCloseable {
     private final Set<Open> open = ConcurrentHashMap.newKeySet();
 
     /**
-     * @param token an empty one is not sent
-     * @param timeout of a request, all attempts included
+     * @param token supplies the token; an empty token is not sent
+     * @param timeout the time limit of a request, including all attempts
      */
     Calls(HttpClient.Builder http, Nodes nodes, Supplier<String> token, Duration timeout, CallObserver observer) {
         this.http = http.executor(this::execute).build();
@@ -61,7 +61,7 @@ final class Calls implements AutoCloseable {
         return thread;
     }
 
-    /** Runs the task on a thread that it may block, also after the client is closed. */
+    /** Runs a task that may block. Works even after the client is closed. */
     void execute(Runnable task) {
         try {
             workers.execute(task);
@@ -78,7 +78,7 @@ final class Calls implements AutoCloseable {
     /** Like {@link #send(Request)}, with the given timeout. */
     CompletableFuture<Reply> send(Request request, Duration within) {
         if (!request.isRead()) {
-            // Lets any node apply a repeated write only once.
+            // Ensures that a retried write is applied only once, on any node.
             request.header("Idempotency-Key", UUID.randomUUID().toString());
         }
         Consumer<String> observed = observer.started(request.method(), request.resource(), request.headers());
@@ -187,7 +187,7 @@ final class Calls implements AutoCloseable {
         try {
             HttpClient.class.getMethod("shutdownNow").invoke(closing);
         } catch (ReflectiveOperationException e) {
-            // The method exists from Java 21 on.
+            // The method requires Java 21 or later.
         }
         workers.shutdown();
     }

@@ -36,8 +36,8 @@ public final class CanvassClient implements AutoCloseable {
     }
 
     /**
-     * @param nodes their URLs, such as {@code http://kv-1:8080}
-     * @throws IllegalArgumentException if one of them is not such a URL
+     * @param nodes the node URLs, such as {@code http://kv-1:8080}
+     * @throws IllegalArgumentException if a URL is invalid
      */
     public static CanvassClient of(String... nodes) {
         return builder().nodes(nodes).build();
@@ -57,7 +57,7 @@ public final class CanvassClient implements AutoCloseable {
 
         private Builder() {}
 
-        /** The URLs of all nodes, or of several, such as {@code http://kv-1:8080}. */
+        /** Sets the URLs of some or all nodes, such as {@code http://kv-1:8080}. */
         public Builder nodes(String... urls) {
             nodes = List.of(urls);
             return this;
@@ -90,13 +90,13 @@ public final class CanvassClient implements AutoCloseable {
             return this;
         }
 
-        /** For metrics and traces, such as a {@link MicrometerObserver}. */
+        /** Sets an observer for metrics and traces, such as a {@link MicrometerObserver}. */
         public Builder observer(CallObserver value) {
             observer = value;
             return this;
         }
 
-        /** Opens no connection yet. */
+        /** Creates the client without opening a connection. */
         public CanvassClient build() {
             HttpClient.Builder http = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
@@ -108,7 +108,7 @@ public final class CanvassClient implements AutoCloseable {
         }
     }
 
-    /** The same calls without blocking. */
+    /** Returns the non-blocking API of this client. */
     public AsyncCanvassClient async() {
         return async;
     }
@@ -137,7 +137,7 @@ public final class CanvassClient implements AutoCloseable {
         return Results.await(async.delete(key, options));
     }
 
-    /** Deletes all keys that begin with the prefix, in one revision, and returns their number. */
+    /** Deletes all keys that begin with the prefix, in one revision, and returns how many were deleted. */
     public long deletePrefix(String prefix) {
         return Results.await(async.deletePrefix(prefix));
     }
@@ -160,7 +160,7 @@ public final class CanvassClient implements AutoCloseable {
         return new Counter(this, name, Map.of());
     }
 
-    /** A new lease, which this client renews until it is closed. */
+    /** Grants a lease. This client renews it until the lease is closed. */
     public Lease lease(Duration ttl) {
         return Results.await(async.lease(ttl), Lease::abandon);
     }
@@ -179,7 +179,7 @@ public final class CanvassClient implements AutoCloseable {
         return new Watch(calls, "prefix64", prefix, false, listener).start(calls.timeout());
     }
 
-    /** First reports the keys that exist, then all changes. {@link WatchListener#initial} was called when this method returns. */
+    /** Reports the existing keys, then all changes. {@link WatchListener#initial} is called before this method returns. */
     public Watch watchWithInitial(String prefix, WatchListener listener) {
         return new Watch(calls, "prefix64", prefix, true, listener).start(calls.timeout());
     }

@@ -2,9 +2,7 @@ package io.canvass.client;
 
 import org.jspecify.annotations.Nullable;
 
-/**
- * A request that failed. The subclasses are the reasons that programs usually handle; {@link #type} distinguishes all others.
- */
+/** A failed request. Subclasses cover the failures that applications usually handle. Use {@link #type} to identify the others. */
 public class CanvassException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

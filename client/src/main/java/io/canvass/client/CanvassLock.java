@@ -58,7 +58,7 @@ public final class CanvassLock {
         return new CanvassLock(calls, kind, name, value, ttl);
     }
 
-    /** The name of the owner that holds it, which for an election is the leader. Empty if it is free. */
+    /** Returns the name of the lock's holder or the election's leader, or empty if there is none. */
     public Optional<String> holder() {
         return Results.await(holderAsync());
     }

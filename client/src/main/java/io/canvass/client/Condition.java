@@ -4,7 +4,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A comparison of a {@link Transaction}. */
+/** A condition in a {@link Transaction}. */
 public final class Condition {
     private final Map<String, Object> json = new LinkedHashMap<>();
 

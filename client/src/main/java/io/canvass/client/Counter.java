@@ -16,12 +16,12 @@ public final class Counter {
         this.options = options;
     }
 
-    /** Additions that would go below it fail with {@code out-of-range}. */
+    /** Sets the minimum. An addition that would go below it fails with {@code out-of-range}. */
     public Counter min(long min) {
         return with("min", min);
     }
 
-    /** Additions that would go above it fail with {@code out-of-range}. */
+    /** Sets the maximum. An addition that would exceed it fails with {@code out-of-range}. */
     public Counter max(long max) {
         return with("max", max);
     }

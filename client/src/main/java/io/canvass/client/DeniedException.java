@@ -1,6 +1,6 @@
 package io.canvass.client;
 
-/** The token is missing or invalid, or does not grant the right to the request. Nothing was done. */
+/** The token is missing or invalid, or lacks the required permission. The request was not applied. */
 public final class DeniedException extends CanvassException {
     private static final long serialVersionUID = 1L;
 

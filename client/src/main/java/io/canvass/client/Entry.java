@@ -23,7 +23,7 @@ public final class Entry {
         this.lease = lease;
     }
 
-    /** @param revision used if the object has none, as in the changes of one revision */
+    /** @param revision the default if the JSON has no revision, as in a watch event */
     static Entry of(JsonObject json, long revision) {
         return new Entry(
                 bytes(json, "key", Base64.getUrlDecoder()),
@@ -45,14 +45,14 @@ public final class Entry {
                 headers.firstValue("Kv-Lease"));
     }
 
-    /** Keys and values that are not text have a name that ends in 64. */
+    /** Binary keys and values are Base64-encoded, in a field whose name ends in 64. */
     private static byte[] bytes(JsonObject json, String name, Base64.Decoder decoder) {
         return json.string(name)
                 .map(text -> text.getBytes(StandardCharsets.UTF_8))
                 .orElseGet(() -> decoder.decode(json.string(name + "64").orElse("")));
     }
 
-    /** Bytes that are not UTF-8 are replaced: see {@link #keyBytes}. */
+    /** The key as UTF-8 text. Invalid bytes are replaced, so use {@link #keyBytes} for binary keys. */
     public String key() {
         return new String(key, StandardCharsets.UTF_8);
     }
@@ -61,7 +61,7 @@ public final class Entry {
         return key.clone();
     }
 
-    /** A copy. Empty if the request was for keys only. */
+    /** A copy of the value. Empty if the request was for keys only. */
     public byte[] value() {
         return value.clone();
     }
@@ -81,7 +81,7 @@ public final class Entry {
         return createRevision;
     }
 
-    /** The number of writes since the key was created, from 1. */
+    /** The number of writes since the key was created, starting at 1. */
     public long version() {
         return version;
     }

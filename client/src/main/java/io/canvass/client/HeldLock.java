@@ -51,12 +51,15 @@ public final class HeldLock implements AutoCloseable, Open {
         return token;
     }
 
-    /** Whether the lock is held. False as soon as that is uncertain. */
+    /** Whether the lock is held. Returns false as soon as the lock may have expired. */
     public boolean isHeld() {
         return renewal.isValid();
     }
 
-    /** Called once if the lock is lost before it is closed, on a thread that it may block. Stop the work that it protects. */
+    /**
+     * Registers a listener that is called once if the lock is lost before it is closed. The listener should stop the protected
+     * work, and may block.
+     */
     public void onLost(Runnable listener) {
         renewal.onLost(listener);
     }

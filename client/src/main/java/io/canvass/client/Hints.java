@@ -19,7 +19,7 @@ final class Hints {
         return node + ": " + failure + "." + (hasCause(failure, SSLException.class) ? TLS : NODES);
     }
 
-    /** Whether this client rejected the node's certificate. Another attempt would do the same. */
+    /** Whether this client rejected the node's certificate. A retry would fail too. */
     static boolean isUntrusted(@Nullable Throwable failure) {
         return hasCause(failure, CertificateException.class);
     }

@@ -185,7 +185,7 @@ final class Json {
         return new IllegalArgumentException("Not JSON at character " + at);
     }
 
-    /** @param value of maps, lists, strings, numbers and booleans */
+    /** @param value a map, list, string, number or boolean */
     static String write(Object value) {
         StringBuilder out = new StringBuilder();
         write(value, out);

@@ -28,12 +28,12 @@ final class JsonObject {
         return members.containsKey(name);
     }
 
-    /** Empty if it is missing, null or not a string. */
+    /** Empty if the field is missing, null or not a string. */
     Optional<String> string(String name) {
         return members.get(name) instanceof String string ? Optional.of(string) : Optional.empty();
     }
 
-    /** 0 if it is missing or not an integer. */
+    /** Returns 0 if the field is missing or not an integer. */
     long number(String name) {
         return members.get(name) instanceof Long number ? number : 0;
     }
@@ -42,12 +42,12 @@ final class JsonObject {
         return Boolean.TRUE.equals(members.get(name));
     }
 
-    /** Empty if it is missing, null or not an object. */
+    /** Empty if the field is missing, null or not an object. */
     Optional<JsonObject> object(String name) {
         return members.get(name) instanceof Map<?, ?> object ? Optional.of(new JsonObject(object)) : Optional.empty();
     }
 
-    /** Empty if it is missing. */
+    /** Empty if the field is missing. */
     List<JsonObject> objects(String name) {
         return members.get(name) instanceof List<?> elements
                 ? elements.stream().map(JsonObject::of).toList()

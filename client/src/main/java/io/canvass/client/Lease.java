@@ -67,12 +67,12 @@ public final class Lease implements AutoCloseable, Open {
         return id;
     }
 
-    /** Whether the lease is valid. False as soon as that is uncertain. */
+    /** Whether the lease is valid. Returns false as soon as the lease may have expired. */
     public boolean isValid() {
         return renewal.isValid();
     }
 
-    /** Called once if the lease ends before it is closed, on a thread that it may block. */
+    /** Registers a listener that is called once if the lease is lost before it is closed. The listener may block. */
     public void onLost(Runnable listener) {
         renewal.onLost(listener);
     }

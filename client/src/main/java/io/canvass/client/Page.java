@@ -6,7 +6,7 @@ import java.util.Optional;
 /**
  * A part of a range. All pages of a range show the store at one revision.
  *
- * @param revision of the store
+ * @param revision the store revision that was read
  * @param next the cursor of the next page; empty on the last one
  */
 public record Page(long revision, List<Entry> entries, Optional<String> next) {

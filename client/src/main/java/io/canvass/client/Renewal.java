@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Renews a lock or a lease, and detects its loss. The TTL counts from when the last successful renewal was
- * sent, because the store counts from when it arrived. Thread-safe.
+ * Renews a lock or lease, and detects its loss. The TTL is measured from when the last successful renewal was sent, so it
+ * expires here before it expires in the store. Thread-safe.
  */
 final class Renewal {
     private static final int RENEWALS_PER_TTL = 3;
@@ -67,7 +67,7 @@ final class Renewal {
         calls.execute(listener);
     }
 
-    /** Ends the renewal without a loss. */
+    /** Stops renewing without reporting a loss. */
     void stop() {
         end(false);
     }
@@ -95,7 +95,7 @@ final class Renewal {
     private void extend(long sentNanos) {
         synchronized (this) {
             if (!isValid()) {
-                // The holder may have seen that it is not valid. That is final.
+                // The holder may already have seen it expire, so it must not become valid again.
                 return;
             }
             validUntilNanos = sentNanos + ttlNanos;

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /** A request that can be sent to any node. */
 final class Request {
-    /** Other keys are written in base64url, so that no proxy changes their path. */
+    /** Keys that are safe in a URL path. Other keys are sent as base64url, so that proxies cannot alter them. */
     private static final Pattern PLAIN_KEY = Pattern.compile("(?!\\.{1,2}(/|$))[\\w.~-]+(/(?!\\.{1,2}(/|$))[\\w.~-]+){0,32}");
 
     private final String method;
@@ -38,7 +38,7 @@ final class Request {
         return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The name as one or more segments of a path. */
+    /** Escapes a name for use in a URL path. */
     static String escaped(String name) {
         StringBuilder escaped = new StringBuilder();
         for (byte next : name.getBytes(StandardCharsets.UTF_8)) {

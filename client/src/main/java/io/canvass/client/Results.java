@@ -15,7 +15,7 @@ final class Results {
             return result.get();
         } catch (ExecutionException e) {
             CanvassException reason = reason(e);
-            // The stack of the caller helps more than that of the client's thread.
+            // The caller's stack trace is more useful than the client thread's.
             reason.setStackTrace(new Throwable().getStackTrace());
             throw reason;
         } catch (InterruptedException e) {
@@ -26,7 +26,7 @@ final class Results {
         }
     }
 
-    /** @param dispose gets a value that arrived together with an interrupt, which the caller will never see */
+    /** @param dispose cleans up a result that the caller will not receive because it was interrupted */
     static <T> T await(CompletableFuture<T> result, Consumer<T> dispose) {
         try {
             return await(result);

@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Several operations in one revision, all or none. If every {@link #when condition} holds, the operations are executed; otherwise those
- * after {@link #otherwise} are. Not thread-safe.
+ * Applies several operations atomically, in one revision. If every {@link #when condition} holds, the operations before {@link
+ * #otherwise} run. If not, the operations after it run. Not thread-safe.
  */
 public final class Transaction {
     private final CanvassClient client;

@@ -7,7 +7,7 @@ import java.util.Optional;
  * The result of a transaction.
  *
  * @param succeeded whether all conditions held
- * @param revision of the store after it
+ * @param revision the store revision after the transaction
  * @param read the results of its reads, in order; empty where there is no such key
  */
 public record TransactionResult(boolean succeeded, long revision, List<Optional<Entry>> read) {

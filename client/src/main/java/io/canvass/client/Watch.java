@@ -40,7 +40,7 @@ public final class Watch implements AutoCloseable, Open {
     private volatile long revision = UNKNOWN;
     private volatile long lastEventNanos;
     private volatile String lastFailure = "no node answered.";
-    /** Of the current connection. */
+    /** The response body of the current connection. */
     private volatile InputStream stream = InputStream.nullInputStream();
 
     /** @param what the parameter that selects the keys: {@code key64} or {@code prefix64} */
@@ -76,7 +76,7 @@ public final class Watch implements AutoCloseable, Open {
         }
     }
 
-    /** All changes up to this revision of the store were reported; -1 before the first event. */
+    /** The revision up to which all changes have been reported, or -1 before the first event. */
     public long revision() {
         return revision;
     }
@@ -131,14 +131,14 @@ public final class Watch implements AutoCloseable, Open {
 
     private void end(CanvassException reason) {
         calls.ended(this);
-        // Before the watch has begun, its caller gets the exception.
+        // If the watch has not started yet, the exception goes to the caller.
         boolean begun = !connected.completeExceptionally(reason);
         if (closed.complete(null) && begun) {
             listener.ended(reason);
         }
     }
 
-    /** Other nodes are tried at once, and all of them again after a pause. */
+    /** Pauses only after all nodes have been tried. */
     private void pause(int failures) {
         if (failures < calls.nodes().size()) {
             return;
@@ -148,7 +148,7 @@ public final class Watch implements AutoCloseable, Open {
         } catch (InterruptedException e) {
             end(new CanvassException("interrupted", "The watch's thread was interrupted", CanvassException.Outcome.NOT_APPLIED, e));
         } catch (ExecutionException | TimeoutException e) {
-            // Next attempt.
+            // Continue with the next attempt.
         }
     }
 
@@ -156,7 +156,7 @@ public final class Watch implements AutoCloseable, Open {
         Request request = Request.of("GET", "/v1/watch")
                 .query(what, Request.base64(name))
                 .query("progress", PROGRESS.toSeconds() + "s")
-                // A node that is cut off from the others would report progress, and no changes.
+                // Without this, a partitioned node would keep reporting progress while it misses changes.
                 .query("require-leader", "true")
                 .header("Accept", "application/x-ndjson");
         if (revision != UNKNOWN) {
@@ -208,14 +208,14 @@ public final class Watch implements AutoCloseable, Open {
         try {
             body.close();
         } catch (IOException e) {
-            // The reader notices, too.
+            // The reading thread handles a broken stream.
         }
     }
 
     /** The events of one connection. */
     private final class Events {
         private final List<Entry> initial = new ArrayList<>();
-        /** A large revision comes in parts. */
+        /** Collects the changes of a large revision, which arrive in several events. */
         private final List<Change> parts = new ArrayList<>();
 
         void read(BufferedReader lines) throws IOException {
@@ -228,7 +228,7 @@ public final class Watch implements AutoCloseable, Open {
             throw new IOException("The stream ended");
         }
 
-        /** A connection that breaks can leave a part of a line. */
+        /** A broken connection can truncate a line. */
         private static JsonObject parse(String line) throws IOException {
             try {
                 return JsonObject.of(Json.read(line));
@@ -256,7 +256,7 @@ public final class Watch implements AutoCloseable, Open {
                         event.number("compactRevision"));
                 case "lagging", "goodbye" -> throw new IOException(kind);
                 default -> {
-                    // An event of a later version.
+                    // Ignore event types from newer servers.
                 }
             }
         }

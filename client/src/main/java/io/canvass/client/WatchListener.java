@@ -5,15 +5,15 @@ import java.util.List;
 /** Receives the events of a {@link Watch}, one at a time, on the watch's thread. */
 public interface WatchListener {
     /**
-     * The keys that exist when the watch begins. Called only by a watch that asks for them, and again if changes were missed because
-     * their history was compacted. These entries then replace all earlier ones.
+     * Receives the existing keys, if the watch requested them. Called at the start, and again if compaction caused the watch to
+     * miss changes. The entries replace all earlier ones.
      */
     default void initial(List<Entry> entries, long revision) {}
 
     /** Called once for each revision that changed a watched key, in order. */
     void changed(long revision, List<Change> changes);
 
-    /** The watch has ended by itself and misses all later changes. Logs an error unless it is overridden. */
+    /** Called when the watch fails permanently. No further changes are reported. Logs an error by default. */
     default void ended(CanvassException reason) {
         System.getLogger(Watch.class.getName()).log(System.Logger.Level.ERROR, "A watch ended and reports no more changes", reason);
     }

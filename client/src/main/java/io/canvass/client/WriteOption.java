@@ -3,7 +3,7 @@ package io.canvass.client;
 import java.time.Duration;
 import java.util.function.Consumer;
 
-/** A condition of a write, or how long the key lives. */
+/** A condition, TTL or lease for a write. */
 public final class WriteOption {
     private final Consumer<Request> change;
 
@@ -11,27 +11,27 @@ public final class WriteOption {
         this.change = change;
     }
 
-    /** Only if the key's last write has this revision; 0 means that the key must not exist. */
+    /** Writes only if the key's last write has this revision; 0 means that the key must not exist. */
     public static WriteOption ifRevision(long revision) {
         return revision == 0 ? ifAbsent() : new WriteOption(request -> request.header("If-Match", "\"" + revision + "\""));
     }
 
-    /** Only if the key does not exist. */
+    /** Writes only if the key does not exist. */
     public static WriteOption ifAbsent() {
         return new WriteOption(request -> request.header("If-None-Match", "*"));
     }
 
-    /** Only if the key exists. */
+    /** Writes only if the key exists. */
     public static WriteOption ifPresent() {
         return new WriteOption(request -> request.header("If-Match", "*"));
     }
 
-    /** The key is deleted after this time, unless it is written again. Not for deletions. */
+    /** The key is deleted after this time, unless it is written again. Applies only to puts. */
     public static WriteOption ttl(Duration ttl) {
         return new WriteOption(request -> request.query("ttl", ttl.toMillis() + "ms"));
     }
 
-    /** The key is deleted when the lease ends. Not for deletions. */
+    /** The key is deleted when the lease ends. Applies only to puts. */
     public static WriteOption lease(Lease lease) {
         return new WriteOption(request -> request.query("lease", lease.id()));
     }

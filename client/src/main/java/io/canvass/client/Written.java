@@ -7,7 +7,7 @@ import java.util.Optional;
  *
  * @param revision the store revision that the write created
  * @param createRevision the revision that created the key
- * @param version the number of writes since then, from 1
+ * @param version the number of writes since the key was created, starting at 1
  * @param lease the ID of the lease that the key is attached to
  */
 public record Written(long revision, long createRevision, long version, Optional<String> lease) {

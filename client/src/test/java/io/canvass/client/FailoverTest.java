@@ -57,7 +57,7 @@ class FailoverTest {
         };
     }
 
-    /** Two nodes. The one that is asked first behaves as {@code first} from then on. */
+    /** Creates a client for two nodes. The node that receives the first request uses {@code first}. */
     private CanvassClient pair(Duration timeout, FakeNode.Behaviour first, FakeNode.Behaviour second) {
         FakeNode.Behaviour behaviour = FakeNode.byOrder(first, second);
         return client(timeout, node(behaviour), node(behaviour));

@@ -62,7 +62,7 @@ final class FakeNode implements AutoCloseable {
         };
     }
 
-    /** For several nodes: the one that is asked first behaves as {@code first}, whichever a client prefers. */
+    /** Assigns {@code first} to the node that receives the first request, and {@code others} to the rest. */
     static Behaviour byOrder(Behaviour first, Behaviour others) {
         AtomicInteger firstPort = new AtomicInteger();
         return exchange -> {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-/** Which threads a client needs, and what closing it ends. */
+/** Tests which threads a client uses, and what stops when it is closed. */
 @Timeout(30)
 class ThreadsTest {
     @Test

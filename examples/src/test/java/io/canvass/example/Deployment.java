@@ -22,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 /** Three nodes and three instances of the shop, each a process on loopback. */
 final class Deployment implements AutoCloseable {
     static final int SIZE = 3;
-    /** Below the ports of outgoing connections, which could take the port of a node while it restarts. */
+    /** Below the ephemeral port range, so that an outgoing connection cannot take a restarting node's port. */
     private static final int HTTP_PORT = 18101;
     private static final int PEER_PORT = 18111;
 
@@ -41,7 +41,7 @@ final class Deployment implements AutoCloseable {
         return IntStream.range(0, SIZE).mapToObj(i -> "http://127.0.0.1:" + (HTTP_PORT + i)).toArray(String[]::new);
     }
 
-    /** All at once, because the nodes of a new cluster wait for each other. */
+    /** Starts all nodes together, because the nodes of a new cluster wait for each other. */
     void startNodes() {
         CompletableFuture.allOf(IntStream.range(0, SIZE)
                         .mapToObj(i -> CompletableFuture.runAsync(() -> restartNode(i), task -> new Thread(task).start()))
@@ -49,7 +49,7 @@ final class Deployment implements AutoCloseable {
                 .join();
     }
 
-    /** Kills the node if it runs, and starts it on its data. */
+    /** Kills the node if it is running, and restarts it with the same data. */
     void restartNode(int number) {
         Optional.ofNullable(nodes.remove(number)).ifPresent(CanvassServer::close);
         nodes.put(number, CanvassServer.start(
@@ -62,7 +62,7 @@ final class Deployment implements AutoCloseable {
                         .collect(Collectors.joining(","))));
     }
 
-    /** Kills the instance if it runs, and returns when a new one has seen a change of the price. */
+    /** Kills the instance if it is running, starts a new one, and waits until it has seen a price change. */
     void restartInstance(int number) throws IOException {
         Optional.ofNullable(instances.remove(number)).ifPresent(Deployment::kill);
         Path log = folder.resolve("shop-" + logs.size() + ".log");
@@ -92,7 +92,7 @@ final class Deployment implements AutoCloseable {
         assertThat(new ProcessBuilder("sh", "-c", "kill -CONT " + pid).start().waitFor()).isZero();
     }
 
-    /** Also those of killed instances. */
+    /** Includes the logs of killed instances. */
     List<Path> allLogs() {
         return logs;
     }

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A node that wakes from a pause gives up the places of waiters that have left it. That must not release a lock they got elsewhere. */
+/** A resumed node withdraws the waits of disconnected clients. This must not release locks that they acquired through other nodes. */
 @Tag("long")
 class PausedNodeIT {
     /** Each client prefers a random node, so about a third wait at the paused one. */
@@ -51,7 +51,7 @@ class PausedNodeIT {
             for (Future<HeldLock> lock : waiting.values()) {
                 assertThat(lock.get().isHeld()).isTrue();
             }
-            // Time for the node to do harm.
+            // Give the resumed node time to process its stale requests.
             Thread.sleep(5000);
             assertThat(waiting.keySet().stream().filter(name -> first.lock(name).tryAcquire().isPresent()))
                     .as("locks with a second holder")

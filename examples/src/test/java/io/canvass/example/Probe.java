@@ -15,8 +15,8 @@ import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /**
- * Runs the shop, and prints what this instance believes. Each line has a time before and a time after the belief was checked, so that a
- * pause cannot make a correct instance look wrong. On Linux and macOS all processes share the clock of {@link System#nanoTime}.
+ * Runs the shop and prints this instance's view of its state. Each line has timestamps from before and after the check, so
+ * that a pause cannot cause a false failure. On Linux and macOS, {@link System#nanoTime} is comparable across processes.
  */
 class Probe {
     private final CanvassLockRegistry locks;
@@ -31,7 +31,7 @@ class Probe {
 
     public static void main(String[] args) throws IOException {
         SpringApplication.run(new Class<?>[] {ShopApplication.class, Probe.class}, args);
-        // Ends with the test, even if that is killed.
+        // Exit when the test process ends, even if it is killed.
         System.in.transferTo(OutputStream.nullOutputStream());
         System.exit(0);
     }

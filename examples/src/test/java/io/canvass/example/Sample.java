@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** A line of {@link Probe}. The log stands for the process that wrote it. */
+/** One line of {@link Probe} output. The log path identifies the process. */
 record Sample(Path log, long value, long before, long after) {
     static List<Sample> read(Path log, String kind) {
         try {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The shop while nodes and instances are killed and paused. {@code -Dshop.minutes} and {@code -Dshop.seed} vary the run. */
+/** Runs the shop while nodes and instances are killed and paused. {@code -Dshop.minutes} and {@code -Dshop.seed} vary the run. */
 @Tag("long")
 class ShopUnderFaultsIT {
     private static final Duration RECOVERY = Duration.ofMinutes(2);
@@ -67,7 +67,7 @@ class ShopUnderFaultsIT {
         int faults = 0;
         while (end - System.nanoTime() > 0) {
             int victim = random.nextInt(Deployment.SIZE);
-            // Shorter and longer than the TTL of the locks.
+            // Covers pauses both shorter and longer than the lock TTL.
             Duration pause = Duration.ofMillis(2000 + random.nextInt(7000));
             switch (faults++ % 7) {
                 case 0, 3 -> shop.restartNode(victim);

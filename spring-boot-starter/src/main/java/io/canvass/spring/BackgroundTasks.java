@@ -4,7 +4,7 @@ import java.util.List;
 
 import org.springframework.context.SmartLifecycle;
 
-/** Runs each task on a thread while the application context runs, and interrupts it at the stop. Internal to the starter. */
+/** Runs each task on its own thread, and interrupts it when the application context stops. Internal to the starter. */
 public final class BackgroundTasks implements SmartLifecycle {
     private static final long STOP_MILLIS = 15_000;
 

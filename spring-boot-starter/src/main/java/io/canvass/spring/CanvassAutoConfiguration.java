@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
 
-/** The client, and its health indicator. */
+/** Configures the client and its health indicator. */
 @AutoConfiguration
 @EnableConfigurationProperties(CanvassProperties.class)
 public final class CanvassAutoConfiguration {

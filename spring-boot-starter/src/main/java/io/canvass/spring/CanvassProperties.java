@@ -47,7 +47,7 @@ public record CanvassProperties(
                         "canvass.ssl-bundle is \"" + sslBundle + "\", but spring.ssl.bundle has no bundle of that name"));
     }
 
-    /** Without the token. */
+    /** Omits the token. */
     @Override
     public String toString() {
         return "CanvassProperties" + nodes;

@@ -6,7 +6,7 @@ import org.springframework.boot.testcontainers.service.connection.ContainerConne
 import org.springframework.boot.testcontainers.service.connection.ContainerConnectionSource;
 import org.testcontainers.containers.Container;
 
-/** Connects to a container of Testcontainers that has {@code @ServiceConnection(name = "canvass")}. */
+/** Connects to a Testcontainers container that has {@code @ServiceConnection(name = "canvass")}. */
 final class ContainerConnectionFactory extends ContainerConnectionDetailsFactory<Container<?>, CanvassConnectionDetails> {
     ContainerConnectionFactory() {
         super("canvass");

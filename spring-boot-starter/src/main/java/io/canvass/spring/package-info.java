@@ -1,4 +1,4 @@
-/** The client as a bean: its settings, its health, and where it finds the nodes. */
+/** Auto-configuration of the client bean, its settings, health indicator and service connections. */
 @NullMarked
 package io.canvass.spring;
 

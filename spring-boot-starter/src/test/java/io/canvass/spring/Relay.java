@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 
 import io.canvass.test.CanvassServer;
 
-/** A port that forwards to the shared node, or drops all connections as a store that is down does. */
+/** Forwards connections to the shared node, or drops them to simulate an outage. */
 final class Relay implements AutoCloseable {
     private final ServerSocket server = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
     private final ExecutorService threads = Executors.newCachedThreadPool();

@@ -17,7 +17,7 @@ final class CanvassExtension implements ParameterResolver, ExecutionCondition, T
         return ConditionEvaluationResult.enabled("Canvass is running");
     }
 
-    /** With one test instance per class, this comes even earlier. */
+    /** With one test instance per class, JUnit creates the instance before it calls {@code beforeAll}. */
     @Override
     public void preConstructTestInstance(TestInstanceFactoryContext factory, ExtensionContext context) {
         publishUrl();

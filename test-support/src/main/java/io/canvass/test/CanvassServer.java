@@ -22,7 +22,7 @@ public final class CanvassServer implements AutoCloseable {
     /**
      * Starts an empty node, and returns when it accepts requests.
      *
-     * @param settings of the node, such as {@code kv.value.max-size=4KB}
+     * @param settings the node's settings, such as {@code kv.value.max-size=4KB}
      * @throws IllegalStateException with the node's log, if it does not start
      */
     public static CanvassServer start(String... settings) {
@@ -64,7 +64,7 @@ public final class CanvassServer implements AutoCloseable {
         return shared;
     }
 
-    /** Such as {@code http://127.0.0.1:40123}. */
+    /** The node's URL, such as {@code http://127.0.0.1:40123}. */
     public String url() {
         return process.url();
     }

@@ -95,7 +95,7 @@ final class Installation {
         return command;
     }
 
-    /** An AOT cache needs plain jars: neither nested jars nor folders of classes. */
+    /** Unpacks into plain jars, because an AOT cache supports neither nested jars nor class directories. */
     private void unpack() throws IOException, InterruptedException {
         Path complete = folder.resolve("complete");
         if (Files.exists(complete)) {

@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Finds a Java that can run a node. The test itself may run on an older one. */
+/** Finds a Java installation that can run a node. The test itself may use an older version. */
 final class JavaHome {
     private static final String PROPERTY = "canvass.test.java-home";
     private static final int OLDEST = 25;

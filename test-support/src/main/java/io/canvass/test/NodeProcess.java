@@ -61,14 +61,14 @@ final class NodeProcess implements AutoCloseable {
         }
     }
 
-    /** Without the environment variables that are meant for the application under test. */
+    /** Creates a process builder without the environment variables of the application under test. */
     static ProcessBuilder builder(List<String> command) {
         ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
         builder.environment().keySet().removeIf(name -> name.matches("(KV|SERVER|SPRING|MANAGEMENT|LOGGING)_.*|.*JAVA.*_OPTIONS|PORTFILE"));
         return builder;
     }
 
-    /** One argument for each name, because Spring Boot would join repeated ones to a list. */
+    /** Returns one argument per setting name, because Spring Boot would combine duplicates into a list. */
     static Collection<String> arguments(String... settings) {
         Map<String, String> byName = new LinkedHashMap<>();
         for (String setting : Stream.concat(DEFAULTS.stream(), Stream.of(settings)).toList()) {

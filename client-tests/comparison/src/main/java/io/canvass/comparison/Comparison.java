@@ -22,7 +22,7 @@ record Comparison(Load client, Load curl, Load jetcd, Duration time) {
 
     private record Pair(Result client, Result other) {}
 
-    /** @param args the URLs of Canvass and etcd, and the milliseconds of one measurement */
+    /** @param args the URLs of Canvass and etcd, and the duration of each measurement in milliseconds */
     public static void main(String[] args) throws Exception {
         try (CanvassClient canvass = CanvassClient.of(args[0]);
                 Client etcd = Client.builder().endpoints(args[1]).build()) {

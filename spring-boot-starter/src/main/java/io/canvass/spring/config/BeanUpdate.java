@@ -14,7 +14,7 @@ import org.springframework.util.ReflectionUtils;
 final class BeanUpdate {
     private BeanUpdate() {}
 
-    /** Copies to the target what differs between two newly bound objects of its class. */
+    /** Copies the properties that differ between {@code before} and {@code after} to the target. */
     static void copyChanges(Object before, Object after, Object target) {
         BeanWrapper old = new BeanWrapperImpl(before);
         BeanWrapper next = new BeanWrapperImpl(after);

@@ -21,7 +21,7 @@ final class CanvassPropertySource extends MapPropertySource {
 
     private static Map<String, Object> properties(String prefix, Map<String, String> keys) {
         Map<String, Object> properties = new TreeMap<>();
-        // Sorted, so that all instances choose the same of a.b and a/b.
+        // Sorted, so that all instances resolve a conflict between a.b and a/b in the same way.
         new TreeMap<>(keys).forEach((key, value) -> properties.put(key.substring(prefix.length()).replace('/', '.'), value));
         return Collections.unmodifiableMap(properties);
     }

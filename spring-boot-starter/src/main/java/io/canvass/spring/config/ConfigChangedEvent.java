@@ -5,8 +5,8 @@ import java.util.Set;
 /**
  * Published after a change was applied to the environment and to the properties beans. The events of a prefix come in order.
  *
- * @param prefix as imported, such as {@code app/}
- * @param revision of the store
- * @param properties the names of those that were added, changed or deleted
+ * @param prefix the imported prefix, such as {@code app/}
+ * @param revision the store revision
+ * @param properties the names of the properties that were added, changed or deleted
  */
 public record ConfigChangedEvent(String prefix, long revision, Set<String> properties) {}

@@ -38,7 +38,7 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Pref
         return location.hasPrefix(SCHEME);
     }
 
-    /** Nothing yet: the settings of the active profiles are not known. */
+    /** Resolves nothing, because profile-specific settings are not available yet. */
     @Override
     public List<Prefix> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return List.of();
@@ -56,7 +56,7 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Pref
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, Prefix prefix) throws IOException {
-        // An optional import that is empty now still gets its place among the sources, for later changes.
+        // Register the source even if an optional import is empty, so that later changes can update it.
         return new ConfigData(
                 List.of(new CanvassPropertySource(prefix.name, read(prefix))),
                 ConfigData.Option.IGNORE_IMPORTS,
@@ -66,7 +66,7 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Pref
     private Map<String, String> read(Prefix prefix) throws IOException {
         CanvassProperties properties = prefix.binder.bindOrCreate("canvass", CanvassProperties.class);
         if (prefix.optional && properties.nodes().isEmpty()) {
-            // A service connection names the nodes later.
+            // A service connection will provide the node addresses later.
             return Map.of();
         }
         try (CanvassClient client = properties.clientBuilder(prefix.binder).build()) {

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.bind.Binder;
 
-/** A file with the last valid configuration of a prefix, for a start while the store is down. */
+/** Saves a prefix's last valid configuration to a file, so that the application can start while the store is down. */
 final class Fallback {
     static final String SETTING = "canvass.config.fallback-dir";
 

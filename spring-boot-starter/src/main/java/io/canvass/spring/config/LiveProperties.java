@@ -22,14 +22,14 @@ import org.springframework.util.ClassUtils;
 /** The current values of {@code @ConfigurationProperties} classes and records. Thread-safe. */
 public final class LiveProperties {
     private final ConfigurableApplicationContext context;
-    /** By bean name. */
+    /** The current values, keyed by bean name. */
     private final Map<String, Object> snapshots = new ConcurrentHashMap<>();
 
     LiveProperties(ConfigurableApplicationContext context) {
         this.context = context;
     }
 
-    /** An object with the values of one revision. Call this again to see later changes. */
+    /** Returns a snapshot of the values at one revision. Call this again to see later changes. */
     public <T> T get(Class<T> type) {
         NamedBeanHolder<T> bean = context.getBeanFactory().resolveNamedBean(type);
         Object snapshot = snapshots.get(bean.getBeanName());
@@ -77,7 +77,7 @@ public final class LiveProperties {
         return beans.stream().collect(Collectors.toMap(bean -> bean, this::bind));
     }
 
-    /** Spring's own settings are read once at the start, so they are left alone. */
+    /** Skips Spring's own settings, which are read only at startup. */
     private boolean isAffected(String bean, Set<String> changed) {
         Class<?> type = type(bean);
         ConfigurationProperties annotation = AnnotatedElementUtils.findMergedAnnotation(type, ConfigurationProperties.class);
@@ -96,7 +96,7 @@ public final class LiveProperties {
         return context.getBeanFactory().getBeanDefinition(bean).getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
     }
 
-    /** A new object from Boot's own binder, with the converters and validators of the start. */
+    /** Binds a new object with the same binder, converters and validators that Spring Boot uses at startup. */
     private Object bind(String bean) {
         if (isImmutable(bean)) {
             return ConstructorBound.from(context, bean, type(bean));

@@ -91,7 +91,7 @@ final class PrefixWatcher implements Runnable {
         }
     }
 
-    /** The keys as one watch reports them, valid or not. */
+    /** Tracks the keys that one watch reports, including invalid values. */
     private final class Keys implements WatchListener {
         private final Map<String, String> values = new HashMap<>();
         private final BlockingQueue<CanvassException> end = new LinkedBlockingQueue<>();

@@ -1,4 +1,4 @@
-/** {@code spring.config.import=canvass:app/}, and the reload of what it imports. */
+/** Imports and reloads configuration for {@code spring.config.import=canvass:app/}. */
 @NullMarked
 package io.canvass.spring.config;
 

@@ -14,8 +14,8 @@ import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.SimpleLock;
 
 /**
- * ShedLock's locks in Canvass. Each is a key whose value is the instant at which the lock ends. As ShedLock defines it, the clocks of the
- * applications decide when that is. Thread-safe.
+ * Stores ShedLock locks in Canvass. Each lock is a key whose value is its expiry time. Expiry uses the applications' clocks,
+ * as ShedLock specifies. Thread-safe.
  */
 public final class CanvassLockProvider implements ExtensibleLockProvider {
     private final CanvassClient client;

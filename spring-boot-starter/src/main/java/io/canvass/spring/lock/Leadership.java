@@ -14,7 +14,7 @@ import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 
-/** This instance's part in an election. It publishes Spring Integration's {@link OnGrantedEvent} and {@link OnRevokedEvent}. Thread-safe. */
+/** This instance's candidacy in an election. It publishes Spring Integration's {@link OnGrantedEvent} and {@link OnRevokedEvent}. Thread-safe. */
 public final class Leadership implements Context {
     private static final Log LOG = LogFactory.getLog(Leadership.class);
     private static final long RETRY_MILLIS = 1000;
@@ -58,7 +58,7 @@ public final class Leadership implements Context {
         return role;
     }
 
-    /** Takes part until the thread is interrupted. */
+    /** Runs for election until the thread is interrupted. */
     void campaign() {
         try {
             while (true) {
@@ -84,10 +84,10 @@ public final class Leadership implements Context {
         } finally {
             term = null;
             try {
-                // Before the release, so that the listeners stop their work before the next leader starts.
+                // Publish before releasing, so that the listeners stop their work before the next leader starts.
                 events.publishEvent(new OnRevokedEvent(this, this, role));
             } catch (RuntimeException e) {
-                // It must not replace the InterruptedException that ends the campaign.
+                // A listener's exception must not replace the InterruptedException that ends the campaign.
                 LOG.error("A listener failed when the leadership of \"" + role + "\" ended", e);
             } finally {
                 Releases.release(role, held::close);

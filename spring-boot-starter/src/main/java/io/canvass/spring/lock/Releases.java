@@ -4,7 +4,7 @@ import io.canvass.client.CanvassException;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
-/** Releases locks, also on an interrupted thread. A failure is only logged: the protected work is done, and the lock expires. */
+/** Releases locks, even on an interrupted thread. A failure is only logged: the protected work is done, and the lock expires. */
 final class Releases {
     private static final Log LOG = LogFactory.getLog(Releases.class);
 
