@@ -49,7 +49,7 @@ final class LockCommand extends StoreCommand {
         Process process = start(builder);
         ProcessTree tree = new ProcessTree(process);
         lock.onLost(tree::terminate);
-        // Ctrl-C and SIGTERM: the command ends before the lock is free.
+        // On Ctrl-C or SIGTERM, stop the command before releasing the lock.
         Thread interrupted = new Thread(() -> {
             tree.terminate();
             client.close();
