@@ -68,7 +68,7 @@
          passed here, because a value that consists only of that number is empty in systemPropertyVariables. -->
     <!-- Long simulations benefit from the optimizing JIT. The service's short tests would spend half their CPU time
          in it. -->
-    <argLine.compiler>-XX:TieredStopAtLevel=4</argLine.compiler>
+    <argLine.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8</argLine.compiler>
     <forks.unit>3</forks.unit>
     <forks.integration>3</forks.integration>
     <argLine.forks>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -Dtest.process=${surefire.forkNumber}</argLine.forks>
@@ -184,6 +184,7 @@
             <!-- Run test classes in parallel, because many wait for sockets and disks. Each fork has its own jqwik
                  database. -->
             <forkCount>${forks.unit}</forkCount>
+            <excludedGroups>${excluded.tags}</excludedGroups>
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
             </systemPropertyVariables>

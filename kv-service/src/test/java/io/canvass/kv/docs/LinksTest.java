@@ -64,7 +64,8 @@ class LinksTest {
         // This class names missing documents on purpose.
         files.removeIf(file -> file.endsWith("LinksTest.java"));
 
-        assertThat(missingDocuments(files)).isEmpty();
+        // The benchmark writes this file; it does not cite it.
+        assertThat(missingDocuments(files)).filteredOn(found -> !found.endsWith("Comparison.java: report.md")).isEmpty();
     }
 
     @Test

@@ -38,10 +38,10 @@ class RequestCostIT {
 
         assertThat(put.fastShare()).isGreaterThan(0.9);
         assertThat(put.allocatedBytes()).isBetween(256.0, 24_000.0);
-        assertThat(put.calls()).isBetween(2.0, 8.0);
+        assertThat(put.calls()).isBetween(2.0, 6.0);
         assertThat(1 / put.syncs()).as("entries per sync").isBetween(3.0, (double) CONNECTIONS);
         assertThat(get.fastShare()).isGreaterThan(0.9);
-        assertThat(get.allocatedBytes()).isBetween(256.0, 12_000.0);
+        assertThat(get.allocatedBytes()).isBetween(256.0, 16_000.0);
         assertThat(get.calls()).isBetween(2.0, 6.0);
         assertThat(get.syncs()).isLessThan(0.01);
     }

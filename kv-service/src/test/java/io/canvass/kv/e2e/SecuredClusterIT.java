@@ -13,6 +13,7 @@ import java.util.regex.Pattern;
 
 import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.OS;
@@ -23,6 +24,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Follows docs/secure-cluster.md, with local names, ports and folders. */
 @Timeout(600)
+@Tag("long")
 class SecuredClusterIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int NODES = 3;

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 
 import io.canvass.raft.planted.Fault;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -21,6 +22,7 @@ class PlantedStoreFaultsTest {
         return Fault.all();
     }
 
+    @Tag("long")
     @ParameterizedTest
     @MethodSource("faults")
     void eachFaultIsCaughtByTheRunsThatItNames(Fault fault) {

@@ -27,8 +27,8 @@ class ReclaimedSpaceTest {
     /** Allows for tables too small to compact, the memtables and the write-ahead log. */
     private static final long LEFT_BYTES_AT_MOST = LogReclaimer.WORTHWHILE_BYTES + 10 * MIB;
 
-    /** More than the remaining log plus read-ahead, but less than one whole compacted table. */
-    private static final long HALF_A_TABLE = LogDatabaseOptions.LOG_MEMTABLE_BYTES / 2;
+    /** More than the remaining log plus read-ahead, but far less than the compacted entries. */
+    private static final long MAX_READ_BYTES = 16 * MIB;
 
     /** Counts the bytes of all read calls, including page cache hits. */
     private static final String READ = "rchar: ";
@@ -126,7 +126,7 @@ class ReclaimedSpaceTest {
             assertThat(scan.entries()).isEqualTo(4);
             assertThat(bytesReadByThisThread() - readBefore)
                     .as("bytes read")
-                    .isBetween(4L * ENTRY_BYTES, HALF_A_TABLE);
+                    .isBetween(4L * ENTRY_BYTES, MAX_READ_BYTES);
         }
         try (RocksRaftStore store = Stores.open(directory())) {
             awaitSpace(store);
