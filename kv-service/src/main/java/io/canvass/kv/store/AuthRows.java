@@ -30,7 +30,7 @@ import org.rocksdb.RocksIterator;
 final class AuthRows {
     private static final byte TOKEN = 1;
     private static final byte CERTIFICATE = 2;
-    /** Added to the kind if the row contains a lease owner name and previous secrets. */
+    /** A flag in the kind byte: the row also contains a lease owner name and previous secrets. */
     private static final byte WITH_LEASE_NAME = 2;
     private static final int LENGTH_BYTES = 2;
 

@@ -77,7 +77,7 @@ final class AimedFaults {
         simulation.runFor(T / 2);
         leader.crash();
         simulation.network().mendAll();
-        // No majority without the old leader, which refuses its vote to shorter logs.
+        // Make every majority need the old leader. It has the longest log, so only it can win.
         followers.stream().skip(needed).forEach(follower -> simulation.network().isolate(follower.number()));
         leader.start();
         long reads = simulation.tally().of(Tally.Count.LOG_READS);
