@@ -483,9 +483,10 @@ final class CoreLoop implements Runnable {
     private void end(String why) {
         ended = true;
         board.publish(core, now());
+        // Close the inbox first, so that a caller who sees a request fail cannot queue another one.
+        inbox.refuseAll(why);
         applier.close();
         clients.endProposals(why);
-        inbox.refuseAll(why);
         clients.endReads(why);
         operators.end(why);
     }

@@ -20,8 +20,14 @@ final class Inbox {
 
     /** Queues an event, or fails it if the core thread has stopped. */
     void offer(Event event) {
-        events.add(event);
         String why = whyEnded;
+        if (why != null) {
+            refuse(event, why);
+            return;
+        }
+        events.add(event);
+        // Check again: the core thread may have emptied the queue for the last time meanwhile.
+        why = whyEnded;
         if (why == null) {
             wakeup.signal();
         } else {

@@ -32,7 +32,7 @@ class RaftNodeFaultsTest {
 
     @Test
     void aLeaderWhoseDiskHangsResignsAndAnotherLeads() throws Exception {
-        try (LocalGroup group = faultyGroup()) {
+        try (LocalGroup group = faultyGroup(3)) {
             String first = group.awaitLeader();
             group.propose(first, "before");
             FaultyRaftStore disk = disk(first);
@@ -53,8 +53,26 @@ class RaftNodeFaultsTest {
     }
 
     @Test
+    void aCallerWhoLearnsOfTheHaltHasItsNextRequestsRefusedAtOnce() throws Exception {
+        try (LocalGroup group = faultyGroup(1)) {
+            String leader = group.awaitLeader();
+            group.propose(leader, "before");
+            RaftNode<Integer> node = group.node(leader);
+            disk(leader).hangWrite(1);
+            // This callback runs in the middle of the halt.
+            CompletableFuture<List<Boolean>> refused = node.propose(Bytes.ofUtf8("pending")).handle((_, _) -> List.of(
+                    node.propose(Bytes.ofUtf8("late")).isCompletedExceptionally(),
+                    node.readIndex().isCompletedExceptionally()));
+            disk(leader).awaitHanging();
+            disk(leader).releaseByFailing(FaultyRaftStore.Fate.LOST);
+
+            assertThat(refused).succeedsWithin(LocalGroup.PATIENCE).isEqualTo(List.of(true, true));
+        }
+    }
+
+    @Test
     void firstFailedWriteHaltsTheNodeAndTheOthersContinue() throws Exception {
-        try (LocalGroup group = faultyGroup()) {
+        try (LocalGroup group = faultyGroup(3)) {
             String first = group.awaitLeader();
             group.propose(first, "before");
             FaultyRaftStore disk = disk(first);
@@ -84,7 +102,7 @@ class RaftNodeFaultsTest {
 
     @Test
     void aStateMachineThatFailsStopsItsReplicaAndNoOther() throws Exception {
-        try (LocalGroup group = faultyGroup()) {
+        try (LocalGroup group = faultyGroup(3)) {
             String leader = group.awaitLeader();
             String follower =
                     group.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
@@ -123,8 +141,8 @@ class RaftNodeFaultsTest {
         }
     }
 
-    private LocalGroup faultyGroup() {
-        LocalGroup group = new LocalGroup(directory, 3);
+    private LocalGroup faultyGroup(int voters) {
+        LocalGroup group = new LocalGroup(directory, voters);
         for (String id : group.ids()) {
             group.start(id, store -> keep(id, new FaultyRaftStore(store)), settings -> new RaftNodeConfig(
                     settings.raft(), STALL_LIMIT, settings.maxPendingProposals(), settings.addresses(), null));
