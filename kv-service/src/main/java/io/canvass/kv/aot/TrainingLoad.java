@@ -20,6 +20,8 @@ final class TrainingLoad {
     private static final int CONNECTIONS = 32;
     private static final int KEYS = 5000;
     private static final int TIMEOUT_MILLIS = 60_000;
+    private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final String VALUE = "v".repeat(256);
 
     private final List<String> urls;
@@ -32,7 +34,7 @@ final class TrainingLoad {
     /** Makes the recording node load the classes that most deployments need. */
     void touchCommonRoutes() throws IOException {
         String node = urls.getFirst();
-        int status = send("PUT", node + "/v1/kv/train/first", VALUE);
+        int status = send("PUT", node + "/v1/kv/train/first", VALUE).getResponseCode();
         if (status != HttpURLConnection.HTTP_CREATED) {
             throw new IOException("The first write failed with status " + status + ". Check the free disk space.");
         }
@@ -46,10 +48,7 @@ final class TrainingLoad {
 
     /** Moves the leadership to the given node and sends it most requests. The rest go to the recording node. */
     void run(Duration time, int leader) throws IOException, InterruptedException {
-        int status = send("POST", urls.get(leader) + "/v1/cluster/leader", "{\"to\":\"" + TrainingCluster.nodeId(leader) + "\"}");
-        if (status != HttpURLConnection.HTTP_OK) {
-            System.err.println("A leadership transfer failed with status " + status + ". The cache may cover only one role.");
-        }
+        makeLeader(leader);
         long deadline = System.nanoTime() + time.toNanos();
         Callable<Boolean> client = () -> {
             ThreadLocalRandom random = ThreadLocalRandom.current();
@@ -69,7 +68,21 @@ final class TrainingLoad {
         }
     }
 
-    private static int send(String method, String url, String body) throws IOException {
+    /** A transfer is refused until its target has caught up with the leader. */
+    private void makeLeader(int node) throws IOException, InterruptedException {
+        long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
+        String id = TrainingCluster.nodeId(node);
+        while (!id.equals(send("GET", urls.get(node) + "/v1/kv/train/absent", "").getHeaderField("Kv-Leader"))) {
+            if (deadline - System.nanoTime() < 0) {
+                System.err.println("A leadership transfer failed. The cache may cover only one role.");
+                return;
+            }
+            send("POST", urls.get(node) + "/v1/cluster/leader", "{\"to\":\"" + id + "\"}");
+            Thread.sleep(POLL_INTERVAL);
+        }
+    }
+
+    private static HttpURLConnection send(String method, String url, String body) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
         connection.setRequestMethod(method);
         connection.setReadTimeout(TIMEOUT_MILLIS);
@@ -84,6 +97,6 @@ final class TrainingLoad {
                 in.readAllBytes();
             }
         }
-        return status;
+        return connection;
     }
 }
