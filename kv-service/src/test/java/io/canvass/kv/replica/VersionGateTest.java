@@ -119,6 +119,7 @@ class VersionGateTest {
         assertThat(ofRotation).allMatch(command -> Commands.requiredVersion(command) == RaftConfig.PRINCIPALS_VERSION);
         List<Command> withClaims = List.of(
                 Command.newBuilder().setLockAcquire(LockAcquire.newBuilder().setClaim(1)).build(),
+                Command.newBuilder().setLockAcquire(LockAcquire.newBuilder().setToken(1)).build(),
                 Command.newBuilder()
                         .setLockRelease(LockRelease.newBuilder().setClaim(1))
                         .setIdempotency(Idempotency.newBuilder().setOfPrincipal(true))
@@ -138,7 +139,7 @@ class VersionGateTest {
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
         assertThat(sizes).hasToString("{Add=5, Authority=2, Command=20, Compact=1, Compare=8, Delete=3, DeleteRange=2, DueLease=2, Get=1,"
                 + " Grant=2, Idempotency=3, KeyRange=4, LeaseExpire=2, LeaseGrant=1, LeaseKeepAlive=1, LeaseRevoke=1,"
-                + " LockAcquire=7, LockRelease=4, LockSpace=3, Operation=4, Precondition=4, PrincipalDelete=1, PrincipalPut=7,"
+                + " LockAcquire=8, LockRelease=4, LockSpace=3, Operation=4, Precondition=4, PrincipalDelete=1, PrincipalPut=7,"
                 + " Put=6, RaiseRevision=1, Relation=7, Revisions=1, Right=7, RoleDelete=1, RolePut=2, TokenRotate=4, Txn=3}");
     }
 
