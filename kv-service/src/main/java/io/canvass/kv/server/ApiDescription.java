@@ -2,9 +2,11 @@ package io.canvass.kv.server;
 
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Arrays;
 
 import io.swagger.v3.core.util.Yaml31;
 import io.swagger.v3.oas.models.OpenAPI;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
@@ -21,6 +23,15 @@ class ApiDescription {
     @Lazy
     OpenAPI openApi() {
         return read();
+    }
+
+    /** Without this, springdoc's eager beans would parse the file at every start. */
+    @Bean
+    static BeanFactoryPostProcessor lazySpringdoc() {
+        return beans -> Arrays.stream(beans.getBeanDefinitionNames())
+                .map(beans::getBeanDefinition)
+                .filter(bean -> String.valueOf(bean.getFactoryBeanName()).startsWith("org.springdoc."))
+                .forEach(bean -> bean.setLazyInit(true));
     }
 
     static OpenAPI read() {
