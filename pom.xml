@@ -71,7 +71,7 @@
     <argLine.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8</argLine.compiler>
     <forks.unit>3</forks.unit>
     <forks.integration>3</forks.integration>
-    <argLine.forks>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -Dtest.process=${surefire.forkNumber}</argLine.forks>
+    <argLine.forks>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dtest.process=${surefire.forkNumber}</argLine.forks>
   </properties>
 
   <dependencyManagement>
@@ -404,6 +404,9 @@
                 <!-- A compiler process is too short-lived to gain from the optimizing JIT. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseParallelGC</arg>
+                <!-- Avoids full collections while the compiler loads and warms up. -->
+                <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+                <arg>-J-XX:MetaspaceSize=256m</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
               </compilerArgs>
               <annotationProcessorPaths>

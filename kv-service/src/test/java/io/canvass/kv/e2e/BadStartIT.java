@@ -38,6 +38,7 @@ class BadStartIT {
     }
 
     @Test
+    @Tag("long")
     void aNodeIdThatIsListedTwiceIsRefused() {
         NodeSettings.Voter twin = new NodeSettings.Voter("kv-1", Ports.next(), Ports.next());
         refused(settings.withVoters(self, twin), "kv.cluster.voters", "kv-1", "twice");
@@ -58,6 +59,7 @@ class BadStartIT {
     }
 
     @Test
+    @Tag("long")
     void aPeerPortInUseIsRefused() throws IOException {
         try (ServerSocket holder = new ServerSocket(self.peerPort(), 1, InetAddress.getLoopbackAddress())) {
             refused(settings, "kv.peer.port", Integer.toString(holder.getLocalPort()));
@@ -83,6 +85,7 @@ class BadStartIT {
     }
 
     @Test
+    @Tag("long")
     void aDataDirectoryInUseIsRefusedAndItsNodeIsUnaffected() {
         try (LocalNode running = node(settings)) {
             running.start();
@@ -97,6 +100,7 @@ class BadStartIT {
     }
 
     @Test
+    @Tag("long")
     void aDataDirectoryThatCannotBeMadeIsRefused() throws IOException {
         Path file = Files.createFile(folder.resolve("file"));
         Path below = file.resolve("data");

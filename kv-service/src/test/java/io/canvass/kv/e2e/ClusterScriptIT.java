@@ -69,6 +69,7 @@ class ClusterScriptIT {
     }
 
     @Test
+    @Tag("long")
     void aNodeRestartsFromItsJarWithoutABuild() throws IOException {
         Path checkout = checkoutWithoutAJar();
         String http = Integer.toString(Ports.next());
@@ -106,6 +107,7 @@ class ClusterScriptIT {
     }
 
     @Test
+    @Tag("long")
     void statusNeedsATokenIfAuthenticationIsOn() throws IOException {
         Path token = Files.writeString(folder.resolve("admin-token"), "the-first-admin-of-this-cluster-0123456789\n");
         settings.add("KV_SECURITY_AUTHENTICATION=true");

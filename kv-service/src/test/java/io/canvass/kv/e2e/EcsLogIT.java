@@ -2,6 +2,7 @@ package io.canvass.kv.e2e;
 
 import java.util.List;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -13,6 +14,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Structured JSON logging on a real node. */
 @Timeout(300)
+@Tag("long")
 class EcsLogIT {
     private static final JsonMapper JSON = JsonMapper.shared();
     private static final String REQUEST = "shop-42";

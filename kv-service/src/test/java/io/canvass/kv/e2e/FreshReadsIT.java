@@ -13,6 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Reads with freshness requirements, on stale nodes. */
 @Timeout(600)
+@Tag("long")
 class FreshReadsIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int WRITES = 100;
@@ -36,7 +37,6 @@ class FreshReadsIT {
     }
 
     @Test
-    @Tag("long")
     void anIsolatedNodeServesLocalReadsWithinTheStalenessLimit() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode left = cluster.others(leader).findFirst().orElseThrow();

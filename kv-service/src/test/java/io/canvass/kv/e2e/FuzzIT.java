@@ -17,6 +17,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Fuzzes the HTTP and peer ports of a real node. {@code bin/fuzz} runs the same checks for longer. */
 @Timeout(300)
+@Tag("long")
 class FuzzIT {
     private static final long SEED = Long.getLong("canvass.fuzz.seed", 1);
     private static final int PEER_CONNECTIONS = 150;
@@ -39,7 +40,6 @@ class FuzzIT {
     }
 
     @Test
-    @Tag("long")
     void randomRequestsGetDocumentedAnswers() throws IOException {
         LocalNode node = cluster.awaitLeader();
         HttpFuzz fuzz = new HttpFuzz(node.settings().httpPort());

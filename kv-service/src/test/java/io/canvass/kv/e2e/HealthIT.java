@@ -58,6 +58,7 @@ class HealthIT {
     }
 
     @Test
+    @Tag("long")
     void aLeaderThatLosesItsFollowersResignsAndSaysWhy() {
         LocalNode leader = cluster.awaitLeader();
         List<LocalNode> followers = cluster.others(leader).toList();

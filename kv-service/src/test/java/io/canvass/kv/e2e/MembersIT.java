@@ -56,6 +56,7 @@ class MembersIT {
     }
 
     @Test
+    @Tag("long")
     void nodesWithDifferentListsRefuseToStartAndShowBoth() {
         LocalNode one = cluster.node("kv-1");
         List<NodeSettings.Voter> voters = one.settings().voters();

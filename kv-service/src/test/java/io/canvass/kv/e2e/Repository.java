@@ -69,7 +69,8 @@ final class Repository {
             String folder = prepared.out().strip().lines().reduce((_, last) -> last).orElseThrow();
             List<String> application = new ArrayList<>(jvmFlags());
             // Most test nodes run for seconds, and would spend over half their CPU time in the optimizing JIT.
-            application.add("-XX:TieredStopAtLevel=1");
+            application.addAll(List.of(
+                    "-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:C1MaxInlineLevel=2", "-XX:ReservedCodeCacheSize=240m"));
             application.addAll(List.of(
                     "-Xlog:aot=off", "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));
             return List.copyOf(application);

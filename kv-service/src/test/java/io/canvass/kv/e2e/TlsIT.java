@@ -35,6 +35,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Peer authentication and certificate rotation on three nodes that require TLS. */
 @Timeout(900)
+@Tag("long")
 class TlsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String RELOADED = "New connections between nodes use the reloaded certificate";
@@ -49,7 +50,6 @@ class TlsIT {
             LocalCluster.in(certificates, 3, "--kv.peer.tls.bundle=peers", "--kv.raft.election-timeout=5s");
 
     @Test
-    @Tag("long")
     void rotatingTheCaUnderLoadCausesNoFailedRequestOrElection() throws Exception {
         long epoch = cluster.awaitLeader().health().epoch();
         LocalNode node = cluster.nodes().getFirst();

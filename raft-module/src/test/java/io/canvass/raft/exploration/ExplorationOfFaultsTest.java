@@ -12,6 +12,7 @@ import java.util.concurrent.TimeoutException;
 
 import io.canvass.raft.planted.Fault;
 import io.canvass.raft.planted.Variant;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -67,6 +68,7 @@ class ExplorationOfFaultsTest {
         "lock-2-correlation-not-compared",
         "lock-3-contact-not-asked"
     })
+    @Tag("long")
     void removingARedundantCheckViolatesNothing(String fault) throws TimeoutException {
         List<String> found = explore(fault, "--timeouts 2 --in-flight 3 --heartbeats 0");
         assertThat(found.getFirst()).isEqualTo("missed");

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.SplittableRandom;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,6 +33,7 @@ class MergingTest {
         WIDE + " --pauses 3 --restarts 1 --lease-reads 1 --led 1",
         WIDE + " --pauses 2 --slow-writes 2 --old-peer 1"
     })
+    @Tag("long")
     void pathThroughMergedStatesMatchesRealCores(String options) {
         Bounds bounds = Bounds.parse(List.of(options.split(" ", -1)));
         Space space = new Space(bounds);

@@ -7,6 +7,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -30,6 +31,7 @@ class PlantedFaultFilesTest {
 
     @ParameterizedTest
     @MethodSource("faults")
+    @Tag("long")
     void eachFaultIsCaughtByTheChecksThatItNames(Fault fault) {
         Variant variant = Variant.of(fault);
         for (QuickCheck check : fault.caughtBy()) {
@@ -59,6 +61,7 @@ class PlantedFaultFilesTest {
     }
 
     @Test
+    @Tag("long")
     void allChecksPassOnTheUnchangedSource() {
         Variant unchanged = Variant.unchanged();
         for (QuickCheck check : quickChecks()) {
