@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.LongSupplier;
+import java.util.stream.Collectors;
 
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.core.Configuration;
@@ -32,7 +33,7 @@ final class MembershipController {
     static final Duration STEADY = Duration.ofSeconds(10);
     /** The retry delay for a refused change. Other changes can proceed meanwhile. */
     static final Duration AGAIN = Duration.ofSeconds(5);
-    /** How long to use the old configuration format after a member turned out not to support the new one. */
+    /** The longest time to use the old configuration format after the new one was refused. */
     static final Duration PLAIN_FOR = Duration.ofMinutes(1);
 
     private static final Logger LOG = LoggerFactory.getLogger(MembershipController.class);
@@ -51,6 +52,8 @@ final class MembershipController {
     private final Map<MemberChange, Long> refusedAt = new LinkedHashMap<>();
     private Optional<MemberChange> inFlight = Optional.empty();
     private Optional<Long> plainSince = Optional.empty();
+    /** The peers' protocol versions when the last change was chosen. */
+    private Map<ReplicaKey, Integer> versionsTried = Map.of();
 
     /**
      * @param address this node's peer address
@@ -107,7 +110,10 @@ final class MembershipController {
     private synchronized Optional<MemberChange> next(RaftStatus status) {
         long now = nanoTime.getAsLong();
         watchObservers(status, now);
-        plainSince = plainSince.filter(since -> now - since < PLAIN_FOR.toNanos());
+        // A member that has not connected yet counts as old, so try again as soon as one connects or is upgraded.
+        Map<ReplicaKey, Integer> versions = status.peers().stream()
+                .collect(Collectors.toMap(RaftStatus.Peer::seen, RaftStatus.Peer::maxVersion, Math::min));
+        plainSince = plainSince.filter(since -> now - since < PLAIN_FOR.toNanos() && versions.equals(versionsTried));
         List<MemberChange> wanted = wanted(status, now);
         refusedAt.keySet().retainAll(wanted);
         if (inFlight.isPresent() || !status.configurationCommitted()) {
@@ -120,6 +126,7 @@ final class MembershipController {
                 })
                 .findFirst();
         inFlight = next;
+        versionsTried = versions;
         return next;
     }
 

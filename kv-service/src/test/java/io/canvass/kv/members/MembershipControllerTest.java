@@ -121,6 +121,22 @@ class MembershipControllerTest {
     }
 
     @Test
+    void versionsAreRecordedAsSoonAsALateMemberConnects() {
+        Member late = new Member(replica(2), "kv-2:9080");
+        members(List.of(new Member(replica(1), "kv-1:9080"), late), List.of());
+        peers(gone(late, 500, ReplicaKey.ofNode("kv-2")));
+        raft.refusesNext(Refusal.OLD_VERSION);
+        ticks(3);
+        MemberChange update = new MemberChange.Update(described(replica(1)));
+        assertThat(raft.changes()).containsExactly(update);
+
+        peers(connected(late, replica(2), -1));
+        var _ = raft.changesLater();
+        ticks(1);
+        assertThat(raft.changes()).containsExactly(update, update);
+    }
+
+    @Test
     void aRefusedChangeLetsOthersProceedAndIsRetried() {
         told.says(founder(replica(0))).says(founder(replica(2)));
         Member zero = unnamed(replica(0));
