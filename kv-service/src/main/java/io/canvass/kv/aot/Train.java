@@ -35,8 +35,9 @@ public final class Train {
             TrainingLoad load = new TrainingLoad(cluster.start(time.isZero() ? 1 : 3, flags));
             load.touchCommonRoutes();
             if (!time.isZero()) {
-                load.run(time.dividedBy(3), 1);
-                load.run(time.multipliedBy(2).dividedBy(3), 0);
+                String token = load.createToken(cluster.adminToken());
+                load.run(time.dividedBy(3), 1, token);
+                load.run(time.multipliedBy(2).dividedBy(3), 0, token);
             }
             cluster.writeCache();
         }

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -19,6 +20,9 @@ import org.springframework.util.FileSystemUtils;
 
 /** Temporary nodes on the loopback interface. The first one records the cache. */
 final class TrainingCluster implements AutoCloseable {
+    /** This node requires a token, so that the others also apply commands that name a principal. */
+    static final int SECURED_NODE = 2;
+
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern UP = Pattern.compile(" is up: .* HTTP on port (\\d+),");
     /** The compiler flags that nodes should run with; see docs/performance.md. */
@@ -26,6 +30,7 @@ final class TrainingCluster implements AutoCloseable {
 
     private final Path cache;
     private final Path folder;
+    private final String adminToken = UUID.randomUUID().toString();
     private final List<Process> nodes = new CopyOnWriteArrayList<>();
 
     TrainingCluster(Path cache) throws IOException {
@@ -36,6 +41,10 @@ final class TrainingCluster implements AutoCloseable {
 
     static String nodeId(int node) {
         return "train-" + node;
+    }
+
+    String adminToken() {
+        return adminToken;
     }
 
     /** @return the URLs of the nodes */
@@ -52,6 +61,10 @@ final class TrainingCluster implements AutoCloseable {
                     "--spring.config.location=classpath:/application.yaml", "--canvass.beside-jar=",
                     "--server.port=0", "--kv.node.id=" + nodeId(node), "--kv.cluster.voters=" + voters,
                     "--kv.data-dir=" + folder.resolve(nodeId(node))));
+            if (node == SECURED_NODE) {
+                command.add("--kv.security.authentication=true");
+                command.add("--kv.security.admin-token-file=" + Files.writeString(folder.resolve("admin-token"), adminToken));
+            }
             ProcessBuilder process = new ProcessBuilder(command).redirectErrorStream(true).redirectOutput(logFile(node).toFile());
             process.environment().keySet().removeIf(name -> name.matches("(?i)(KV|SERVER|SPRING|MANAGEMENT|LOGGING)[_.].*|PORTFILE"));
             nodes.add(process.start());

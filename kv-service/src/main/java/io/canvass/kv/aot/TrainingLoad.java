@@ -9,11 +9,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
 
 /** The requests that train a node. */
 final class TrainingLoad {
@@ -22,6 +28,7 @@ final class TrainingLoad {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Pattern TOKEN = Pattern.compile("\"token\":\"([^\"]+)\"");
     private static final String VALUE = "v".repeat(256);
 
     private final List<String> urls;
@@ -34,7 +41,7 @@ final class TrainingLoad {
     /** Makes the recording node load the classes that most deployments need. */
     void touchCommonRoutes() throws IOException {
         String node = urls.getFirst();
-        int status = send("PUT", node + "/v1/kv/train/first", VALUE).getResponseCode();
+        int status = send("PUT", node + "/v1/kv/train/first", VALUE).status();
         if (status != HttpURLConnection.HTTP_CREATED) {
             throw new IOException("The first write failed with status " + status + ". Check the free disk space.");
         }
@@ -46,15 +53,38 @@ final class TrainingLoad {
         send("DELETE", node + "/v1/kv/train/first", "");
     }
 
-    /** Moves the leadership to the given node and sends it most requests. The rest go to the recording node. */
-    void run(Duration time, int leader) throws IOException, InterruptedException {
+    /** Creates a token that may read and write the training keys. */
+    String createToken(String adminToken) throws IOException {
+        String auth = urls.get(TrainingCluster.SECURED_NODE) + "/v1/auth/";
+        Map<String, String> admin = Map.of("Authorization", "Bearer " + adminToken);
+        send("PUT", auth + "roles/train", """
+                {"rights":[{"right":"read","prefix":"train/"},{"right":"write","prefix":"train/"}]}""", admin);
+        String created = send("POST", auth + "tokens", """
+                {"name":"train","roles":["train"]}""", admin).body();
+        Matcher token = TOKEN.matcher(created);
+        if (!token.find()) {
+            throw new IOException("Could not create a token for the training: " + created);
+        }
+        return token.group(1);
+    }
+
+    /**
+     * Moves the leadership to the given node and sends it most requests. Some writes have a token or an idempotency key. The JVM
+     * would otherwise compile the write path without these cases, and compile it again when they occur.
+     */
+    void run(Duration time, int leader, String token) throws IOException, InterruptedException {
         makeLeader(leader);
         long deadline = System.nanoTime() + time.toNanos();
         Callable<Boolean> client = () -> {
             ThreadLocalRandom random = ThreadLocalRandom.current();
             while (deadline - System.nanoTime() > 0) {
-                String url = urls.get(random.nextInt(4) == 0 ? 0 : leader) + "/v1/kv/train/" + random.nextInt(KEYS);
-                send("PUT", url, VALUE);
+                String path = "/v1/kv/train/" + random.nextInt(KEYS);
+                String url = urls.get(random.nextInt(4) == 0 ? 0 : leader) + path;
+                switch (random.nextInt(16)) {
+                    case 0 -> send("PUT", urls.get(TrainingCluster.SECURED_NODE) + path, VALUE, Map.of("Authorization", "Bearer " + token));
+                    case 1 -> send("PUT", url, VALUE, Map.of("Idempotency-Key", "\"" + UUID.randomUUID() + "\""));
+                    default -> send("PUT", url, VALUE);
+                }
                 send("GET", url, "");
             }
             return true;
@@ -72,7 +102,7 @@ final class TrainingLoad {
     private void makeLeader(int node) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
         String id = TrainingCluster.nodeId(node);
-        while (!id.equals(send("GET", urls.get(node) + "/v1/kv/train/absent", "").getHeaderField("Kv-Leader"))) {
+        while (!id.equals(send("GET", urls.get(node) + "/v1/kv/train/absent", "").leader())) {
             if (deadline - System.nanoTime() < 0) {
                 System.err.println("A leadership transfer failed. The cache may cover only one role.");
                 return;
@@ -82,10 +112,17 @@ final class TrainingLoad {
         }
     }
 
-    private static HttpURLConnection send(String method, String url, String body) throws IOException {
+    private record Response(int status, @Nullable String leader, String body) {}
+
+    private static Response send(String method, String url, String body) throws IOException {
+        return send(method, url, body, Map.of());
+    }
+
+    private static Response send(String method, String url, String body, Map<String, String> headers) throws IOException {
         HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
         connection.setRequestMethod(method);
         connection.setReadTimeout(TIMEOUT_MILLIS);
+        headers.forEach(connection::setRequestProperty);
         if (!body.isEmpty()) {
             connection.setRequestProperty("Content-Type", "application/json");
             connection.setDoOutput(true);
@@ -93,10 +130,8 @@ final class TrainingLoad {
         }
         int status = connection.getResponseCode();
         try (InputStream in = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {
-            if (in != null) {
-                in.readAllBytes();
-            }
+            String text = in == null ? "" : new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            return new Response(status, connection.getHeaderField("Kv-Leader"), text);
         }
-        return connection;
     }
 }

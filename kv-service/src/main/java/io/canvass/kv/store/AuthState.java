@@ -52,7 +52,7 @@ public final class AuthState {
     public boolean grants(Principal principal, Need need) {
         for (String name : principal.roles()) {
             Role role = roles.get(name);
-            if (role != null && role.grants().stream().anyMatch(grant -> grant.covers(need))) {
+            if (role != null && role.covers(need)) {
                 return true;
             }
         }

@@ -10,6 +10,15 @@ public record Role(String name, List<Grant> grants) {
         grants = List.copyOf(grants);
     }
 
+    boolean covers(Need need) {
+        for (Grant grant : grants) {
+            if (grant.covers(need)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** @param prefix a prefix of keys or names; empty matches all, and is required for a cluster-wide right */
     public record Grant(Right right, Bytes prefix) {
         /** Whether this grant alone satisfies {@code need}. */
