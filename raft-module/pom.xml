@@ -96,6 +96,8 @@
               <goal>test-jar</goal>
             </goals>
             <configuration>
+              <!-- The service depends on this jar even with -Dmaven.test.skip, which leaves it empty. -->
+              <skip>false</skip>
               <excludes>
                 <exclude>junit-platform.properties</exclude>
                 <exclude>logback-test.xml</exclude>
