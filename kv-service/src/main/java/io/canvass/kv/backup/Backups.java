@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 import io.canvass.kv.store.StateCopies;
@@ -27,7 +28,7 @@ import io.canvass.raft.runtime.StateCopy;
  * make them on a shared thread. Thread-safe.
  */
 public final class Backups {
-    private final StateSource source;
+    private final Source source;
     private final Supplier<UUID> clusterId;
     private final String nodeId;
     private final Limits limits;
@@ -57,7 +58,7 @@ public final class Backups {
      * @throws IOException if the directory cannot be emptied
      */
     public Backups(
-            StateSource source, Supplier<UUID> clusterId, String nodeId, Limits limits, Path scratch, Clock clock)
+            Source source, Supplier<UUID> clusterId, String nodeId, Limits limits, Path scratch, Clock clock)
             throws IOException {
         this.source = source;
         this.clusterId = clusterId;
@@ -223,5 +224,18 @@ public final class Backups {
     /** Makes any backup in progress fail soon. Called at shutdown. */
     public void close() {
         closed = true;
+    }
+
+    /** Supplies the state for a backup. Thread-safe. */
+    @FunctionalInterface
+    public interface Source {
+        /**
+         * Copies the current state, blocking until it is done. The caller must close the copy.
+         *
+         * @param stopped polled periodically; returning true cancels the copy
+         * @throws IOException if the copy fails
+         * @throws java.util.concurrent.CancellationException if the copy was cancelled
+         */
+        StateCopy copy(BooleanSupplier stopped) throws IOException, InterruptedException;
     }
 }

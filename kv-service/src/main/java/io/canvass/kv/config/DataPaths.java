@@ -1,5 +1,7 @@
 package io.canvass.kv.config;
 
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 
 /** The layout of a node's data directory. */
@@ -36,5 +38,20 @@ public final class DataPaths {
     /** Marks a running or interrupted restore. A node refuses to start while this file exists. */
     public static Path restoring(Path dataDir) {
         return dataDir.resolve("restoring");
+    }
+
+    /**
+     * After a partial restore, the directory would look empty, and the node would form a new cluster.
+     *
+     * @throws InvalidSettingException if a restore into this directory was interrupted or is in progress
+     */
+    public static void requireNoUnfinishedRestore(String dataDir) {
+        if (Files.exists(restoring(Path.of(dataDir)), LinkOption.NOFOLLOW_LINKS)) {
+            throw new InvalidSettingException(
+                    "kv.data-dir",
+                    dataDir,
+                    "a restore into it was not finished",
+                    "empty the directory and restore the snapshot again");
+        }
     }
 }

@@ -15,7 +15,6 @@ import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.json.NdjsonLines;
-import io.canvass.kv.http.problem.Denials;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
@@ -200,7 +199,7 @@ final class BatchRun {
             } catch (ProblemException e) {
                 return failed(e.problem(), false).await();
             } catch (DeniedException e) {
-                return failed(Denials.of(e), false).await();
+                return failed(Problem.denied(e), false).await();
             }
         };
     }

@@ -84,7 +84,7 @@ public final class Replica implements RaftAccess, PeerAccess {
             RaftListener listener,
             List<StartupHook> hooks) {
         createDataDirectory(properties);
-        UnfinishedRestore.refuse(properties.dataDir());
+        DataPaths.requireNoUnfinishedRestore(properties.dataDir());
         boolean hasLog = RocksRaftStore.isFormatted(properties.raftDirectory());
         Formation formation = begin.formation();
         int maxMessageBytes = new MessageLimit(DataPaths.messageLimit(Path.of(properties.dataDir())))

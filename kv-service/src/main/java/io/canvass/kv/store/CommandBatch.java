@@ -195,7 +195,7 @@ final class CommandBatch implements AutoCloseable {
     private Result.Builder put(Put put) throws RocksDBException {
         byte[] key = put.getKey().toByteArray();
         KeyState before = draft.key(key);
-        if (!Preconditions.hold(put.getPrecondition(), before)) {
+        if (!before.satisfies(put.getPrecondition())) {
             return unmet(put.getKey(), key, before, put.getReturnPrevious());
         }
         Optional<Refused> refused = keys.whyNot(put);
@@ -213,7 +213,7 @@ final class CommandBatch implements AutoCloseable {
     private Result.Builder delete(Delete delete) throws RocksDBException {
         byte[] key = delete.getKey().toByteArray();
         KeyState before = draft.key(key);
-        if (!Preconditions.hold(delete.getPrecondition(), before)) {
+        if (!before.satisfies(delete.getPrecondition())) {
             return unmet(delete.getKey(), key, before, delete.getReturnPrevious());
         }
         if (!before.exists()) {

@@ -2,6 +2,9 @@ package io.canvass.kv.store;
 
 import java.nio.ByteBuffer;
 
+import io.canvass.proto.kv.v1.Precondition;
+import io.canvass.proto.kv.v1.Revisions;
+
 /**
  * A key's metadata, as stored in the index.
  *
@@ -36,5 +39,25 @@ record KeyState(long createRevision, long modRevision, long version, long lease)
         }
         ByteBuffer in = ByteBuffer.wrap(row);
         return new KeyState(in.getLong(), in.getLong(), in.getLong(), in.getLong());
+    }
+
+    /** Evaluates If-Match and If-None-Match (RFC 9110, section 13.1). {@link Commands} has already rejected unknown kinds. */
+    boolean satisfies(Precondition precondition) {
+        return switch (precondition.getKindCase()) {
+            case MUST_EXIST -> !precondition.getMustExist() || exists();
+            case MUST_NOT_EXIST -> !precondition.getMustNotExist() || !exists();
+            case ANY_OF -> exists() && contains(precondition.getAnyOf(), modRevision);
+            case NONE_OF -> !exists() || !contains(precondition.getNoneOf(), modRevision);
+            case KIND_NOT_SET -> true;
+        };
+    }
+
+    private static boolean contains(Revisions revisions, long modRevision) {
+        for (int i = 0; i < revisions.getModRevisionCount(); i++) {
+            if (revisions.getModRevision(i) == modRevision) {
+                return true;
+            }
+        }
+        return false;
     }
 }

@@ -39,7 +39,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private final StateDirectories directories;
     private final Tuning tuning;
     private final StoreLimits limits;
-    private final InstallTrace trace;
+    private final StateDirectories.Trace trace;
     private final StateSamples samples = new StateSamples();
     private final StoreStatus soundness;
     private final ActiveDatabase active;
@@ -56,7 +56,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private final KvQueries queries = new Queries(this);
     private final StoreReads reads = new StoreReads();
 
-    private KvStore(StateDirectories directories, Tuning tuning, StoreLimits limits, InstallTrace trace) {
+    private KvStore(StateDirectories directories, Tuning tuning, StoreLimits limits, StateDirectories.Trace trace) {
         this.directories = directories;
         this.tuning = tuning;
         this.limits = limits;
@@ -90,10 +90,10 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      * @throws StoreException if the store is in use, unreadable or in a newer format; nothing is changed
      */
     public static KvStore open(Path directory, StoreLimits limits) {
-        return open(directory, limits, InstallTrace.NONE);
+        return open(directory, limits, StateDirectories.Trace.NONE);
     }
 
-    static KvStore open(Path directory, StoreLimits limits, InstallTrace trace) {
+    static KvStore open(Path directory, StoreLimits limits, StateDirectories.Trace trace) {
         StateDirectories directories = new StateDirectories(directory, trace);
         directories.createRoot();
         Tuning tuning = new Tuning(limits);
@@ -519,7 +519,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         Path former = active.directory();
         Path staged = directories.stage(directory, former);
         Database incoming = openStaged(staged);
-        trace.reached(InstallTrace.Step.OPENED);
+        trace.reached(StateDirectories.Trace.Step.OPENED);
         try {
             directories.activate(staged);
         } catch (RuntimeException e) {
@@ -527,7 +527,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             throw soundness.failed("A copy of the state could not be installed", e);
         }
         switchTo(staged, incoming);
-        trace.reached(InstallTrace.Step.SWITCHED);
+        trace.reached(StateDirectories.Trace.Step.SWITCHED);
         StoreState installed = state.get();
         AuthState installedAuth = auth;
         observers.forEach(observer -> {

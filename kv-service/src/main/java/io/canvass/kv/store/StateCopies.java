@@ -109,7 +109,7 @@ public final class StateCopies {
      * @throws StoreException if the store is missing, unreadable or in use
      */
     public static StoreState look(Path stateDirectory) {
-        StateDirectories directories = new StateDirectories(stateDirectory, InstallTrace.NONE);
+        StateDirectories directories = new StateDirectories(stateDirectory, StateDirectories.Trace.NONE);
         Optional<Path> found = Files.isDirectory(stateDirectory) ? directories.active() : Optional.empty();
         Path active =
                 found.orElseThrow(() -> new StoreException("There is no state store in " + stateDirectory + "."));
@@ -129,7 +129,7 @@ public final class StateCopies {
         if (Files.exists(stateDirectory)) {
             throw new StoreException("The directory " + stateDirectory + " exists already. Nothing was changed.");
         }
-        StateDirectories directories = new StateDirectories(stateDirectory, InstallTrace.NONE);
+        StateDirectories directories = new StateDirectories(stateDirectory, StateDirectories.Trace.NONE);
         directories.createRoot();
         try {
             Files.move(copy, directories.first(), StandardCopyOption.ATOMIC_MOVE);

@@ -31,9 +31,9 @@ final class StateDirectories {
     static final String TABLE_SUFFIX = ".sst";
 
     private final Path root;
-    private final InstallTrace trace;
+    private final Trace trace;
 
-    StateDirectories(Path root, InstallTrace trace) {
+    StateDirectories(Path root, Trace trace) {
         this.root = root;
         this.trace = trace;
     }
@@ -112,7 +112,7 @@ final class StateDirectories {
             }
             throw failed;
         }
-        trace.reached(InstallTrace.Step.COPIED);
+        trace.reached(Trace.Step.COPIED);
         return target;
     }
 
@@ -146,7 +146,7 @@ final class StateDirectories {
         for (Path file : list(source)) {
             if (Files.isRegularFile(file) && !file.endsWith("LOCK")) {
                 copy(file, target.resolve(file.getFileName()));
-                trace.reached(InstallTrace.Step.FILE_COPIED);
+                trace.reached(Trace.Step.FILE_COPIED);
             }
         }
     }
@@ -182,14 +182,14 @@ final class StateDirectories {
                 }
                 channel.force(true);
             }
-            trace.reached(InstallTrace.Step.POINTER_WRITTEN);
+            trace.reached(Trace.Step.POINTER_WRITTEN);
             Files.move(temporary, root.resolve(ACTIVE), StandardCopyOption.ATOMIC_MOVE);
             sync(root);
         } catch (IOException e) {
             throw new StoreException("The file " + root.resolve(ACTIVE) + " could not be updated to name " + state.getFileName()
                     + ". Stop the node, check the disk, and start it again: " + e, e);
         }
-        trace.reached(InstallTrace.Step.POINTED);
+        trace.reached(Trace.Step.POINTED);
     }
 
     /** Deletes the leftovers of crashes and installations. The caller must hold the active database's lock. */
@@ -241,7 +241,7 @@ final class StateDirectories {
         }
         for (Path path : paths) {
             Files.deleteIfExists(path);
-            trace.reached(InstallTrace.Step.FILE_REMOVED);
+            trace.reached(Trace.Step.FILE_REMOVED);
         }
     }
 
@@ -249,6 +249,24 @@ final class StateDirectories {
     static void sync(Path directory) throws IOException {
         try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
             channel.force(true);
+        }
+    }
+
+    /** A test hook that is called at each step of an installation, to check what a crash there would leave behind. */
+    @FunctionalInterface
+    interface Trace {
+        Trace NONE = step -> {};
+
+        void reached(Step step);
+
+        enum Step {
+            FILE_COPIED,
+            COPIED,
+            OPENED,
+            POINTER_WRITTEN,
+            POINTED,
+            SWITCHED,
+            FILE_REMOVED
         }
     }
 }

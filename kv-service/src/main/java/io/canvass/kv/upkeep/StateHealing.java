@@ -51,11 +51,11 @@ final class StateHealing {
     private final Map<String, String> configured;
     private final PeerSecurity security;
     private final Duration limit;
-    private final HealingTrace trace;
+    private final Trace trace;
 
     /** @param configured the {@code host:port} of each node in the settings, tried after the addresses in the log */
     StateHealing(KvProperties properties, Formation formation, Map<String, String> configured, PeerSecurity security) {
-        this(properties, formation, configured, security, LIMIT, HealingTrace.NONE);
+        this(properties, formation, configured, security, LIMIT, Trace.NONE);
     }
 
     /** @param limit how long to keep trying peers */
@@ -65,7 +65,7 @@ final class StateHealing {
             Map<String, String> configured,
             PeerSecurity security,
             Duration limit,
-            HealingTrace trace) {
+            Trace trace) {
         this.security = security;
         this.properties = properties;
         this.formation = formation;
@@ -98,15 +98,15 @@ final class StateHealing {
                 requireNoNote(log);
                 discardState();
                 LogBase base = fetch(log, work);
-                trace.reached(HealingTrace.Step.RECEIVED);
+                trace.reached(Trace.Step.RECEIVED);
                 install(log, base, work);
             }
             StateFiles.delete(work);
-            trace.reached(HealingTrace.Step.COPY_REMOVED);
+            trace.reached(Trace.Step.COPY_REMOVED);
             Files.delete(properties.healFile());
             // Otherwise a power failure could restore the request file, and a newer state would be discarded.
             sync(dataDirectory());
-            trace.reached(HealingTrace.Step.ENDED);
+            trace.reached(Trace.Step.ENDED);
             LOG.info("The state is healed");
         } catch (IOException e) {
             throw new StorageException("The state could not be healed: " + e + ". Check the disk and start the node again.", e);
@@ -145,7 +145,7 @@ final class StateHealing {
             Files.move(properties.stateDirectory(), discarded, StandardCopyOption.ATOMIC_MOVE);
             sync(dataDirectory());
         }
-        trace.reached(HealingTrace.Step.DISCARDED);
+        trace.reached(Trace.Step.DISCARDED);
         StateFiles.delete(discarded);
     }
 
@@ -207,13 +207,34 @@ final class StateHealing {
         try (KvStore store = KvStore.open(properties.stateDirectory())) {
             store.install(work.resolve("copy"));
         }
-        trace.reached(HealingTrace.Step.SWITCHED);
+        trace.reached(Trace.Step.SWITCHED);
         if (base.position().index() > log.begin().index()) {
             try (RaftStore raftStore = RocksRaftStore.open(properties.raftDirectory(), formation)) {
                 raftStore.installing(base);
             }
         }
-        trace.reached(HealingTrace.Step.NOTED);
+        trace.reached(Trace.Step.NOTED);
         LOG.info("Installed a peer's state up to {}", base.position());
+    }
+
+    /** A test hook that is called at each step of healing, to check what a crash there would leave behind. */
+    @FunctionalInterface
+    interface Trace {
+        Trace NONE = step -> {};
+
+        void reached(Step step);
+
+        enum Step {
+            /** Any state from an earlier attempt has been moved away. */
+            DISCARDED,
+            PART_RECEIVED,
+            RECEIVED,
+            /** The peer's state is installed, but the Raft store does not record that yet. */
+            SWITCHED,
+            /** The installation marker is written, if one is needed. */
+            NOTED,
+            COPY_REMOVED,
+            ENDED
+        }
     }
 }

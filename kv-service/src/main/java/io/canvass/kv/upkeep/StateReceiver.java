@@ -37,10 +37,10 @@ final class StateReceiver {
     private final ByteString clusterId;
     private final long leastIndex;
     private final int maxMessageBytes;
-    private final HealingTrace trace;
+    private final StateHealing.Trace trace;
     private final PeerSecurity security;
 
-    StateReceiver(StoreInspection log, int maxMessageBytes, HealingTrace trace, PeerSecurity security) {
+    StateReceiver(StoreInspection log, int maxMessageBytes, StateHealing.Trace trace, PeerSecurity security) {
         this.security = security;
         this.clusterId = Uuids.bytes(log.identity().clusterId());
         this.leastIndex = log.begin().index();
@@ -93,7 +93,7 @@ final class StateReceiver {
                 } else {
                     files.take(Bytes.wrap(part.getData().toByteArray()));
                 }
-                trace.reached(HealingTrace.Step.PART_RECEIVED);
+                trace.reached(StateHealing.Trace.Step.PART_RECEIVED);
             }
             if (base.isEmpty() || !files.isComplete()) {
                 throw new IOException("its copy ended too soon");

@@ -58,8 +58,8 @@ public final class Copies {
     }
 
     /** Copies a store into new directories under {@code root}, like {@code RaftNode.copyState}. */
-    public static StateSource of(KvStore store, Path root) {
-        return new StateSource() {
+    public static Backups.Source of(KvStore store, Path root) {
+        return new Backups.Source() {
             private int made;
 
             @Override

@@ -43,7 +43,7 @@ class UnfinishedRestoreTest {
 
     @Test
     void anEmptyDirectoryIsNotRefused() {
-        UnfinishedRestore.refuse(dataDir.toString());
-        UnfinishedRestore.refuse(dataDir.resolve("absent").toString());
+        DataPaths.requireNoUnfinishedRestore(dataDir.toString());
+        DataPaths.requireNoUnfinishedRestore(dataDir.resolve("absent").toString());
     }
 }

@@ -66,7 +66,7 @@ class KvStoreInstallTest {
     void aCrashAtAnyStepOfAnInstallLeavesTheOldStateOrTheNewOne() {
         Path copy = checkpoint(COPIED);
         Path home = directory.resolve("store");
-        List<InstallTrace.Step> steps = new ArrayList<>();
+        List<StateDirectories.Trace.Step> steps = new ArrayList<>();
         boolean[] installing = new boolean[1];
         KvStore store = KvStore.open(home, SMALL, step -> {
             if (installing[0]) {
@@ -86,12 +86,12 @@ class KvStoreInstallTest {
             after = store.state();
         }
 
-        assertThat(steps).contains(InstallTrace.Step.values());
+        assertThat(steps).contains(StateDirectories.Trace.Step.values());
         assertThat(after.appliedIndex()).isEqualTo(COPIED);
         Set<StoreState> seen = new TreeSet<>((one, other) -> Long.compare(one.appliedIndex(), other.appliedIndex()));
         for (int i = 0; i < steps.size(); i++) {
             Path image = directory.resolve("image-" + i);
-            boolean pointed = i >= steps.indexOf(InstallTrace.Step.POINTED);
+            boolean pointed = i >= steps.indexOf(StateDirectories.Trace.Step.POINTED);
             try (KvStore again = KvStore.open(image, SMALL)) {
                 assertThat(again.state()).as("after step %d, %s", i, steps.get(i)).isEqualTo(pointed ? after : before);
                 assertThat(StoreFiles.children(image)).containsExactly("ACTIVE", pointed ? "state-2" : "state-1");
@@ -108,7 +108,7 @@ class KvStoreInstallTest {
         Path copy = checkpoint(COPIED);
         Path home = directory.resolve("store");
         KvStore crashed = KvStore.open(home, SMALL, step -> {
-            if (step == InstallTrace.Step.POINTER_WRITTEN && Files.exists(home.resolve("state-2"))) {
+            if (step == StateDirectories.Trace.Step.POINTER_WRITTEN && Files.exists(home.resolve("state-2"))) {
                 throw new StoreException("crash");
             }
         });

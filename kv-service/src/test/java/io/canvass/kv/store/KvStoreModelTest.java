@@ -170,7 +170,7 @@ class KvStoreModelTest {
         try {
             test.accept(directory.resolve("whole"), directory.resolve("cut"));
         } finally {
-            new StateDirectories(directory, InstallTrace.NONE).remove(directory);
+            new StateDirectories(directory, StateDirectories.Trace.NONE).remove(directory);
         }
     }
 }

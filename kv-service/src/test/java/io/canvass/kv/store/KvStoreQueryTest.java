@@ -69,7 +69,7 @@ class KvStoreQueryTest {
     @AfterContainer
     static void remove() {
         opened.orElseThrow().close();
-        new StateDirectories(directory, InstallTrace.NONE).remove(directory);
+        new StateDirectories(directory, StateDirectories.Trace.NONE).remove(directory);
     }
 
     private static KvQueries queries() {
@@ -170,7 +170,7 @@ class KvStoreQueryTest {
             TestLog.apply(store, TestLog.compact(4));
             assertThatThrownBy(() -> store.queries().range(rest)).isInstanceOf(RevisionCompactedException.class);
         } finally {
-            new StateDirectories(home, InstallTrace.NONE).remove(home);
+            new StateDirectories(home, StateDirectories.Trace.NONE).remove(home);
         }
     }
 

@@ -97,7 +97,7 @@ class KvStoreRefusedEntryTest {
         }
         try (Tuning tuning = new Tuning(StoreLimits.DEFAULT);
                 Database database = Database.open(
-                        new StateDirectories(directory, InstallTrace.NONE).active().orElseThrow(), tuning);
+                        new StateDirectories(directory, StateDirectories.Trace.NONE).active().orElseThrow(), tuning);
                 WriteBatch writes = new WriteBatch()) {
             writes.delete(database.system(), SystemLayout.lease(lease));
             database.write(writes);

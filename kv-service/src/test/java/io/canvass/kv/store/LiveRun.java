@@ -67,7 +67,7 @@ final class LiveRun {
             leader.closeWithoutFlush();
             follower.closeWithoutFlush();
             List.of(leaderDirectory, followerDirectory)
-                    .forEach(directory -> new StateDirectories(directory, InstallTrace.NONE).remove(directory));
+                    .forEach(directory -> new StateDirectories(directory, StateDirectories.Trace.NONE).remove(directory));
         }
     }
 
@@ -118,7 +118,7 @@ final class LiveRun {
             case 2 -> {
                 follower.checkpoint(copy);
                 follower.install(copy);
-                new StateDirectories(copy, InstallTrace.NONE).remove(copy);
+                new StateDirectories(copy, StateDirectories.Trace.NONE).remove(copy);
                 return follower;
             }
             default -> {

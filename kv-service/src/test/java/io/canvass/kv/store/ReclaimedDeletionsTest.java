@@ -32,7 +32,7 @@ class ReclaimedDeletionsTest extends StoreTest {
         List<Boolean> keysAfterWrites = new ArrayList<>();
         try (Tuning tuning = new Tuning(TestLog.SMALL);
                 Database database = Database.open(
-                        new StateDirectories(directory.resolve("store"), InstallTrace.NONE).active().orElseThrow(), tuning)) {
+                        new StateDirectories(directory.resolve("store"), StateDirectories.Trace.NONE).active().orElseThrow(), tuning)) {
             StoreState compacted = new StoreState(0, 0, revision, revision, 0, 0);
             boolean more = true;
             while (more) {

@@ -37,7 +37,7 @@ class ReclaimerTest extends StoreTest {
         store.close();
         tuning = new Tuning(TestLog.SMALL);
         database = Database.open(
-                new StateDirectories(directory.resolve("store"), InstallTrace.NONE).active().orElseThrow(), tuning);
+                new StateDirectories(directory.resolve("store"), StateDirectories.Trace.NONE).active().orElseThrow(), tuning);
     }
 
     @AfterEach

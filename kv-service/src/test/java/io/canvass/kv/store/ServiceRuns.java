@@ -29,7 +29,7 @@ public final class ServiceRuns implements Function<List<String>, List<String>> {
                 try {
                     applied += MachineRuns.run(seed, 1, ServiceMachine.in(directory));
                 } finally {
-                    new StateDirectories(directory, InstallTrace.NONE).remove(directory);
+                    new StateDirectories(directory, StateDirectories.Trace.NONE).remove(directory);
                 }
             } catch (AssertionError broken) {
                 Throwable why = broken.getCause() == null ? broken : broken.getCause();

@@ -29,7 +29,7 @@ final class StoreFiles {
 
     /** Every row of every column family of a closed store. */
     static List<String> rows(Path directory) {
-        Path active = new StateDirectories(directory, InstallTrace.NONE).active().orElseThrow();
+        Path active = new StateDirectories(directory, StateDirectories.Trace.NONE).active().orElseThrow();
         List<String> rows = new ArrayList<>();
         try (Tuning tuning = new Tuning(TestLog.SMALL);
                 Database database = Database.open(active, tuning)) {

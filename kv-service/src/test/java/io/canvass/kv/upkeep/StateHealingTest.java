@@ -84,7 +84,7 @@ class StateHealingTest {
     void healingRunsOnlyOnRequest() {
         NodeOnDisk node = new NodeOnDisk(folder.resolve("data")).make(BEGIN);
         List<String> before = node.names();
-        healing(node, Map.of(), HealingTrace.NONE).runIfAsked();
+        healing(node, Map.of(), StateHealing.Trace.NONE).runIfAsked();
         assertThat(node.names()).isEqualTo(before);
         assertThat(node.start().state()).isEqualTo(stateAt(Copy.AT_ITS_END));
     }
@@ -94,28 +94,28 @@ class StateHealingTest {
     void theNextStartRecoversFromACrashAtAnyStep(Copy copy) {
         FakePeer peer = peer(copy);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
-        List<HealingTrace.Step> steps = new ArrayList<>();
+        List<StateHealing.Trace.Step> steps = new ArrayList<>();
         List<NodeOnDisk> images = new ArrayList<>();
         images.add(node.image(folder.resolve("image-0")));
         int[] parts = new int[1];
         healing(node, peer.asConfigured(), step -> {
             // Crash at one part in the middle, when only some files have arrived.
-            if (step == HealingTrace.Step.PART_RECEIVED && ++parts[0] != IN_THE_MIDDLE) {
+            if (step == StateHealing.Trace.Step.PART_RECEIVED && ++parts[0] != IN_THE_MIDDLE) {
                 return;
             }
             steps.add(step);
             images.add(node.image(folder.resolve("image-" + steps.size())));
         }).runIfAsked();
-        assertThat(steps).containsExactly(HealingTrace.Step.values());
+        assertThat(steps).containsExactly(StateHealing.Trace.Step.values());
         assertThat(parts[0]).isGreaterThan(IN_THE_MIDDLE);
         assertHealed(copy, node);
 
         for (int i = 0; i < images.size(); i++) {
             NodeOnDisk image = images.get(i);
-            HealingTrace.Step last = i == 0 ? HealingTrace.Step.DISCARDED : steps.get(i - 1);
+            StateHealing.Trace.Step last = i == 0 ? StateHealing.Trace.Step.DISCARDED : steps.get(i - 1);
             int fetched = peer.fetched();
-            healing(image, peer.asConfigured(), HealingTrace.NONE).runIfAsked();
-            boolean done = last.compareTo(copy.isNoted() ? HealingTrace.Step.NOTED : HealingTrace.Step.SWITCHED) >= 0;
+            healing(image, peer.asConfigured(), StateHealing.Trace.NONE).runIfAsked();
+            boolean done = last.compareTo(copy.isNoted() ? StateHealing.Trace.Step.NOTED : StateHealing.Trace.Step.SWITCHED) >= 0;
             assertThat(peer.fetched() - fetched).as("copies requested after %s", last).isEqualTo(done ? 0 : 1);
             assertHealed(copy, image);
         }
@@ -127,16 +127,16 @@ class StateHealingTest {
         FakePeer peer = peer(Copy.WITHIN);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
         List<NodeOnDisk> images = new ArrayList<>();
-        assertThatThrownBy(() -> healing(node, peer.asConfigured(), crashAt(HealingTrace.Step.SWITCHED)).runIfAsked())
+        assertThatThrownBy(() -> healing(node, peer.asConfigured(), crashAt(StateHealing.Trace.Step.SWITCHED)).runIfAsked())
                 .hasMessage("crash");
         healing(node, peer.asConfigured(), step -> {
-            if (step == HealingTrace.Step.DISCARDED) {
+            if (step == StateHealing.Trace.Step.DISCARDED) {
                 images.add(node.image(folder.resolve("image")));
             }
         }).runIfAsked();
         NodeOnDisk image = images.getFirst();
         assertThat(image.names()).contains("state.discarded").doesNotContain("state");
-        healing(image, peer.asConfigured(), HealingTrace.NONE).runIfAsked();
+        healing(image, peer.asConfigured(), StateHealing.Trace.NONE).runIfAsked();
         assertThat(image.names()).doesNotContain("state.discarded");
         assertHealed(Copy.WITHIN, image);
     }
@@ -149,13 +149,13 @@ class StateHealingTest {
                 NodeOnDisk.member("kv-2", "127.0.0.1:2"), NodeOnDisk.member("kv-9", joined.address())));
         NodeOnDisk node = setAside(BEGIN, known);
         NodeOnDisk again = node.image(folder.resolve("again"));
-        healing(node, listed.asConfigured(), HealingTrace.NONE).runIfAsked();
+        healing(node, listed.asConfigured(), StateHealing.Trace.NONE).runIfAsked();
         assertHealed(Copy.WITHIN, node);
         assertThat(joined.fetched()).isEqualTo(1);
         assertThat(listed.fetched()).isZero();
 
         joined.kill();
-        healing(again, listed.asConfigured(), HealingTrace.NONE).runIfAsked();
+        healing(again, listed.asConfigured(), StateHealing.Trace.NONE).runIfAsked();
         assertHealed(Copy.WITHIN, again);
         assertThat(listed.fetched()).isEqualTo(1);
     }
@@ -166,7 +166,7 @@ class StateHealingTest {
         FakePeer itself = peer(Copy.WITHIN);
         NodeOnDisk node = setAside(
                 BEGIN, Configuration.ofVoters(List.of(NodeOnDisk.member("kv-2", itself.address()))));
-        assertThatThrownBy(() -> healing(node, Map.of("kv-2", itself.address()), HealingTrace.NONE).runIfAsked())
+        assertThatThrownBy(() -> healing(node, Map.of("kv-2", itself.address()), StateHealing.Trace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll("there are no peers", "restore a backup");
         assertThat(itself.fetched()).isZero();
@@ -176,7 +176,7 @@ class StateHealingTest {
     void nothingChangesUntilAPeerHasARecentEnoughCopy() throws IOException {
         FakePeer behind = peer(BEGIN - 1, NodeOnDisk.EPOCH);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
-        assertThatThrownBy(() -> healing(node, behind.asConfigured(), HealingTrace.NONE).runIfAsked())
+        assertThatThrownBy(() -> healing(node, behind.asConfigured(), StateHealing.Trace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll(
                         "kv-1 at 127.0.0.1:1: ", "Connection refused", "kv-1 at " + behind.address(), "up to 19 only, but the request needs 20",
@@ -184,7 +184,7 @@ class StateHealingTest {
         assertThat(node.names()).contains("HEAL").doesNotContain("state");
         assertThatThrownBy(node::start).hasMessageContaining("kvctl heal --data-dir " + node.data() + " ");
 
-        healing(node, peer(Copy.WITHIN).asConfigured(), HealingTrace.NONE).runIfAsked();
+        healing(node, peer(Copy.WITHIN).asConfigured(), StateHealing.Trace.NONE).runIfAsked();
         assertHealed(Copy.WITHIN, node);
     }
 
@@ -194,7 +194,7 @@ class StateHealingTest {
         FakePeer lies = FakePeer.lying(folder.resolve("liar"), BEGIN - 1, NodeOnDisk.EPOCH);
         peers.add(lies);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
-        assertThatThrownBy(() -> healing(node, lies.asConfigured(), HealingTrace.NONE).runIfAsked())
+        assertThatThrownBy(() -> healing(node, lies.asConfigured(), StateHealing.Trace.NONE).runIfAsked())
                 .hasMessageContainingAll("ends at index 19", "begins after 20");
         assertThat(node.names()).contains("HEAL").doesNotContain("state");
     }
@@ -210,7 +210,7 @@ class StateHealingTest {
                         peer.asConfigured(),
                         PeerSecurity.plain(),
                         Duration.ofMinutes(1),
-                        HealingTrace.NONE)
+                        StateHealing.Trace.NONE)
                 .runIfAsked();
         assertThat(peer.fetched()).isEqualTo(2);
         assertHealed(Copy.BEYOND, node);
@@ -222,7 +222,7 @@ class StateHealingTest {
         peers.add(stranger);
         NodeOnDisk node = setAside(
                 BEGIN, Configuration.ofVoters(List.of(NodeOnDisk.member("kv-2", ""), NodeOnDisk.member("kv-3", "no address"))));
-        assertThatThrownBy(() -> healing(node, stranger.asConfigured(), HealingTrace.NONE).runIfAsked())
+        assertThatThrownBy(() -> healing(node, stranger.asConfigured(), StateHealing.Trace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll("kv-3 at no address: ", "belongs to another cluster");
         assertThat(stranger.fetched()).isZero();
@@ -238,7 +238,7 @@ class StateHealingTest {
                     Configuration.ofVoters(List.of(
                             NodeOnDisk.member("kv-2", "127.0.0.1:2"),
                             NodeOnDisk.member("kv-3", "127.0.0.1:" + hangs.getLocalPort()))));
-            healing(node, peer.asConfigured(), HealingTrace.NONE).runIfAsked();
+            healing(node, peer.asConfigured(), StateHealing.Trace.NONE).runIfAsked();
             assertHealed(Copy.WITHIN, node);
         }
     }
@@ -248,14 +248,14 @@ class StateHealingTest {
     void aMarkerWithoutItsStateFailsAndChangesNothing() throws IOException {
         FakePeer peer = peer(Copy.WITHIN);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
-        assertThatThrownBy(() -> healing(node, peer.asConfigured(), crashAt(HealingTrace.Step.NOTED)).runIfAsked())
+        assertThatThrownBy(() -> healing(node, peer.asConfigured(), crashAt(StateHealing.Trace.Step.NOTED)).runIfAsked())
                 .hasMessage("crash");
         Path away = Files.move(node.state(), folder.resolve("away"));
-        assertThatThrownBy(() -> healing(node, peer.asConfigured(), HealingTrace.NONE).runIfAsked())
+        assertThatThrownBy(() -> healing(node, peer.asConfigured(), StateHealing.Trace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll("needs a state up to " + new LogPosition(NodeOnDisk.EPOCH, 30), "put it back");
         Files.move(away, node.state());
-        healing(node, peer.asConfigured(), HealingTrace.NONE).runIfAsked();
+        healing(node, peer.asConfigured(), StateHealing.Trace.NONE).runIfAsked();
         assertHealed(Copy.WITHIN, node);
     }
 
@@ -280,11 +280,11 @@ class StateHealingTest {
     }
 
     /** Peers are asked once. */
-    private static StateHealing healing(NodeOnDisk node, Map<String, String> configured, HealingTrace trace) {
+    private static StateHealing healing(NodeOnDisk node, Map<String, String> configured, StateHealing.Trace trace) {
         return new StateHealing(node.properties(), NodeOnDisk.formation(), configured, PeerSecurity.plain(), Duration.ZERO, trace);
     }
 
-    private static HealingTrace crashAt(HealingTrace.Step last) {
+    private static StateHealing.Trace crashAt(StateHealing.Trace.Step last) {
         return step -> {
             if (step == last) {
                 throw new IllegalStateException("crash");

@@ -12,7 +12,6 @@ import java.util.function.Supplier;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ClusterProblems.Attempt;
-import io.canvass.kv.http.problem.Denials;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
@@ -154,7 +153,7 @@ public final class ClusterCalls {
         try {
             return replicated(security.onBehalf(command));
         } catch (DeniedException e) {
-            return CompletableFuture.failedFuture(Denials.of(e).asException());
+            return CompletableFuture.failedFuture(Problem.denied(e).asException());
         }
     }
 
@@ -175,7 +174,7 @@ public final class ClusterCalls {
         try {
             security.onBehalf(command);
         } catch (DeniedException e) {
-            throw Denials.of(e).asException();
+            throw Problem.denied(e).asException();
         }
     }
 
@@ -191,7 +190,7 @@ public final class ClusterCalls {
                 throw WriteRefusals.of(result.getRefused());
             }
             if (result.hasRefused() && result.getRefused().getReason() == Refused.Reason.FORBIDDEN) {
-                throw Denials.of(security.forbidden(result.getRefused().getDetail())).asException();
+                throw Problem.denied(security.forbidden(result.getRefused().getDetail())).asException();
             }
             return result;
         } catch (ReplicationException e) {

@@ -6,7 +6,6 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import io.canvass.kv.http.calls.ClusterProblems.Attempt;
-import io.canvass.kv.http.problem.Denials;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
@@ -131,7 +130,7 @@ public final class Waits {
             try {
                 needs.forEach(need -> security.require(call, need));
             } catch (DeniedException e) {
-                return Denials.of(e).asException();
+                return Problem.denied(e).asException();
             }
             return Problem.of(ProblemType.FORBIDDEN, "The caller temporarily lost a required right while the request waited."
                     + " Retry the request.")

@@ -7,7 +7,6 @@ import java.util.Optional;
 import io.canvass.kv.http.calls.ClusterProblems;
 import io.canvass.kv.http.calls.ClusterProblems.Attempt;
 import io.canvass.kv.http.problem.ContainerProblems;
-import io.canvass.kv.http.problem.Denials;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
@@ -111,7 +110,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
             return known.problem();
         }
         if (exception instanceof DeniedException denied) {
-            return Denials.of(denied);
+            return Problem.denied(denied);
         }
         if (exception instanceof DamagedStateException damaged) {
             return ClusterProblems.of(Attempt.READ, ReplicationException.Reason.DAMAGED, String.valueOf(damaged.getMessage()));

@@ -3,6 +3,7 @@ package io.canvass.kv.http.problem;
 import java.util.ArrayList;
 import java.util.List;
 
+import io.canvass.kv.security.DeniedException;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -88,5 +89,15 @@ public record Problem(
     @FunctionalInterface
     public interface Members {
         void write(JsonGenerator json);
+    }
+
+    /** Returns 401 with an authentication challenge, or 403. */
+    public static Problem denied(DeniedException denied) {
+        String detail = String.valueOf(denied.getMessage());
+        return switch (denied.why()) {
+            case UNAUTHENTICATED -> of(ProblemType.UNAUTHENTICATED, detail + " Send a token with Authorization: Bearer.")
+                    .withHeader("WWW-Authenticate", "Bearer realm=\"canvass\"");
+            case FORBIDDEN -> of(ProblemType.FORBIDDEN, detail + " Have an admin add it to one of your roles.");
+        };
     }
 }
