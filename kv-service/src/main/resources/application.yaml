@@ -59,6 +59,9 @@ management:
       "[service.name]": canvass
       "[service.instance.id]": "${kv.node.id:kv-1}"
   metrics:
+    observations:
+      # Keeps the released metric http_server_requests_active_seconds.
+      include-active-long-task-timer: true
     distribution:
       # The same buckets as the other latency histograms.
       slo:

@@ -94,7 +94,12 @@ final class KvRoutes implements PendingReply.Handler {
 
     private void timed(
             String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
-        new Exchange(path, endpoint, request, response).finish();
+        Runnable serve = () -> new Exchange(path, endpoint, request, response).finish();
+        if (isData(endpoint, request)) {
+            serve.run();
+        } else {
+            timers.whileActive(request.getMethod(), serve);
+        }
     }
 
     @Override
@@ -236,6 +241,10 @@ final class KvRoutes implements PendingReply.Handler {
         if (!options) {
             throw ContainerProblems.methodNotAllowed(request.getMethod(), List.copyOf(endpoint.handlers().keySet())).asException();
         }
-        response.setHeader("Allow", String.join(", ", allowed(endpoint)));
+        // Control endpoints were released with Spring MVC's form of these headers.
+        response.setHeader("Allow", String.join(endpoint.isControl() ? "," : ", ", allowed(endpoint)));
+        if (endpoint.isControl()) {
+            response.setHeader("Accept-Patch", "");
+        }
     }
 }

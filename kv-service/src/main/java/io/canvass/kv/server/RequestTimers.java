@@ -5,6 +5,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 
+import io.micrometer.core.instrument.LongTaskTimer;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 import io.micrometer.core.instrument.composite.CompositeMeterRegistry;
@@ -33,13 +34,30 @@ final class RequestTimers {
 
     /** @param uri the route's template, never the actual path */
     void record(String method, String uri, int status, long nanos) {
-        // Clients can invent methods, and each would create a new meter.
-        Key key = new Key(METHODS.contains(method) ? method : "UNKNOWN", uri, status);
+        Key key = new Key(methodTag(method), uri, status);
         Timer timer = timers.get(key);
         if (timer == null) {
             timer = timers.computeIfAbsent(key, this::register);
         }
         timer.record(nanos, TimeUnit.NANOSECONDS);
+    }
+
+    /** Counts a request as active while it is served. The tags are those that Spring gives a request before routing it. */
+    void whileActive(String method, Runnable serve) {
+        LongTaskTimer.Sample sample = LongTaskTimer.builder(NAME + ".active")
+                .tags("method", methodTag(method), "uri", "UNKNOWN", "status", "200", "outcome", "SUCCESS", "exception", "none")
+                .register(registry)
+                .start();
+        try {
+            serve.run();
+        } finally {
+            sample.stop();
+        }
+    }
+
+    /** Clients can invent methods, and each would create a new meter. */
+    private static String methodTag(String method) {
+        return METHODS.contains(method) ? method : "UNKNOWN";
     }
 
     private Timer register(Key key) {

@@ -378,8 +378,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     @Override
     public Page range(Bytes prefix, int limit, long maxBytes) {
         if (limit < 1 || maxBytes < 0) {
-            throw new IllegalArgumentException("A range needs a limit above zero and no negative size: limit "
-                    + limit + ", " + maxBytes + " bytes");
+            throw new IllegalArgumentException("limit must be positive and maxBytes must not be negative: limit=" + limit
+                    + ", maxBytes=" + maxBytes);
         }
         return reads.run(() -> soundness.watch(() -> active.use(database -> {
             soundness.requireReadable();

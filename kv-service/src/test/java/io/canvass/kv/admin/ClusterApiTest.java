@@ -337,6 +337,13 @@ class ClusterApiTest extends ApiTest {
         assertThat(reply.header("Allow")).contains(allowed);
     }
 
+    @Test
+    void optionsHasTheReleasedHeaders() {
+        Wire.Reply reply = http.call("OPTIONS", "/v1/cluster/members/kv-4", new byte[0]);
+        assertThat(reply.header("Allow")).contains("GET,HEAD,PATCH,DELETE,OPTIONS");
+        assertThat(reply.header("Accept-Patch")).contains("");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {"/v1/cluster", "/v1/cluster/members", "/v1/cluster/members/kv-4", "/v1/cluster/members/kv-4/safe-to-stop",

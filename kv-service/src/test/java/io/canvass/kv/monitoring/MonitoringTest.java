@@ -59,6 +59,7 @@ class MonitoringTest {
                     assertThat(nodes.get(node, "/v1/kv/key").statusCode()).isEqualTo(200);
                 });
             }
+            assertThat(nodes.put(0, "/v1/version", "").statusCode()).isEqualTo(405);
             String first = nodes.get(0, "/actuator/prometheus").body();
             String second = nodes.get(1, "/actuator/prometheus").body();
             elections = nodes.get(0, "/actuator/raft/elections").body();
@@ -79,6 +80,21 @@ class MonitoringTest {
     @Test
     void theMetricsPageIsCurrent() throws Exception {
         ReferencePage.check("metrics.md", MetricsPage.of(scrape));
+    }
+
+    /** Each line of the file has a series of a single b863167 node, and its labels. Library upgrades can remove them too. */
+    @Test
+    void releasedMetricsKeepTheirNamesAndLabels() throws IOException {
+        for (String line : Files.readAllLines(ROOT.resolve("kv-service/src/test/resources/released-metrics.txt"))) {
+            List<String> words = List.of(line.split(" ", -1));
+            assertThat(scrape.series()).contains(words.getFirst());
+            assertThat(scrape.labelsOf(words.getFirst()).keySet()).as(line).containsAll(words.subList(1, words.size()));
+        }
+    }
+
+    @Test
+    void controlRequestsHaveAnActiveTimer() {
+        assertThat(scrape.labelsOf("http_server_requests_active_seconds_gcount").get("method")).contains("PUT");
     }
 
     @Test
