@@ -33,7 +33,7 @@ class ConformanceTest {
     private static final String HAZARDS = "Hazards";
     private static final String COUNTS = "Counts";
     private static final int LAST_BEHAVIOUR = 120;
-    /** How many hazards each group has, A to H. */
+    /** The number of hazards in each of the groups A to H in {@code conformance.md}. */
     private static final List<Integer> HAZARDS_PER_GROUP = List.of(38, 14, 7, 10, 16, 16, 8, 8);
 
     private static final Set<String> GROUPS_WITH_SCRIPTS = Set.of("A", "B", "F");
@@ -152,7 +152,7 @@ class ConformanceTest {
         assertThat(rules()).extracting(Row::id).doesNotHaveDuplicates();
     }
 
-    /** Hazards of elections, leases and the log should have a readable scenario. */
+    /** Each hazard that concerns elections, leases or the log should be covered by a readable scenario. */
     @Test
     void everyHazardOfThreeGroupsHasAScriptOrSaysWhyItHasNone() {
         List<Row> hazards = rules().stream()

@@ -172,9 +172,9 @@ public final class Bootstrap {
     // ---- forming
 
     /**
-     * Adopts the cluster that another initial voter has already formatted its directory for, or returns empty if there
-     * is none. If that cluster lists a different directory for this node, this node has lost its disk. It then waits
-     * and joins after the others have elected a leader.
+     * If another initial voter has already formatted its data directory, this node must use the same cluster. Returns
+     * empty if no voter has done so. If that cluster lists a different directory for this node, this node has lost its
+     * disk. It then waits, and joins after the others have elected a leader.
      */
     private Optional<BootstrapDecision> formedByOthers() {
         List<Member> decided = othersThat(NodeReport.Formatted.class).stream()

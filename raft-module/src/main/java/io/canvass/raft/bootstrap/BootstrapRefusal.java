@@ -10,7 +10,7 @@ public sealed interface BootstrapRefusal {
     /** @param theirs the initial voters configured on {@code nodeId}, which differ from this node's */
     record DifferentList(String nodeId, Configuration theirs) implements BootstrapRefusal {}
 
-    /** @param theirs the cluster ID on {@code nodeId}, which differs from this node's setting; empty if it has none */
+    /** @param theirs the conflicting cluster ID that {@code nodeId} reported; empty if it has none */
     record DifferentClusterId(String nodeId, Optional<UUID> theirs) implements BootstrapRefusal {}
 
     /** Two initial voters belong to different clusters. */

@@ -45,7 +45,7 @@ public record Configuration(List<Member> voters, List<Member> observers) {
 
         public Member {
             if (key.isNone()) {
-                throw new IllegalArgumentException("A member needs a node id");
+                throw new IllegalArgumentException("A member must have a node id");
             }
             requireShort("node id", key.nodeId());
             requireShort("address", address);
@@ -65,7 +65,7 @@ public record Configuration(List<Member> voters, List<Member> observers) {
             int bytes = text.getBytes(StandardCharsets.UTF_8).length;
             if (bytes > MAX_TEXT_BYTES) {
                 throw new IllegalArgumentException(
-                        "The " + what + " of a member must be at most " + MAX_TEXT_BYTES + " bytes, not " + bytes);
+                        "The " + what + " of a member must be at most " + MAX_TEXT_BYTES + " bytes long, not " + bytes);
             }
         }
 
@@ -96,7 +96,7 @@ public record Configuration(List<Member> voters, List<Member> observers) {
             requireNew(seen, member);
         }
         if (voters.isEmpty()) {
-            throw new IllegalArgumentException("A cluster needs at least one voter");
+            throw new IllegalArgumentException("A cluster must have at least one voter");
         }
     }
 

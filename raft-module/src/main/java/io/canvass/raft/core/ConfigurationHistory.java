@@ -81,7 +81,7 @@ final class ConfigurationHistory {
         return history.getLast().index();
     }
 
-    /** The previous configuration, or the latest if no earlier one is known. */
+    /** Returns the previous configuration. If only one configuration is known, returns that one. */
     Configuration beforeLatest() {
         return at(Math.max(0, history.size() - 2)).configuration();
     }

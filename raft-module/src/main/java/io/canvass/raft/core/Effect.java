@@ -30,7 +30,7 @@ public sealed interface Effect {
     }
 
     /**
-     * Send a message once {@code after} is durable. A message that cannot be sent is dropped.
+     * Send a message once the write {@code after} is durable. A message that cannot be sent is dropped.
      *
      * @param after the sequence of a {@link Token}, or 0 to send immediately
      */

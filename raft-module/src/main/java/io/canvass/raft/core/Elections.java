@@ -40,7 +40,8 @@ final class Elections {
                     case Role.Follower f -> f.leader();
                     case Role.Candidate c -> ReplicaKey.NONE;
                     case Role.Resigned r -> ReplicaKey.NONE;
-                    case Role.Leader l -> throw new IllegalStateException("A leader has no election timer");
+                    case Role.Leader l -> throw new IllegalStateException("An election timer expired on the"
+                            + " leader, which must not have one");
                 };
         canvass(hint);
     }
@@ -197,7 +198,8 @@ final class Elections {
             return false;
         }
         boolean rightPhase = response.preVote() == (round.phase() == RoundSummary.Phase.PRE_VOTE);
-        // An old peer sends no round ID, so its UNSUPPORTED_VERSION is matched by correlation ID alone.
+        // A peer without Pre-Vote sends no round ID, so its UNSUPPORTED_VERSION response is matched by correlation ID
+        // alone.
         boolean rightRound = response.round().equals(round.id()) || response.error() == VoteError.UNSUPPORTED_VERSION;
         return rightPhase && rightRound;
     }
@@ -228,8 +230,8 @@ final class Elections {
         ReplicaKey remembered = state.hardState().leader();
         if (remembered.isKnown()) {
             if (!remembered.matches(leader)) {
-                state.refuse(from, "names " + leader + " as leader of epoch " + state.epoch() + ", which " + remembered
-                        + " leads");
+                state.refuse(from, "names " + leader + " as leader of epoch " + state.epoch()
+                        + ", although the known leader is " + remembered);
                 return true;
             }
             return false;
@@ -311,6 +313,6 @@ final class Elections {
     }
 
     private static IllegalStateException noRound(Role role) {
-        return new IllegalStateException(role.name() + " has no round");
+        return new IllegalStateException("Expected a role with a voting round, but the role is " + role.name());
     }
 }

@@ -21,13 +21,13 @@ final class EpochRuns {
         }
     }
 
-    /** Discards everything except the base. */
+    /** Forgets all epochs except the epoch of the log base. */
     void replacedBy(LogBase base) {
         starts.clear();
         starts.add(new StoredState.EpochStart(base.position().epoch(), base.position().index()));
     }
 
-    /** Discards the runs before this position, but keeps the epoch of the position itself. */
+    /** Forgets the epochs of the entries before this position, but keeps the epoch of the position itself. */
     void compacted(LogPosition upTo) {
         while (starts.size() > 1 && starts.get(1).firstIndex() <= upTo.index()) {
             starts.removeFirst();
@@ -39,8 +39,8 @@ final class EpochRuns {
         if (starts.isEmpty() || starts.getLast().epoch() < entry.epoch()) {
             starts.add(new StoredState.EpochStart(entry.epoch(), entry.index()));
         } else if (starts.getLast().epoch() > entry.epoch()) {
-            throw new IllegalStateException("Entry " + entry.index() + " of epoch " + entry.epoch()
-                    + " follows one of epoch " + starts.getLast().epoch());
+            throw new IllegalStateException("Entry " + entry.index() + " has epoch " + entry.epoch()
+                    + ", but the previous entry has the higher epoch " + starts.getLast().epoch());
         }
     }
 

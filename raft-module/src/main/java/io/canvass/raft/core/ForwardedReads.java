@@ -14,7 +14,7 @@ final class ForwardedReads {
     private final ReplicaState state;
     private final Deque<Asked> asked = new ArrayDeque<>();
     private int waiting;
-    /** Increases across restarts, because a response to a request from before a restart may carry a stale index. */
+    /** Read IDs keep increasing across restarts. Otherwise a late response with a stale index could match a new read. */
     private long lastReadId;
 
     ForwardedReads(ReplicaState state) {

@@ -11,8 +11,8 @@ public sealed interface Input {
     long nowNanos();
 
     /**
-     * The deadline of the last outcome may have passed. Submit this after all received messages, so that a pause does
-     * not start an election while heartbeats are still queued.
+     * The deadline that the last step returned may have passed. Submit this after all received messages, so that a
+     * pause does not start an election while heartbeats are still queued.
      */
     record TimeReached(long nowNanos) implements Input {}
 

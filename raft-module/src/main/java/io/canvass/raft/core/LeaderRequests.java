@@ -79,7 +79,7 @@ final class LeaderRequests {
             return false;
         }
         if (!request.to().matches(state.self())) {
-            state.refuse(from, "means " + request.to());
+            state.refuse(from, "addressed its request to another replica, " + request.to());
             return false;
         }
         return true;
@@ -105,14 +105,15 @@ final class LeaderRequests {
         return !sound;
     }
 
-    /** Refuses a second leader in the same epoch, which only a faulty peer can claim to be. */
+    /** Refuses a peer that claims to lead an epoch which already has another leader. Only a faulty peer does that. */
     private boolean contradictsKnownLeader(ReplicaKey from) {
-        // Use the hard state: a former leader that is Prospective in the same epoch has no hint in its role.
+        // Read the leader from the hard state. If this replica led the epoch and is now Prospective, its role names no
+        // leader.
         ReplicaKey known = state.hardState().leader();
         if (known.isNone() || known.matches(from)) {
             return false;
         }
-        state.refuse(from, "claims to lead epoch " + state.epoch() + ", which " + known + " leads");
+        state.refuse(from, "claims to lead epoch " + state.epoch() + ", although the known leader is " + known);
         return true;
     }
 
@@ -154,7 +155,8 @@ final class LeaderRequests {
         if (known == request.entries().size() || firstUnknown > state.log.commitIndex()) {
             return false;
         }
-        state.refuse(from, "contradicts entry " + firstUnknown + ", committed up to " + state.log.commitIndex());
+        state.refuse(from, "contradicts entry " + firstUnknown + ", although the log is committed up to index "
+                + state.log.commitIndex());
         return true;
     }
 

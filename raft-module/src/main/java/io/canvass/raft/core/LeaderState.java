@@ -12,8 +12,8 @@ import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a leader knows in its epoch: each peer's progress, and what a majority has reached. All parts of
- * {@link Replication} share this state. It calls none of them and emits no effects.
+ * The leader's state for one epoch: each peer's progress, and the values derived from a majority of them. The helper
+ * classes of {@link Replication} share this state. It never calls them and emits no effects.
  */
 final class LeaderState {
     private final ReplicaState state;
@@ -70,7 +70,10 @@ final class LeaderState {
         return peers.get(key.nodeId());
     }
 
-    /** Updates the peers to match the configuration appended at this index, and returns those that it leaves out. */
+    /**
+     * Updates the tracked peers to match the configuration appended at this index. Returns the peers that are not in
+     * that configuration.
+     */
     List<Progress> configure(Configuration next, long index) {
         for (Configuration.Member member : next.members()) {
             Progress known = peer(member.key());

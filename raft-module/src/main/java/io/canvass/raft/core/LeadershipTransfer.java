@@ -57,7 +57,7 @@ final class LeadershipTransfer {
         }
     }
 
-    /** The best voter that has responded recently. */
+    /** The best successor among the voters that have responded recently. */
     private Optional<Progress> bestSuccessor() {
         long timeoutAgo = state.now() - state.config.electionTimeoutNanos();
         return leader.successors().stream().filter(peer -> peer.hasAnsweredSince(timeoutAgo)).findFirst();

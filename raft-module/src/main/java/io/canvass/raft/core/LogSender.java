@@ -215,7 +215,7 @@ final class LogSender {
         }
         peer.heard(state.now());
         if (response.result() == Message.SnapshotResult.REFUSED) {
-            state.refuse(from, "refuses the leader of its own epoch");
+            state.refuse(from, "rejects this leader's requests although both are in the same epoch");
             return;
         }
         peer.answered(Math.min(response.sentAtNanos(), state.now()), 0);

@@ -3,9 +3,15 @@ package io.canvass.raft.core;
 import java.util.ArrayList;
 import java.util.List;
 
-/** An in-memory cache of the newest log entries, for replication and apply. Its size is limited in bytes and entries. */
+/**
+ * An in-memory cache of the newest log entries, used to replicate and apply them. Both its size in bytes and its number
+ * of entries are limited.
+ */
 final class LogTail {
-    /** Small entries that stayed longer would reach the old generation, grow the heap and cause full collections. */
+    /**
+     * Limits how many applied entries stay cached. Without this limit, small entries would live long enough to reach
+     * the garbage collector's old generation and cause full collections.
+     */
     static final int MAX_APPLIED_ENTRIES = 4096;
 
     private final int maxBytes;
@@ -29,7 +35,7 @@ final class LogTail {
 
     void append(Entry entry) {
         if (entry.index() != nextIndex()) {
-            throw new IllegalStateException("Entry " + entry.index() + " does not follow " + (nextIndex() - 1));
+            throw new IllegalStateException("Cannot append entry " + entry.index() + ": the last index is " + (nextIndex() - 1));
         }
         if (size == ring.length) {
             grow();

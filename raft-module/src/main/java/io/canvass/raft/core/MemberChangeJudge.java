@@ -40,7 +40,8 @@ final class MemberChangeJudge {
     }
 
     /**
-     * In a short log, even an unreachable peer has little lag. So the peer must also have the current configuration.
+     * If the log is short, even an unreachable peer lags by only a few entries. The peer must therefore also have
+     * received the current configuration.
      */
     private long lagOf(MemberChange.Promote promote, boolean force) {
         Progress peer = leader.peer(promote.member());

@@ -54,8 +54,9 @@ final class Progress {
     /** Send time of the newest request that the peer answered in this epoch. Initially the time of the election. */
     private long contactNanos;
     /**
-     * Start of the lease that this peer supports: the send time of the newest request that it answered with a promise
-     * not to vote. A promise shorter than the election timeout moves this time back by the difference.
+     * The start of the leader lease as far as this peer is concerned. It is the send time of the newest request that
+     * the peer answered with a promise not to vote. If the promise is shorter than the election timeout, the difference
+     * is subtracted.
      */
     private long leaseNanos = ReplicaState.EpochMemory.NEVER;
 
@@ -113,7 +114,10 @@ final class Progress {
         return removedBy > 0;
     }
 
-    /** Whether the peer's removal is committed, and the peer has either been sent that commit or stopped responding. */
+    /**
+     * Whether the leader can stop tracking this removed peer. The removal must be committed, and the peer must either
+     * have been sent that commit index or have stopped responding.
+     */
     boolean isDone(long commitIndex, long deadline) {
         return removedBy > 0
                 && commitIndex >= removedBy
@@ -227,7 +231,7 @@ final class Progress {
      * Whether compacting up to this index would delete entries that the peer needs after its snapshot. This applies
      * during the transfer, and afterwards until the peer catches up or stops responding.
      *
-     * @param then a peer that has been silent since this time has stopped responding
+     * @param then the peer counts as unresponsive if it has been silent since this time
      */
     boolean needsAfterSnapshot(long index, long then) {
         return mode == Mode.SNAPSHOT
@@ -252,8 +256,9 @@ final class Progress {
     }
 
     /**
-     * Whether this mismatch denies entries that the peer acknowledged before the request was sent. A healthy replica
-     * never does that: acknowledged entries are durable, and are not truncated within the epoch.
+     * Whether this mismatch response shows that the peer lacks entries that it acknowledged before the request was
+     * sent. That never happens on a healthy replica: acknowledged entries are durable, and are not truncated within the
+     * epoch.
      */
     boolean deniesMatch(long sentAtNanos, LogPosition hint) {
         return hint.index() < match && sentAtNanos > matchedNanos;

@@ -35,28 +35,34 @@ public record RaftConfig(
         int protocolVersion,
         boolean leaseReads,
         long leaseNanos) {
-    /** Adds Pre-Vote. */
+    /** The protocol version that adds Pre-Vote. */
     public static final int PRE_VOTE_VERSION = 1;
 
-    /** Adds the configuration format {@link Configuration#NEWEST_FORMAT}. */
+    /** The protocol version that adds the configuration format {@link Configuration#NEWEST_FORMAT}. */
     public static final int MEMBERS_VERSION = 2;
 
-    /** Adds transactions, leases, locks, counters, compaction and idempotency keys. */
+    /** The protocol version that adds transactions, leases, locks, counters, compaction and idempotency keys. */
     public static final int TRANSACTIONS_VERSION = 3;
 
-    /** Adds roles, principals, and commands that run on behalf of a principal. */
+    /** The protocol version that adds roles, principals, and commands that run on behalf of a principal. */
     public static final int SECURITY_VERSION = 4;
 
-    /** Adds transactions that remove the last key of an anonymous lease and attach another key to it. */
+    /**
+     * From this protocol version on, one transaction may remove the last key of an anonymous lease and attach another
+     * key to that lease.
+     */
     public static final int LEASE_REUSE_VERSION = 5;
 
     /**
-     * Adds per-principal idempotency keys, counters with a TTL and token rotation. Also distinguishes the leases of
-     * principals that have had the same name.
+     * The protocol version that adds per-principal idempotency keys, counters with a TTL and token rotation. It also
+     * keeps a new principal from inheriting the leases of an earlier one with the same name.
      */
     public static final int PRINCIPALS_VERSION = 6;
 
-    /** Adds lock claims, with which one waiting request withdraws without affecting another of the same owner. */
+    /**
+     * The protocol version that adds lock claims. They let a request stop waiting for a lock without affecting other
+     * requests from the same owner.
+     */
     public static final int LOCK_CLAIMS_VERSION = 7;
 
     public static final int NEWEST_VERSION = LOCK_CLAIMS_VERSION;
@@ -95,10 +101,10 @@ public record RaftConfig(
 
     public RaftConfig {
         if (self.isNone() || self.directoryId().equals(ReplicaKey.UNASSIGNED)) {
-            throw new IllegalArgumentException("A replica needs a node id and a directory id, not " + self);
+            throw new IllegalArgumentException("A replica must have both a node id and a directory id, but got " + self);
         }
         if (electionTimeoutNanos <= 0 || heartbeatNanos <= 0 || heartbeatNanos > electionTimeoutNanos / 2) {
-            throw new IllegalArgumentException("The heartbeat (" + heartbeatNanos + " ns) must be above zero and at most"
+            throw new IllegalArgumentException("The heartbeat interval (" + heartbeatNanos + " ns) must be above zero and at most"
                     + " half the election timeout (" + electionTimeoutNanos + " ns)");
         }
         if (commitDelayNanos < 0) {

@@ -21,7 +21,8 @@ public record ReplicaKey(String nodeId, UUID directoryId) {
         Objects.requireNonNull(nodeId);
         Objects.requireNonNull(directoryId);
         if (nodeId.isEmpty() && !directoryId.equals(UNASSIGNED)) {
-            throw new IllegalArgumentException("A directory id requires a node id: " + directoryId);
+            throw new IllegalArgumentException("A replica key with a directory id must also have a node id. Directory id: "
+                    + directoryId);
         }
     }
 

@@ -136,7 +136,7 @@ final class ReplicaLog {
         return position.index() <= lastIndex && position(position.index()).epoch() == position.epoch();
     }
 
-    /** The last position, at or before {@code other}, where this log may match a log that contains {@code other}. */
+    /** Given a position in another replica's log, returns the last position at or before it where the two logs may match. */
     LogPosition lastPossibleAgreement(LogPosition other) {
         return position(epochs.lastIndexUpTo(other.epoch(), Math.min(other.index(), lastIndex)));
     }
@@ -165,7 +165,7 @@ final class ReplicaLog {
 
     void append(Entry entry) {
         if (entry.index() != lastIndex + 1) {
-            throw new IllegalStateException("Entry " + entry.index() + " does not follow " + lastIndex);
+            throw new IllegalStateException("Cannot append entry " + entry.index() + ": the last index is " + lastIndex);
         }
         epochs.appended(entry);
         tail.append(entry);
@@ -186,7 +186,7 @@ final class ReplicaLog {
                     "Cannot truncate the log from index " + from + ": it is committed up to " + commitIndex);
         }
         if (stagedTruncateFrom != 0 || !stagedEntries.isEmpty()) {
-            throw new IllegalStateException("A step may truncate only once, and only before it appends");
+            throw new IllegalStateException("A step must not truncate the log twice, or after it has appended entries");
         }
         epochs.truncated(from);
         tail.truncate(from);
@@ -279,12 +279,15 @@ final class ReplicaLog {
         }
     }
 
-    /** The token that must be durable before a message may reveal the current state. Includes this step's write. */
+    /**
+     * The token of the write that must be durable before a message that depends on the current state is sent. This may
+     * be the write of the current step.
+     */
     long tokenInForce() {
         return staged ? lastToken + 1 : lastToken;
     }
 
-    /** The token that must be durable before a message may reveal the current epoch. */
+    /** The token of the write that must be durable before a message that contains the current epoch is sent. */
     long epochTokenInForce() {
         return epochStaged ? lastToken + 1 : epochToken;
     }
@@ -325,7 +328,7 @@ final class ReplicaLog {
     /** Raises the commit index; never lowers it. */
     void commitUpTo(long index) {
         if (index > lastIndex) {
-            throw new IllegalStateException("Commit " + index + " is beyond the log's end " + lastIndex);
+            throw new IllegalStateException("Cannot commit index " + index + ": the log ends at index " + lastIndex);
         }
         commitIndex = Math.max(commitIndex, index);
     }

@@ -55,9 +55,12 @@ final class ReplicaState {
 
     private long now;
     private List<Effect> effects = new ArrayList<>();
-    /** This step's messages that reveal the epoch, vote or log. Their token is known only when the step ends. */
+    /**
+     * This step's messages that depend on the epoch, vote or log. The write that they must wait for is known only when
+     * the step ends.
+     */
     private final List<Effect.Send> afterWrite = new ArrayList<>();
-    /** This step's messages that reveal only the epoch. */
+    /** This step's messages that depend only on the epoch. */
     private final List<Effect.Send> afterEpoch = new ArrayList<>();
 
     ReplicaState(RaftConfig config, StoredState stored, RandomGenerator random, long now) {
@@ -127,8 +130,8 @@ final class ReplicaState {
     }
 
     /**
-     * A replica that joined later requires an exact key. A node ID alone may refer to a predecessor that lost its disk,
-     * and taking its place could mean voting twice.
+     * Whether the key refers to this replica. If the replica joined after bootstrap, the directory ID must match too. A
+     * node ID alone may refer to a predecessor that lost its disk, and taking its place could mean voting twice.
      */
     boolean isMeantBy(ReplicaKey key) {
         return joined ? key.equals(self()) : key.matches(self());
@@ -311,8 +314,8 @@ final class ReplicaState {
     /** Replaces the data of the current role without a transition. */
     void update(Role same) {
         if (same.name() != role.name()) {
-            throw new IllegalStateException("Changing from " + role.name() + " to " + same.name() + " is a role"
-                    + " transition, not an update");
+            throw new IllegalStateException("Updating a role's data must not change the role from " + role.name() + " to "
+                    + same.name());
         }
         role = same;
     }
@@ -340,7 +343,8 @@ final class ReplicaState {
         }
         boolean sameEpoch = next.epoch() == hardState.epoch();
         if (sameEpoch && vote().isKnown() && !next.vote().matches(vote())) {
-            throw new IllegalStateException("The vote of epoch " + epoch() + " for " + vote() + " cannot be changed");
+            throw new IllegalStateException("Cannot change the vote in epoch " + epoch()
+                    + ": this replica already voted for " + vote());
         }
         if (!sameEpoch) {
             log.stageEpoch();

@@ -106,7 +106,7 @@ public final class Replication {
             handover.cancel();
         }
         state.emit(new Effect.Complete(asked.requestId(), new Effect.Result.Appended(index, state.epoch())));
-        // The majority may now be smaller, so pending commits and reads may already have one.
+        // The change may have made the quorum smaller, so pending commits and reads may already have enough responses.
         advanceCommit();
         reads.confirm();
         sender.pumpAll();
@@ -185,7 +185,8 @@ public final class Replication {
             }
             // A delayed request from an earlier epoch reached the peer after it had moved to this one.
             case Message.AppendResult.Fenced f -> {}
-            case Message.AppendResult.Refused r -> state.refuse(from, "refuses the leader of its own epoch");
+            case Message.AppendResult.Refused r -> state.refuse(from, "rejects this leader's requests although"
+                    + " both are in the same epoch");
         }
     }
 
@@ -194,7 +195,7 @@ public final class Replication {
         if (peer.member().key().matches(from)) {
             peer.replacedBy(from, log.lastIndex() + 1, state.nextSession());
         } else {
-            state.refuse(from, "answers for " + peer.key() + ", which is another replica");
+            state.refuse(from, "answers a request that was sent to another replica, " + peer.key());
         }
     }
 
@@ -210,7 +211,8 @@ public final class Replication {
             return;
         }
         if (index > log.lastIndex()) {
-            state.refuse(peer.key(), "claims entry " + index + " of a log that ends at " + log.lastIndex());
+            state.refuse(peer.key(), "acknowledges entry " + index + ", although the leader's log ends at index "
+                    + log.lastIndex());
             return;
         }
         if (peer.matched(index) && peer.isVoter()) {
@@ -241,8 +243,8 @@ public final class Replication {
 
     /** The peer's disk lost entries, or another process is responding with a copy of its data directory. */
     private void onLostEntries(Progress peer, LogPosition hint) {
-        state.refuse(peer.key(), "acknowledged the log up to entry " + peer.match() + " and now has it up to "
-                + hint.index() + " at most: its disk lost entries, or two processes use copies of one data directory");
+        state.refuse(peer.key(), "acknowledged the log up to entry " + peer.match() + " but now has no matching entry after "
+                + hint.index() + ": its disk lost entries, or two processes use copies of one data directory");
         peer.forget(log.lastPossibleAgreement(hint).index() + 1, state.nextSession());
         sender.pump(peer);
     }

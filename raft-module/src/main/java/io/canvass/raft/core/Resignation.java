@@ -27,7 +27,7 @@ final class Resignation {
                 successors,
                 Set.copyOf(voters),
                 state.now() + state.config.heartbeatNanos(),
-                // By then, every election timer that this leader reset has expired.
+                // Stop resending after two election timeouts, when every timer that this leader reset has expired.
                 state.now() + 2 * state.config.electionTimeoutNanos(),
                 state.freshTimer());
         state.become(resigned, RoundSummary.Ending.LOST);
@@ -41,7 +41,10 @@ final class Resignation {
         return taken;
     }
 
-    /** Resends the notice. A former voter has no election timer to end the role, so resending has its own deadline. */
+    /**
+     * Resends the resignation notice. Resending has its own deadline, because a leader that is no longer a voter has no
+     * election timer that would end the Resigned role.
+     */
     void remind(Role.Resigned resigned) {
         if (resigned.unacknowledged().isEmpty() || state.now() < resigned.resendAtNanos()) {
             return;

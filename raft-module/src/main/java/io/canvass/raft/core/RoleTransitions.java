@@ -45,7 +45,8 @@ final class RoleTransitions {
                     case CAPPED -> capped && from != RoleName.LEADER;
                 };
         if (!allowed) {
-            throw new IllegalStateException("A replica that is " + from + " may not become Candidate because of " + cause);
+            throw new IllegalStateException(cause + " is not a valid reason for a replica in role " + from
+                    + " to become Candidate");
         }
     }
 }

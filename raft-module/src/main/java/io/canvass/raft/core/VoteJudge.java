@@ -68,7 +68,8 @@ final class VoteJudge {
     }
 
     /**
-     * Refuses a vote, before its higher epoch is adopted, while a leader lease may be valid. Otherwise returns NONE.
+     * Refuses a vote while a leader lease may still be valid, and otherwise returns NONE. This check runs before the
+     * request's higher epoch is adopted.
      */
     static VoteRefusal judgeLease(ReplicaState state, Message.VoteRequest request) {
         if (!state.config.leaseReads() || request.transfer() || request.epoch() <= state.epoch()) {

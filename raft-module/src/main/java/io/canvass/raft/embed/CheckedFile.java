@@ -15,7 +15,10 @@ import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-/** A file that is replaced atomically and durably. Format 1: the format's number in one byte, the content, and a CRC32C of both. */
+/**
+ * A file that is replaced atomically and durably. It consists of a format byte (currently 1), the content, and a CRC32C
+ * of both.
+ */
 record CheckedFile(Path path) {
     private static final byte FORMAT = 1;
 
@@ -53,7 +56,8 @@ record CheckedFile(Path path) {
             throw new IllegalStateException(path + " is damaged. Start this replica on an empty directory and replace the member.");
         }
         if (bytes[0] != FORMAT) {
-            throw new IllegalStateException(path + " has format " + bytes[0] + ". Start the newer release that wrote it.");
+            throw new IllegalStateException(path + " uses the unsupported format " + bytes[0]
+                    + ". Start the newer release that wrote it.");
         }
         return Arrays.copyOfRange(bytes, 1, end);
     }

@@ -23,7 +23,10 @@ import io.canvass.raft.transport.ServicePort;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
 
-/** The start on an empty data directory: asks the other voters until {@link Bootstrap} decides to form a cluster or to join one. */
+/**
+ * Starts a replica whose data directory is empty. It polls the other voters until {@link Bootstrap} decides to form a
+ * cluster or to join one.
+ */
 record FirstStart(String nodeId, Configuration voters, PeerAddress listen, PeerSecurity security) {
     private static final Duration PAUSE = Duration.ofMillis(100);
     private static final long CALL_SECONDS = 2;
@@ -53,7 +56,7 @@ record FirstStart(String nodeId, Configuration voters, PeerAddress listen, PeerS
         }
     }
 
-    /** Uses a new channel each time: an old one would back off from a replica that has started since. */
+    /** Opens a new channel for each call. A reused channel could still be backing off after the other replica has started. */
     private NodeReport ask(Configuration.Member other) {
         String id = other.key().nodeId();
         ManagedChannel channel = NodeChannels.towards(other.address(), security.towards(id)).build();
@@ -72,15 +75,15 @@ record FirstStart(String nodeId, Configuration voters, PeerAddress listen, PeerS
         String missing = wait.nodes().entrySet().stream()
                 .map(node -> node.getKey() + (node.getValue() instanceof NodeReport.Silent(String why) ? " (" + why + ")" : ""))
                 .collect(Collectors.joining(", "));
-        return new IllegalStateException("The first start of a cluster needs all voters, and " + nodeId + " still waits for " + missing
-                + ". Start them, or raise firstStartTimeout.");
+        return new IllegalStateException("All voters must be running when a cluster first starts, but " + nodeId
+                + " still waits for " + missing + ". Start them, or raise firstStartTimeout.");
     }
 
     private IllegalStateException refused(BootstrapRefusal reason) {
         String why = reason instanceof BootstrapRefusal.DifferentList(String other, Configuration theirs)
                 ? other + " lists the voters " + Bootstrap.list(theirs)
                 : reason.toString();
-        return new IllegalStateException(nodeId + " cannot form or join a cluster of " + Bootstrap.list(voters) + ": " + why
-                + ". Check the voters and the data directory of each replica.");
+        return new IllegalStateException(nodeId + " cannot form or join a cluster with the voters " + Bootstrap.list(voters)
+                + ": " + why + ". Check the voters and the data directory of each replica.");
     }
 }

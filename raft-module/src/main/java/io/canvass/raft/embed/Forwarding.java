@@ -23,7 +23,7 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 
-/** Both ends of a proposal that a follower forwards to the leader. The receiver never forwards it again. */
+/** Forwards proposals from a follower to the leader, and receives them there. A proposal is never forwarded a second time. */
 final class Forwarding extends ProposalsGrpc.ProposalsImplBase {
     private final String clusterId;
     private final CompletableFuture<RaftNode<Bytes>> node;

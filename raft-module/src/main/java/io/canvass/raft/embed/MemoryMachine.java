@@ -20,7 +20,10 @@ final class MemoryMachine implements StateMachine<Bytes> {
 
     private final ReplicatedState state;
     private final CheckedFile saved;
-    /** Held while the file is written, so that a slow flush cannot overwrite a newer, installed snapshot. Taken before {@code this}. */
+    /**
+     * Held while the file is written, so that a slow flush cannot overwrite a newer, installed snapshot. Acquire it
+     * before locking {@code this}.
+     */
     private final Object fileLock = new Object();
 
     private long appliedIndex;
@@ -51,7 +54,7 @@ final class MemoryMachine implements StateMachine<Bytes> {
     public synchronized List<Bytes> apply(List<Entry> entries, LongPredicate awaited) {
         List<Bytes> results = new ArrayList<>(entries.size());
         for (Entry entry : entries) {
-            // An apply that throws may leave the state half changed. No snapshot is taken of that.
+            // If applying a command throws, the state may be partly changed and must not be saved as a snapshot.
             appliedIndex = -1;
             Bytes result = entry.kind() == EntryKind.COMMAND ? Bytes.wrap(state.apply(entry.data().array())) : Bytes.EMPTY;
             results.add(awaited.test(entry.index()) ? result : Bytes.EMPTY);
@@ -88,7 +91,8 @@ final class MemoryMachine implements StateMachine<Bytes> {
 
     private synchronized byte[] snapshot() {
         if (appliedIndex < 0) {
-            throw new IllegalStateException("The state is not saved, because apply or restore threw an exception");
+            throw new IllegalStateException("Cannot save the state, because an earlier call to apply() or"
+                    + " restore() threw an exception");
         }
         byte[] bytes = state.snapshot();
         return ByteBuffer.allocate(Long.BYTES + bytes.length).putLong(appliedIndex).put(bytes).array();

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * commands of concurrent callers share disk syncs.
  */
 public final class Replica implements AutoCloseable {
-    /** The longest command. */
+    /** The maximum size of a command, in bytes. */
     public static final int MAX_COMMAND_BYTES = 4 << 20;
 
     private static final Duration RETRY_PAUSE = Duration.ofMillis(20);
@@ -55,7 +55,7 @@ public final class Replica implements AutoCloseable {
 
     /**
      * @param nodeId this replica's permanent name
-     * @param directory for its log and its snapshot; created if it is missing
+     * @param directory where the replica stores its log and snapshot; created if it is missing
      */
     public static ReplicaBuilder builder(String nodeId, Path directory) {
         return new ReplicaBuilder(nodeId, directory);
@@ -71,7 +71,8 @@ public final class Replica implements AutoCloseable {
      */
     public byte[] propose(byte[] command) throws InterruptedException {
         if (command.length > MAX_COMMAND_BYTES) {
-            throw new IllegalArgumentException("A command has at most " + MAX_COMMAND_BYTES + " bytes, not " + command.length);
+            throw new IllegalArgumentException("A command must be at most " + MAX_COMMAND_BYTES + " bytes long, not "
+                    + command.length);
         }
         Bytes copy = Bytes.wrap(command.clone());
         return withLeader(timeoutNanos -> {
@@ -107,8 +108,8 @@ public final class Replica implements AutoCloseable {
     }
 
     /**
-     * Runs a query on this replica's state, once that holds every command that was acknowledged before this call. No command is
-     * applied while the query runs, so keep it short.
+     * Runs a query on this replica's state, once the state includes every command that was acknowledged before this
+     * call. No command is applied while the query runs, so keep it short.
      *
      * @throws RaftException if no leader confirms the read within the request timeout
      */
@@ -117,7 +118,7 @@ public final class Replica implements AutoCloseable {
         return machine.read(query);
     }
 
-    /** Repeats an attempt that a change of the leader has left without effect. */
+    /** Retries an attempt that had no effect because the leader changed. */
     private <T> T withLeader(Attempt<T> attempt) throws InterruptedException {
         long deadline = System.nanoTime() + requestTimeout.toNanos();
         while (true) {
@@ -147,7 +148,7 @@ public final class Replica implements AutoCloseable {
         return key;
     }
 
-    /** The node underneath, for its status, changes of members and transfers of leadership. */
+    /** Returns the underlying node, which offers status, membership changes and leadership transfers. */
     public RaftNode<Bytes> node() {
         return node;
     }
@@ -156,7 +157,7 @@ public final class Replica implements AutoCloseable {
     @Override
     public void close() {
         if (node.leadership().here() && node.configuration().voters().size() > 1) {
-            // Ends after one election timeout at the latest. If it fails, the others elect a leader by themselves.
+            // The transfer takes at most one election timeout. If it fails, the other voters hold a normal election.
             node.resign().handle((_, _) -> true).join();
         }
         node.close();

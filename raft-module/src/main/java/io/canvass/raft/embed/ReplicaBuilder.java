@@ -59,12 +59,13 @@ public final class ReplicaBuilder {
      */
     public ReplicaBuilder voter(String id, String address) {
         if (id.isBlank() || id.length() > TransportConfig.MAX_NODE_ID_LENGTH) {
-            throw new IllegalArgumentException("A voter's id must have 1 to " + TransportConfig.MAX_NODE_ID_LENGTH
-                    + " characters");
+            throw new IllegalArgumentException("A voter's id must be 1 to " + TransportConfig.MAX_NODE_ID_LENGTH
+                    + " characters long");
         }
         PeerAddress parsed = PeerAddress.parse(address);
         if (voters.containsKey(id) || voters.containsValue(parsed)) {
-            throw new IllegalArgumentException("Voter " + id + " at " + address + " repeats an id or an address of " + voters);
+            throw new IllegalArgumentException("Voter " + id + " at " + address
+                    + " has the same id or address as a voter that was already added: " + voters);
         }
         voters.put(id, parsed);
         return this;
@@ -76,7 +77,10 @@ public final class ReplicaBuilder {
         return this;
     }
 
-    /** Default: plain connections, on which any program that reaches the port can propose commands. */
+    /**
+     * Sets how peer connections are secured. The default is plaintext, which lets any program that can reach the port
+     * propose commands.
+     */
     public ReplicaBuilder security(PeerSecurity peers) {
         security = peers;
         return this;
@@ -88,19 +92,22 @@ public final class ReplicaBuilder {
         return this;
     }
 
-    /** A follower that hears no leader for one to two times this long starts an election. Default: 1 s. */
+    /**
+     * Sets the election timeout. A follower starts an election after one to two timeouts without a message from a
+     * leader. Default: 1 s.
+     */
     public ReplicaBuilder electionTimeout(Duration timeout) {
         electionTimeout = checked("electionTimeout", timeout);
         return this;
     }
 
-    /** The longest wait of a command or a read. Default: 10 s. */
+    /** How long a command or a read may wait for its result. Default: 10 s. */
     public ReplicaBuilder requestTimeout(Duration timeout) {
         requestTimeout = checked("requestTimeout", timeout);
         return this;
     }
 
-    /** How long a start on an empty directory waits for the other voters. Default: 5 minutes. */
+    /** How long a replica that starts with an empty directory waits for the other voters. Default: 5 minutes. */
     public ReplicaBuilder firstStartTimeout(Duration timeout) {
         firstStartTimeout = checked("firstStartTimeout", timeout);
         return this;
@@ -144,7 +151,8 @@ public final class ReplicaBuilder {
 
     private RaftStore openStore(PeerAddress local) throws InterruptedException {
         Path raft = directory.resolve("raft");
-        // The other voters may form the cluster with this id, so it has to outlive a crash. It must never serve a second log.
+        // The other voters may form the cluster with this directory ID, so it must survive a crash. It must never be
+        // reused for another log.
         CheckedFile nextId = new CheckedFile(directory.resolve("next-directory-id"));
         Formation formation = RocksRaftStore.isFormatted(raft) ? Formation.existing(nodeId, Optional.empty()) : firstStart(nextId, local);
         RaftStore store = RocksRaftStore.open(raft, formation);
@@ -157,7 +165,8 @@ public final class ReplicaBuilder {
                 .map(voter -> new Configuration.Member(ReplicaKey.ofNode(voter.getKey()), voter.getValue().toString()))
                 .toList());
         if (Files.exists(directory.resolve(MemoryMachine.FILE))) {
-            throw new IllegalStateException(directory + " holds a state but no log. Restore its folder raft, or use an empty directory.");
+            throw new IllegalStateException(directory + " contains a saved state but no log. Restore its 'raft'"
+                    + " subdirectory, or use an empty directory.");
         }
         try {
             Files.createDirectories(directory);

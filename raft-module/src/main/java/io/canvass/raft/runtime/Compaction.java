@@ -84,7 +84,10 @@ final class Compaction {
         return upTo > 0 ? Optional.of(new Where(upTo, must)) : Optional.empty();
     }
 
-    /** The last index to delete in order to keep this many bytes or entries, whichever is less. */
+    /**
+     * Returns the last index to delete so that about {@code keptBytes} bytes or {@code keptEntries} entries remain,
+     * whichever leaves the shorter log.
+     */
     private long keeping(long keptBytes, long keptEntries) {
         long byEntries = lastIndex - keptEntries;
         long byBytes = 0;

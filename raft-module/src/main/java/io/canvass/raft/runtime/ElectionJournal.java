@@ -124,7 +124,7 @@ final class ElectionJournal {
      * Records one step of the core.
      *
      * @param input null for the startup step
-     * @param lastContactNanos when the leader (on the leader, a majority) was last heard from; -1 if never
+     * @param lastContactNanos when a follower last heard from its leader, or a leader from a majority; -1 if never
      */
     void stepped(@Nullable Input input, List<Effect> effects, long nowNanos, long lastContactNanos) {
         if (input instanceof Input.Received received && received.message() instanceof Message.VoteResponse response) {

@@ -34,7 +34,7 @@ public final class ElectionStory {
             case LEADER_SILENT -> led + "was not heard for " + length(election.contactAgeMillis());
             case LEADER_RESIGNED -> led + "resigned";
             case TRANSFER_ORDERED -> led + "ordered " + election.self() + " to take over";
-            case OTHER_TAKES_OVER -> led + "ordered " + by + " to take over, which asked for votes";
+            case OTHER_TAKES_OVER -> led + "ordered " + by + " to take over, and that node asked for votes";
             case OTHER_CAMPAIGNS -> by + " asked for votes in an epoch above " + election.formerEpoch() + ", the epoch of "
                     + election.formerLeader() + ", " + heard(election);
             case OTHER_LEADS -> "a message arrived from the new leader " + by + ", which replaced " + led + heard(election);
@@ -54,7 +54,7 @@ public final class ElectionStory {
             return "which is " + election.self() + " itself";
         }
         return election.contactAgeMillis() < 0
-                ? "never heard since the start"
+                ? "not heard from since this node started"
                 : "last heard " + length(election.contactAgeMillis()) + " ago";
     }
 
@@ -82,7 +82,7 @@ public final class ElectionStory {
     }
 
     private static String ending(Election election) {
-        String omitted = election.omittedSteps() == 0 ? "" : "(" + election.omittedSteps() + " rounds in between left out.) ";
+        String omitted = election.omittedSteps() == 0 ? "" : "(" + election.omittedSteps() + " intermediate rounds omitted.) ";
         if (!election.isOver()) {
             return omitted + "No leader yet, in epoch " + election.epoch() + '.';
         }

@@ -24,8 +24,8 @@ sealed interface Event {
     record Proposed(Bytes command, ProposalOutcome outcome) implements Event {}
 
     /**
-     * @param byLease null if the lease may not be used; otherwise completed, before {@code applied}, with whether it
-     *     was used
+     * @param byLease reports whether the leader lease was used, and completes before {@code applied}; null if the lease
+     *     must not be used
      */
     record ReadAsked(CompletableFuture<Long> applied, @Nullable CompletableFuture<Boolean> byLease) implements Event {}
 

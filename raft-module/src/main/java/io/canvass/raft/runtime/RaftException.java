@@ -87,7 +87,7 @@ public abstract sealed class RaftException extends RuntimeException {
         }
     }
 
-    /** A leadership transfer was refused or was not seen to finish in time. */
+    /** A leadership transfer was refused, or this replica did not see it finish before the timeout. */
     public static final class TransferFailed extends RaftException {
         private static final long serialVersionUID = 1L;
         private final Effect.Result.TransferFailed.Why why;
@@ -113,7 +113,7 @@ public abstract sealed class RaftException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
         public Superseded(long index, long epoch) {
-            super("The entry of epoch " + epoch + " at index " + index + " was replaced by another leader's");
+            super("The entry at index " + index + " (epoch " + epoch + ") was replaced by an entry from another leader");
         }
 
         @Override

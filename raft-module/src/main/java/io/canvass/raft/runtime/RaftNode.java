@@ -226,7 +226,10 @@ public final class RaftNode<R> implements AutoCloseable {
         return releasing(pendingProposals, future);
     }
 
-    /** Returns a copy: a stage that the caller cancels or times out would never run its action. */
+    /**
+     * Frees a slot when the answer completes. Returns a copy of the future, so that the slot is still freed if the
+     * caller cancels the future or lets it time out.
+     */
     private static <T> CompletableFuture<T> releasing(AtomicInteger slots, CompletableFuture<T> answer) {
         return answer.whenComplete((_, _) -> slots.decrementAndGet()).copy();
     }

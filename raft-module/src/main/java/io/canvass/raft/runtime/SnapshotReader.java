@@ -61,7 +61,7 @@ final class SnapshotReader implements Closeable {
         while (data.hasRemaining()) {
             long at = offset + data.position() - SnapshotPart.PIECE_HEADER_BYTES;
             if (in.read(data, at) < 0) {
-                throw new EOFException(entry.path() + " ends at byte " + at + " but should have " + entry.size() + " bytes");
+                throw new EOFException(entry.path() + " ends at byte " + at + " but should be " + entry.size() + " bytes long");
             }
         }
         Bytes piece = SnapshotPart.encodePiece(file, offset, framed);

@@ -259,7 +259,7 @@ final class SnapshotReceiver implements AutoCloseable {
     private void requireRoom(SnapshotManifest manifest) throws IOException {
         long room = Files.getFileStore(directory).getUsableSpace();
         if (manifest.totalBytes() > room) {
-            throw new IOException("The snapshot needs " + manifest.totalBytes() + " bytes, but the disk of " + directory
+            throw new IOException("The snapshot needs " + manifest.totalBytes() + " bytes, but the disk that holds " + directory
                     + " has only " + room + " available. Free some disk space");
         }
     }

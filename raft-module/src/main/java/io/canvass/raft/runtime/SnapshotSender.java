@@ -119,7 +119,7 @@ final class SnapshotSender {
         /** {@link SnapshotSender#cancel} was called. */
         CANCELLED;
 
-        /** Whether only the sender knows of this outcome, so that it must be reported to the core as a lost stream. */
+        /** Whether the core must be told that the stream was lost, because it cannot learn of this outcome in any other way. */
         boolean mustBeReportedToCore() {
             return switch (this) {
                 case UNREACHABLE, SILENT, FAILED -> true;
@@ -185,7 +185,7 @@ final class SnapshotSender {
             case INSTALLED -> end(Ending.INSTALLED, "The peer installed the snapshot");
             case BUSY -> end(Ending.BUSY, "The peer asked to restart the transfer");
             case FENCED -> end(Ending.FENCED, "The peer is in epoch " + response.epoch());
-            case REFUSED -> end(Ending.REFUSED, "The peer refuses the leader of epoch " + recipient.epoch());
+            case REFUSED -> end(Ending.REFUSED, "The peer rejected the snapshot from this leader in epoch " + recipient.epoch());
         }
     }
 
@@ -251,19 +251,20 @@ final class SnapshotSender {
             how = new Ended(Ending.FAILED, "The snapshot could not be created or read: " + e);
         }
         Ended first = end(how.ending(), how.why());
-        LOG.info("The snapshot for {} ended as {}: {}", recipient.to(), first.ending(), first.why());
+        LOG.info("The snapshot transfer to {} ended with result {}: {}", recipient.to(), first.ending(), first.why());
         told.accept(first);
     }
 
     /**
-     * Outcomes, including success, are thrown. Returns only if the peer accepts the last chunk without installing it.
+     * Sends the checkpoint. The outcome, even success, is normally thrown as an {@code EndedException}. The method
+     * returns only if the peer accepts the last chunk but does not install the snapshot.
      */
     private Ended send(Checkpoint checkpoint) throws EndedException, IOException, InterruptedException {
         SnapshotManifest manifest = checkpoint.manifest();
         Bytes first = SnapshotPart.encode(manifest);
         if (first.size() > limits.maxPartBytes()) {
-            throw new IOException("The manifest of " + manifest.files().size() + " files has " + first.size()
-                    + " bytes, but the chunk limit is " + limits.maxPartBytes());
+            throw new IOException("The manifest lists " + manifest.files().size() + " files and is " + first.size()
+                    + " bytes long, but the chunk limit is " + limits.maxPartBytes());
         }
         long total = manifest.totalBytes();
         progress = new Progress(0, total);
@@ -271,7 +272,8 @@ final class SnapshotSender {
         awaitAnswers(1, limits.answerTimeout());
         long position = receivedByPeer();
         if (position > total) {
-            throw new IOException("The peer says it has " + position + " of " + total + " bytes");
+            throw new IOException("The peer reports " + position + " bytes received, but the snapshot is only " + total
+                    + " bytes long");
         }
         LOG.info("Sending {} a snapshot up to {}: {} bytes in {} files, {} bytes already transferred",
                 recipient.to(), checkpoint.base().position(), total, manifest.files().size(), position);

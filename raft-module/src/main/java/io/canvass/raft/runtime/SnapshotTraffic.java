@@ -108,7 +108,7 @@ final class SnapshotTraffic {
                 () -> writer.submitNote(base, () -> applier.install(from.directoryOf(base), base.position(), then));
     }
 
-    /** Submits the installation marker. Call it after submitting the core's earlier writes. */
+    /** Queues the write that records the pending snapshot installation. Call it after submitting the core's earlier writes. */
     void writeNote() {
         if (noteToWrite != null) {
             noteToWrite.run();

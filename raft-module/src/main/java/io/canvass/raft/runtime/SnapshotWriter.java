@@ -89,7 +89,7 @@ final class SnapshotWriter implements Closeable {
             try {
                 finishFile(entry);
             } catch (CorruptFileException e) {
-                throw new IllegalStateException("An empty file has a checksum", e);
+                throw new IllegalStateException("The manifest lists a wrong checksum for an empty file", e);
             }
         }
     }

@@ -75,7 +75,7 @@ final class StatusBoard {
         snapshot = new Snapshot(status, core.configurations(), leadership, now);
     }
 
-    /** When the leader (on the leader, a majority) was last heard from, as last published; -1 if never. */
+    /** The last published time at which a follower heard from its leader, or a leader from a majority; -1 if never. */
     long lastContactNanos() {
         return lastContactNanos;
     }

@@ -54,16 +54,17 @@ final class DirectoryCheck {
         LogPosition end = log.shape().end();
         if (!end.equals(meta.logEnd())) {
             throw UnreadableException.damaged("a log that ends at index " + end.index() + " in epoch " + end.epoch()
-                    + ", where index " + meta.logEnd().index() + " in epoch " + meta.logEnd().epoch()
+                    + ", although index " + meta.logEnd().index() + " in epoch " + meta.logEnd().epoch()
                     + " was acknowledged");
         }
-        // An epoch is always durable no later than its entries, so only corruption can cause this.
+        // An epoch is always stored before or together with its entries, so only corruption can cause this.
         if (meta.hardState().epoch() < end.epoch()) {
-            throw UnreadableException.damaged("epoch " + meta.hardState().epoch() + " stored beside a log of epoch "
-                    + end.epoch() + ", so this node may have forgotten a vote");
+            throw UnreadableException.damaged("a stored epoch of " + meta.hardState().epoch()
+                    + ", although the log ends in epoch " + end.epoch() + ", so this node may have forgotten a vote");
         }
         if (meta.base() == null && meta.format().isJoinedFormat()) {
-            throw UnreadableException.damaged("no log base, in a directory that was formatted with one");
+            throw UnreadableException.damaged("no record of where the log begins, although one was written when"
+                    + " the directory was formatted");
         }
         Entry first = StoreFormatter.firstEntry(meta.bootstrap());
         if (meta.base() == null && !log.configurations().stream().limit(1).toList().equals(List.of(first))) {

@@ -61,7 +61,7 @@ final class LogShape {
             return "log entry " + index + " where " + (lastIndex + 1) + " was expected";
         }
         if (epoch < lastEpoch()) {
-            return "log entry " + index + " of epoch " + epoch + " after one of epoch " + lastEpoch();
+            return "log entry " + index + " with epoch " + epoch + " after an entry with epoch " + lastEpoch();
         }
         return "";
     }

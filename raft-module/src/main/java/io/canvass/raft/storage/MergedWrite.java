@@ -77,9 +77,10 @@ record MergedWrite(
                     dropUpTo(nextBase);
                 }
             }
-            // An epoch must be durable no later than its entries, or a restarted replica could follow an old leader.
+            // An epoch must be stored before or together with its entries, or a restarted replica could follow an old
+            // leader.
             require(shape.lastEpoch() > state.epoch()
-                    ? "epoch " + state.epoch() + " below epoch " + shape.lastEpoch() + " of log entry "
+                    ? "epoch " + state.epoch() + " is lower than epoch " + shape.lastEpoch() + " of log entry "
                             + shape.lastIndex()
                     : "");
         }
@@ -98,11 +99,11 @@ record MergedWrite(
             }
             // The bootstrap entry is never replaced.
             require(from < 2 || from > shape.lastIndex() + 1
-                    ? "a truncation from " + from + " in a log that ends at " + shape.lastIndex()
+                    ? "it truncates from index " + from + ", but the log ends at " + shape.lastIndex()
                     : "");
             // Everything up to the base is committed and must never be truncated.
             require(from <= shape.base().index()
-                    ? "a truncation from " + from + " in a log that begins after " + shape.base().index()
+                    ? "it truncates from index " + from + ", but the log begins after " + shape.base().index()
                     : "");
             while (!puts.isEmpty() && puts.getLast().index() >= from) {
                 puts.removeLast();
@@ -113,8 +114,8 @@ record MergedWrite(
         private void dropUpTo(LogBase next) {
             LogPosition position = next.position();
             requireRising(position);
-            require(shape.holds(position) ? "" : "a base at " + position + ", which is not in a log that ends at "
-                    + shape.end());
+            require(shape.holds(position) ? "" : "it compacts up to entry " + position
+                    + ", which is not in the log. The log ends at " + shape.end());
             int dropped = 0;
             while (dropped < puts.size() && puts.get(dropped).index() <= position.index()) {
                 dropped++;
@@ -126,12 +127,11 @@ record MergedWrite(
 
         private void replace(LogBase next, List<Entry> entries) {
             LogPosition position = next.position();
-            require(entries.isEmpty() ? "" : "entries in the same write in which a snapshot up to " + position
-                    + " replaces the log");
+            require(entries.isEmpty() ? "" : "it both appends entries and replaces the log with a snapshot up to " + position);
             requireRising(position);
             // A log that matches the snapshot must keep its later entries, which may have been acknowledged.
-            require(shape.holds(position) ? "a snapshot up to " + position + " that replaces a log which already"
-                    + " contains that entry" : "");
+            require(shape.holds(position) ? "it replaces the log with a snapshot up to " + position
+                    + ", but the log already contains that entry" : "");
             puts.clear();
             shape.replaceBy(position);
             base = next;
@@ -141,7 +141,7 @@ record MergedWrite(
         private void requireRising(LogPosition position) {
             LogPosition before = shape.base();
             require(position.index() <= before.index() || position.epoch() < before.epoch()
-                    ? "a base at " + position + " after one at " + before
+                    ? "the new log base " + position + " is not after the current base " + before
                     : "");
         }
 
@@ -154,7 +154,7 @@ record MergedWrite(
     }
 
     private static void requireForward(HardState before, HardState after) {
-        require(after.epoch() < before.epoch() ? "epoch " + after.epoch() + " after epoch " + before.epoch() : "");
+        require(after.epoch() < before.epoch() ? "it lowers the epoch from " + before.epoch() + " to " + after.epoch() : "");
         // Changing or clearing a vote within an epoch would let the replica vote twice.
         boolean voteKept = before.epoch() < after.epoch()
                 || before.vote().isNone()

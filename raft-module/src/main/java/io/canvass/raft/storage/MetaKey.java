@@ -14,8 +14,8 @@ enum MetaKey {
     /** The position of the last entry, stored separately to detect a log that has lost its tail. */
     LOG_END("log-end"),
     /**
-     * The log base, or an empty record. Always present from format {@value StoreFormat#LOG_WITH_BASE}, so that its loss
-     * can be detected.
+     * The log base, or an empty record if there is none. From format {@value StoreFormat#LOG_WITH_BASE} on, the record
+     * is always written, so that a missing record can be recognised as damage.
      */
     LOG_BASE("log-base"),
     /** The base of a snapshot being installed, or an empty record. Present whenever {@link #LOG_BASE} is. */

@@ -96,7 +96,7 @@ final class Recovery {
         }
         if (appliedIndex < 0 || appliedIndex > lastIndex) {
             throw DirectoryErrors.of(directory, "a log that ends at index " + lastIndex,
-                    "one that holds index " + appliedIndex + ", up to which this node's state machine has applied it",
+                    "a log that contains index " + appliedIndex + ", the last index that this node's state machine applied",
                     OTHER_TIME + " " + UnreadableException.REPLACE);
         }
     }

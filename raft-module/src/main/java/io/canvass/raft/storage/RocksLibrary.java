@@ -41,7 +41,7 @@ public final class RocksLibrary {
         } catch (RuntimeException | UnsatisfiedLinkError e) {
             throw new StorageException("RocksDB's native library was not loaded (" + e + "). It is unpacked into "
                     + System.getProperty("java.io.tmpdir", "the directory java.io.tmpdir") + ", which must be writable"
-                    + " and not mounted noexec; " + OWN_DIRECTORY + " names another directory.", e);
+                    + " and not mounted noexec. Set " + OWN_DIRECTORY + " to use another directory.", e);
         }
     }
 
@@ -53,8 +53,9 @@ public final class RocksLibrary {
         try {
             folder = Files.createTempDirectory("canvass-rocksdb");
         } catch (IOException e) {
-            // The library may be on the library path, as in the image. If not, loading fails and reports the error.
-            LOG.debug("No temporary directory", e);
+            // The library may be on the library path, as in the Docker image. If not, loading fails and reports the
+            // error.
+            LOG.debug("Could not create a temporary directory for RocksDB's native library", e);
             return;
         }
         try {

@@ -93,7 +93,8 @@ public final class RocksRaftStore implements RaftStore {
             }
             Opened opened = open(directory, formation, resources);
             RocksRaftStore store = new RocksRaftStore(directory.path(), opened, resources);
-            LOG.info("Opened {} of {}: start {}, epoch {}, log after {} up to {}", directory.path(),
+            LOG.info("Opened the Raft store in {} for replica {} (start count {}, epoch {}). The log begins"
+                    + " after {} and ends at {} (index@epoch)", directory.path(),
                     store.identity.replica(), opened.meta().boot() + 1, opened.meta().hardState().epoch(),
                     opened.log().shape().base(), opened.log().shape().end());
             return store;

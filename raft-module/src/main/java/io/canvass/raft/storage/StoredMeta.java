@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 
 /**
- * The column family {@code meta}, as found at open.
+ * The contents of the {@code meta} column family when the store was opened.
  *
  * @param base null if the log begins with entry 1
  * @param installing null if no snapshot was about to be installed
@@ -49,8 +49,8 @@ record StoredMeta(
             return MetaCodec.base(key, record(database, key));
         }
         if (database.db().get(database.meta(), key.bytes()) != null) {
-            throw UnreadableException.damaged("a record \"" + key + "\" in a directory of format " + format.number()
-                    + ", which has no such record");
+            throw UnreadableException.damaged("a record \"" + key + "\" that is not allowed in storage format "
+                    + format.number());
         }
         return null;
     }

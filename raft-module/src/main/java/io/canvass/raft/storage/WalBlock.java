@@ -76,7 +76,7 @@ final class WalBlock {
         return hasHeader(at) && hasKnownType(at) && fits(at, length(at)) && mask(checksum(at, length(at))) == bytes.getInt(at);
     }
 
-    /** The fragment must be valid. */
+    /** Returns which part of its record the fragment at this offset is. The fragment must be valid. */
     Part part(int at) {
         return Part.values()[bytes.get(at + TYPE_AT) - 1];
     }

@@ -132,8 +132,8 @@ record WalFile(Path path, long first, long next, long end, long unreadable) {
     }
 
     /**
-     * Whether this sequence number is plausible for a later write at this offset, rather than a stale disk block. Each
-     * change takes more than one byte, which gives the upper bound.
+     * Whether a later write at this offset could have this sequence number. If not, the bytes come from a stale disk
+     * block. Each change takes more than one byte, which limits how far the sequence number can have advanced.
      */
     private boolean isLater(long sequence, long at, long acknowledged) {
         return next == NONE ? sequence > acknowledged : sequence > next && sequence <= next + at - end;

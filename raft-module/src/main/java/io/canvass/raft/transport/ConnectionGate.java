@@ -31,7 +31,7 @@ final class ConnectionGate extends ChannelInboundHandlerAdapter {
                 refusals.count(
                         RefusalReason.TOO_MANY_CONNECTIONS,
                         String.valueOf(accepted.remoteAddress()),
-                        "More than " + MAX_CONNECTIONS + " connections");
+                        "Too many connections; the limit is " + MAX_CONNECTIONS);
                 // Not registered with an event loop yet, so it cannot be closed in the usual way.
                 accepted.unsafe().closeForcibly();
                 return;

@@ -43,7 +43,8 @@ final class Deliveries {
         int size = frame.getSerializedSize();
         boolean more = credit.hold(size);
         listener.received(new Delivery(correlation, message, size));
-        // Request here, on the stream's thread. Requesting on release would wake that thread for every message.
+        // Request the next message here, on the stream's thread. Doing so when a message is released would wake that
+        // thread for every message.
         if (more) {
             requestOne.run();
         }
@@ -94,7 +95,7 @@ final class Deliveries {
         @Override
         public void release() {
             if (released.getAndSet(true)) {
-                throw new IllegalStateException("Released twice: message " + correlation + " from " + from);
+                throw new IllegalStateException("Message " + correlation + " from " + from + " was released twice");
             }
             Deliveries.this.release(size);
         }

@@ -51,7 +51,7 @@ final class DialLoop {
         }
     }
 
-    /** Runs a final task and stops the thread. Waits at most the timeout for each. */
+    /** Runs a final task and then stops the thread. The timeout applies to each of the two steps. */
     void close(Runnable last, long timeoutNanos) {
         Future<?> done;
         try {

@@ -32,7 +32,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
     // Set after the handshake. Used only on gRPC's thread.
     private @Nullable Deliveries deliveries;
 
-    // Guards call (which is not thread-safe), closed, finished and why. Never held while blocking.
+    // Guards the fields "call" (which is not thread-safe), "closed", "finished" and "why". Never held while blocking.
     private final Object sending = new Object();
     private boolean closed;
     private boolean finished;
@@ -133,7 +133,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     private void take(Frame frame, Deliveries open) {
         if (frame.hasHello() || frame.hasHelloAck()) {
-            refuse(RefusalReason.HELLO_REPEATED, "A second handshake on one stream");
+            refuse(RefusalReason.HELLO_REPEATED, "Received a second handshake on the same stream");
             return;
         }
         if (frame.hasIdentityCheck()) {
@@ -154,7 +154,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     private void takeResponse(Frame frame, Message.Response response, Deliveries open) {
         if (!open.carries(response)) {
-            refuse(RefusalReason.WRONG_LANE, "Lane " + lane + " does not carry " + frame.getBodyCase());
+            refuse(RefusalReason.WRONG_LANE, frame.getBodyCase() + " messages are not allowed on the " + lane + " lane");
             return;
         }
         OptionalLong correlation = context.table().responseArrived(this, frame.getCorrelation());

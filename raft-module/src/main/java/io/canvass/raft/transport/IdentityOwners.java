@@ -35,7 +35,7 @@ final class IdentityOwners {
     }
 
     /**
-     * @param outlived a claimant after whose handshake this process still responded; 0 if none
+     * @param outlived a competing process, if this process still responded after that one's handshake; otherwise 0
      * @param refused a claimant that was refused in favour of this or an earlier holder, and not accepted since; 0 if
      *     none
      * @param settled whether an operator has resolved the dispute; this process is then preferred only while connected
@@ -105,7 +105,7 @@ final class IdentityOwners {
                 : claimant.starts() == holder.incarnation().starts() || rival == holder.incarnation().process();
     }
 
-    /** Records that this incarnation responded after the claimant's handshake arrived. */
+    /** Records that this process was still responding after the handshake of a competing process arrived. */
     void outlived(ReplicaKey replica, Incarnation incarnation, long claimant) {
         holders.computeIfPresent(replica, (_, holder) -> holder.incarnation().equals(incarnation)
                 ? new Holder(incarnation, claimant, holder.refused(), holder.settled())

@@ -31,7 +31,10 @@ final class InboundCredit {
         return !withheld;
     }
 
-    /** Returns true if this release restored exhausted credit, in which case the caller must request one message. */
+    /**
+     * Releases a message. Returns true if the stream had run out of credit and now has some again. The caller must then
+     * request one message.
+     */
     synchronized boolean release(int size) {
         if (messages < 1 || bytes < size) {
             throw new IllegalStateException("More messages were released than delivered");

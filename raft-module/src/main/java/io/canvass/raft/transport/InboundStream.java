@@ -24,7 +24,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
     // Set after the handshake. Used only on gRPC's thread.
     private @Nullable Deliveries deliveries;
 
-    // Guards call (which is not thread-safe) and closed. Never held while blocking.
+    // Guards the fields "call" (which is not thread-safe) and "closed". Never held while blocking.
     private final Object sending = new Object();
     private boolean closed;
 
@@ -91,7 +91,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
 
     private void take(Frame frame, Deliveries open) {
         if (frame.hasHello()) {
-            refuse(RefusalReason.HELLO_REPEATED, "A second handshake on one stream");
+            refuse(RefusalReason.HELLO_REPEATED, "Received a second handshake on the same stream");
             return;
         }
         if (frame.hasHelloAck()) {
@@ -111,7 +111,7 @@ final class InboundStream extends ServerCall.Listener<Frame> implements PeerStre
                                 .requestArrived(this, frame.getCorrelation())
                                 .ifPresent(correlation -> open.deliver(frame, correlation, request));
                     } else {
-                        refuse(RefusalReason.WRONG_LANE, "This lane does not carry " + frame.getBodyCase());
+                        refuse(RefusalReason.WRONG_LANE, frame.getBodyCase() + " messages are not allowed on this lane");
                     }
                 }
                 case Message.Response response ->

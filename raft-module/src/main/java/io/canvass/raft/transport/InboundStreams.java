@@ -59,7 +59,7 @@ final class InboundStreams {
     private ServerCall.Listener<Frame> begin(ServerCall<Frame, Frame> call) {
         if (open.incrementAndGet() > MAX_STREAMS) {
             open.decrementAndGet();
-            String why = "More than " + MAX_STREAMS + " peer streams";
+            String why = "Too many peer streams; the limit is " + MAX_STREAMS;
             refusals.count(RefusalReason.TOO_MANY_STREAMS, "a peer", why);
             call.close(Status.UNAVAILABLE.withDescription(why), new Metadata());
             return new ServerCall.Listener<>() {};

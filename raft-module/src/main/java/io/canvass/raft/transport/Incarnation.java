@@ -22,6 +22,6 @@ public record Incarnation(long starts, long process) {
 
     @Override
     public String toString() {
-        return isKnown() ? "start " + starts + " (process " + Long.toHexString(process) + ")" : "an unknown start";
+        return isKnown() ? "process " + Long.toHexString(process) + " (start " + starts + ")" : "an unknown process";
     }
 }

@@ -47,7 +47,7 @@ final class LaneLink implements DialledStream.Owner {
 
     /** Whether the link should be connected. */
     private enum Demand {
-        /** Always. */
+        /** The lane is always kept connected. */
         STEADY,
         /** The lane is dialled because it was requested recently. */
         WANTED,

@@ -131,7 +131,7 @@ final class MessageDecoder {
                         natural(m.getHintEpoch(), "hint epoch"), natural(m.getHintIndex(), "hint index")));
             case FENCED -> new AppendResult.Fenced();
             case REFUSED -> new AppendResult.Refused();
-            case OUTCOME_UNSPECIFIED, UNRECOGNIZED -> throw new MalformedFrameException("Unknown outcome of an append");
+            case OUTCOME_UNSPECIFIED, UNRECOGNIZED -> throw new MalformedFrameException("Unknown outcome in an append response");
         };
     }
 

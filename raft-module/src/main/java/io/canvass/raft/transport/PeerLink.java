@@ -93,7 +93,7 @@ final class PeerLink implements LaneLink.Watcher {
         }
         ServiceChannel made = services;
         if (made != null && made.isBroken()) {
-            LOG.warn("The channel to {} at {} failed inside gRPC and is replaced", peer.nodeId(), address);
+            LOG.warn("The channel to {} at {} failed inside gRPC and is being replaced", peer.nodeId(), address);
             made.close();
             made = null;
         }
@@ -158,7 +158,7 @@ final class PeerLink implements LaneLink.Watcher {
         sinceNanos = System.nanoTime();
         changes.tryPass()
                 .ifPresent(heldBack -> LOG.info(
-                        "{} at {} is {}{} ({} more changes since the last such line)",
+                        "{} at {} is {}{} ({} earlier connection changes were not logged)",
                         peer,
                         address,
                         now ? "connected" : "disconnected: ",

@@ -30,7 +30,10 @@ final class PeerServer {
     /** Clients that ping more than twice as often as a peer would are disconnected. */
     private static final long PERMITTED_PING_NANOS = TransportConfig.MIN_KEEP_ALIVE_INTERVAL.toNanos() / 2;
 
-    /** Stream resets allowed per connection within {@link #RESET_WINDOW_SECONDS}, against the "rapid reset" attack. */
+    /**
+     * The number of stream resets allowed per connection within {@link #RESET_WINDOW_SECONDS}. The limit protects
+     * against the HTTP/2 "rapid reset" attack.
+     */
     private static final int MAX_RESETS = 2000;
 
     private static final int RESET_WINDOW_SECONDS = 10;

@@ -87,7 +87,7 @@ public final class PeerTls implements PeerSecurity {
                 context.init(keys.toArray(KeyManager[]::new), trusted, null);
                 return context;
             } catch (KeyManagementException e) {
-                throw new IllegalStateException("The key for peers cannot be used: " + e.getMessage(), e);
+                throw new IllegalStateException("The TLS key for peer connections cannot be used: " + e.getMessage(), e);
             } catch (GeneralSecurityException e) {
                 throw new IllegalStateException("This JVM does not support TLS", e);
             }

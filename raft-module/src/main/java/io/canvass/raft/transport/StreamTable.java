@@ -202,7 +202,7 @@ public final class StreamTable<S> {
         if (stopped) {
             return new Welcome.Refused<>(
                     RefusalReason.WITHDRAWN,
-                    "This process of " + self + " has stopped, because another one runs on a copy of its data directory",
+                    "Replica " + self + " has stopped, because another process runs on a copy of its data directory",
                     0,
                     List.of());
         }
@@ -216,7 +216,7 @@ public final class StreamTable<S> {
             case DISPUTED ->
                 new Welcome.Refused<>(
                         RefusalReason.DIRECTORY_IN_USE,
-                        holder + " of " + line.peer() + " is or was connected, but this connection is from "
+                        "Replica " + line.peer() + " has already connected from " + holder + ", but this connection is from "
                                 + line.incarnation(),
                         holder.process(),
                         held);
@@ -242,7 +242,7 @@ public final class StreamTable<S> {
 
     // ---- two processes of one replica
 
-    /** Records that the process on this stream confirmed that it is alive after the claimant appeared. */
+    /** Records that the process on this stream was still alive after another process claimed its identity. */
     public synchronized void confirmed(S stream, long claimant) {
         Line<S> line = lines.get(stream);
         if (line != null) {

@@ -28,7 +28,7 @@ final class TlsGate extends ChannelDuplexHandler {
     static final int HANDSHAKE_RECORD = 0x16;
 
     private static final int PLAIN_PREFACE = 'P';
-    /** Generous: gRPC writes only its settings before the client has sent anything. */
+    /** This limit is ample, because gRPC writes only its settings before the client has sent anything. */
     private static final int MAX_HELD = 64;
 
     private static final String TLS_ONLY = "This node requires TLS from its peers (kv.peer.tls)";

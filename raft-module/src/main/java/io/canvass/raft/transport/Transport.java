@@ -59,7 +59,7 @@ public interface Transport extends AutoCloseable {
     }
 
     /**
-     * Clears the {@link #duplicates} of other replicas, after an operator has stopped one process of each. Once the
+     * Clears the {@link #duplicates} of other replicas, after an operator has stopped the extra processes. Once the
      * accepted process disconnects, any other process of that replica is accepted.
      */
     default void forgetDuplicates() {}

@@ -54,14 +54,14 @@ public record TransportConfig(
 
     public TransportConfig {
         if (self.isNone() || self.directoryId().equals(ReplicaKey.UNASSIGNED)) {
-            throw new IllegalArgumentException("A replica needs a node id and a directory id, not " + self);
+            throw new IllegalArgumentException("A replica must have both a node id and a directory id, but got " + self);
         }
         if (self.nodeId().length() > MAX_NODE_ID_LENGTH) {
-            throw new IllegalArgumentException("A node id must have at most " + MAX_NODE_ID_LENGTH + " characters, not "
+            throw new IllegalArgumentException("A node id must be at most " + MAX_NODE_ID_LENGTH + " characters long, not "
                     + self.nodeId().length());
         }
         if (bindHost.isBlank()) {
-            throw new IllegalArgumentException("bindHost is blank; 0.0.0.0 listens on all addresses");
+            throw new IllegalArgumentException("bindHost must not be blank; use 0.0.0.0 to listen on all addresses");
         }
         requireWithin("bindPort", bindPort, 0, MAX_PORT);
         requireWithin("maxMessageBytes", maxMessageBytes, MIN_MESSAGE_BYTES, MAX_MESSAGE_BYTES);

@@ -62,7 +62,7 @@ final class WireEnums {
             case BUSY -> SnapshotResult.BUSY;
             case FENCED -> SnapshotResult.FENCED;
             case REFUSED -> SnapshotResult.REFUSED;
-            case RESULT_UNSPECIFIED, UNRECOGNIZED -> throw new MalformedFrameException("Unknown result of a snapshot");
+            case RESULT_UNSPECIFIED, UNRECOGNIZED -> throw new MalformedFrameException("Unknown result in a snapshot response");
         };
     }
 

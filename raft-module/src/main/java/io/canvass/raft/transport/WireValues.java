@@ -27,7 +27,7 @@ final class WireValues {
 
     static UUID uuid(ByteString bytes, String what) throws MalformedFrameException {
         if (bytes.size() != UUID_BYTES) {
-            throw new MalformedFrameException(what + " has " + bytes.size() + " bytes, not " + UUID_BYTES);
+            throw new MalformedFrameException(what + " must be " + UUID_BYTES + " bytes long, not " + bytes.size());
         }
         ByteBuffer in = bytes.asReadOnlyByteBuffer();
         return new UUID(in.getLong(), in.getLong());
@@ -46,9 +46,9 @@ final class WireValues {
     static ReplicaKey keyOrNone(io.canvass.proto.raft.v1.ReplicaKey wire, String what) throws MalformedFrameException {
         UUID directoryId = wire.getDirectoryId().isEmpty()
                 ? ReplicaKey.UNASSIGNED
-                : uuid(wire.getDirectoryId(), "The directory id of " + what);
+                : uuid(wire.getDirectoryId(), "The directory id in field '" + what + "'");
         if (wire.getNodeId().isEmpty() && !directoryId.equals(ReplicaKey.UNASSIGNED)) {
-            throw new MalformedFrameException("A directory id but no node id in " + what);
+            throw new MalformedFrameException("Field '" + what + "' has a directory id but no node id");
         }
         return new ReplicaKey(wire.getNodeId(), directoryId);
     }
@@ -56,7 +56,7 @@ final class WireValues {
     static ReplicaKey key(io.canvass.proto.raft.v1.ReplicaKey wire, String what) throws MalformedFrameException {
         ReplicaKey key = keyOrNone(wire, what);
         if (key.isNone()) {
-            throw new MalformedFrameException("No node id in " + what);
+            throw new MalformedFrameException("Field '" + what + "' has no node id");
         }
         return key;
     }

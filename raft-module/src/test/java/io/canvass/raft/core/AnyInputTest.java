@@ -175,7 +175,7 @@ class AnyInputTest {
         }
     }
 
-    /** Whether the replica is a voter, or was removed by a configuration that it does not know to be committed. */
+    /** Whether the replica is a voter, or has been removed but does not yet know that the removal is committed. */
     private boolean mayBeNeeded() {
         long committed = Math.max(1, replica.commitIndex());
         return LongStream.rangeClosed(committed, replica.end().index())

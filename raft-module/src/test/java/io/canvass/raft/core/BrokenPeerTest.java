@@ -67,7 +67,7 @@ class BrokenPeerTest {
                 N3,
                 append(5, at(3, 2), 3, command(4, 5)),
                 named,
-                "claims to lead epoch 5, which " + first + " leads");
+                "claims to lead epoch 5, although the known leader is " + first);
         assertRefusedNotice(replica, first, named);
     }
 
@@ -75,7 +75,7 @@ class BrokenPeerTest {
         Role role = replica.role();
         assertThat(replica.request(N3, Messages.resigning(5, N1)))
                 .containsExactly(
-                        new Effect.Refused(N3, "claims to lead epoch 5, which " + first + " leads"),
+                        new Effect.Refused(N3, "claims to lead epoch 5, although the known leader is " + first),
                         reply(
                                 N3,
                                 new Message.ResigningResponse(5, named),
@@ -92,7 +92,7 @@ class BrokenPeerTest {
                 N3,
                 append(5, at(3, 2), 3, command(4, 5)),
                 NONE,
-                "claims to lead epoch 5, which " + N2 + " leads");
+                "claims to lead epoch 5, although the known leader is " + N2);
     }
 
     @Test
@@ -114,7 +114,7 @@ class BrokenPeerTest {
 
         assertThat(replica.response(N3, 2, preVoteGranted(5, N3, new RoundId(1, 1))))
                 .containsExactly(
-                        new Effect.Refused(N3, "names " + N3 + " as leader of epoch 5, which " + N2 + " leads"));
+                        new Effect.Refused(N3, "names " + N3 + " as leader of epoch 5, although the known leader is " + N2));
 
         assertThat(replica.role()).isEqualTo(before);
     }
@@ -127,7 +127,7 @@ class BrokenPeerTest {
 
         assertThat(replica.response(N3, replica.asked(N3), preVoteGranted(5, N2, round)))
                 .containsExactly(
-                        new Effect.Refused(N3, "names " + N2 + " as leader of epoch 5, which " + N1 + " leads"));
+                        new Effect.Refused(N3, "names " + N2 + " as leader of epoch 5, although the known leader is " + N1));
 
         assertThat(replica.role()).isEqualTo(before);
     }
@@ -175,7 +175,7 @@ class BrokenPeerTest {
             for (ReplicaKey to : List.of(N3, CoreFixture.otherDisk(N1))) {
                 Message.AppendRequest astray =
                         new Message.AppendRequest(CLUSTER, to, epoch, 40, at(3, 2), List.of(), 3, 0, 123_456);
-                assertRefused(replica, N2, astray, N2, "means " + to);
+                assertRefused(replica, N2, astray, N2, "addressed its request to another replica, " + to);
             }
         }
     }
@@ -210,8 +210,9 @@ class BrokenPeerTest {
                     N2,
                     append(epoch, at(2, 1), 3, command(3, 5)),
                     N2,
-                    "contradicts entry 3, committed up to 3");
-            assertRefused(replica, N2, append(epoch, at(3, 5), 3), N2, "contradicts entry 3, committed up to 3");
+                    "contradicts entry 3, although the log is committed up to index 3");
+            assertRefused(replica, N2, append(epoch, at(3, 5), 3), N2, "contradicts entry 3, although the log"
+                    + " is committed up to index 3");
             assertThat(replica.core.status().leaderContactNanos()).isEqualTo(1100);
         }
     }

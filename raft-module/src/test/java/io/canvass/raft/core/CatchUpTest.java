@@ -22,7 +22,10 @@ class CatchUpTest {
     private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final int ALL = 1 << 20;
 
-    /** The leader of epoch 5. It started with entries 1@0, 2 to 4@1 and 5 to 7@3, and appended 8@5. */
+    /**
+     * The leader of epoch 5. Its log has entry 1 from epoch 0, entries 2 to 4 from epoch 1, entries 5 to 7 from epoch
+     * 3, and its own entry 8.
+     */
     private static CoreFixture leader(Configs configs) {
         return RoleFixtures.leader(voters(3).log(0, 1, 1, 1, 3, 3, 3).configured(configs));
     }

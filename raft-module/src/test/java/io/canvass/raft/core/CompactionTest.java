@@ -128,11 +128,11 @@ class CompactionTest {
         assertThat(replica.request(N2, append(5, at(2, 1), 0))).containsExactly(reply(N2, matched(5, N2, 2), 0));
         assertThat(replica.request(N2, append(5, at(2, 2), 0)))
                 .containsExactly(
-                        new Effect.Refused(N2, "contradicts entry 2, committed up to 3"),
+                        new Effect.Refused(N2, "contradicts entry 2, although the log is committed up to index 3"),
                         reply(N2, answer(5, N2, new Message.AppendResult.Refused()), 2));
         assertThat(replica.request(N2, append(5, at(1, 0), 0, command(2, 2))))
                 .containsExactly(
-                        new Effect.Refused(N2, "contradicts entry 2, committed up to 3"),
+                        new Effect.Refused(N2, "contradicts entry 2, although the log is committed up to index 3"),
                         reply(N2, answer(5, N2, new Message.AppendResult.Refused()), 2));
     }
 

@@ -106,7 +106,7 @@ class ConfigurationTest {
         assertThat(new Configuration.Member(A, long4096).address()).isEqualTo(long4096);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new Configuration.Member(A, long4096 + "x"))
-                .withMessage("The address of a member must be at most 4096 bytes, not 4097");
+                .withMessage("The address of a member must be at most 4096 bytes long, not 4097");
         for (short[] range : new short[][] {{-1, 0}, {2, 1}, {0, -1}}) {
             assertThatIllegalArgumentException()
                     .isThrownBy(() -> new Configuration.Member(

@@ -125,7 +125,7 @@ final class CoreFixture {
         return step(new Input.Received(now, from, Lane.CONTROL, correlation, response));
     }
 
-    /** For responses whose correlation ID does not matter. */
+    /** Delivers a response whose correlation ID does not matter. */
     List<Effect> response(ReplicaKey from, Message.Response response) {
         return response(from, 0, response);
     }

@@ -46,7 +46,7 @@ class CoreValuesTest {
         assertThat(new ReplicaKey("n1", directory)).isEqualTo(N1);
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> new ReplicaKey("", directory))
-                .withMessage("A directory id requires a node id: " + directory);
+                .withMessage("A replica key with a directory id must also have a node id. Directory id: " + directory);
     }
 
     @Test

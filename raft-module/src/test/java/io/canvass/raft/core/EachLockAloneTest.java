@@ -25,8 +25,9 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Removes one lock at a time from a copy of the core, and checks that the matching tests of {@link FourLocksTest} fail.
- * See {@code docs/design/elections.md}.
+ * Four safeguards ("locks") keep a stale pre-vote grant from starting an election. This test removes one at a time from
+ * a copy of the core, and checks that the matching tests in {@link FourLocksTest} fail. See
+ * {@code docs/design/elections.md}.
  */
 class EachLockAloneTest {
     private static final Path CORE = Path.of("src/main/java/io/canvass/raft/core");
@@ -94,7 +95,7 @@ class EachLockAloneTest {
                 .containsExactly("lockFourAfterALostRoundTheNextStartsOnlyWhenTheFullTimerExpires");
     }
 
-    /** With lock 1 removed, only the guard's contact check prevents the promotion. */
+    /** With lock 1 removed, only the check for leader contact keeps the replica from becoming a candidate. */
     @Test
     void contactCheckOfLockThreeWorksWithoutLockOne() throws Exception {
         assertThat(roleAfterContactAndGrant()).isEqualTo("FOLLOWER");

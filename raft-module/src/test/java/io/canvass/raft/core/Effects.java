@@ -38,7 +38,7 @@ final class Effects {
         return new Effect.Send(to, Lane.DATA, correlation, message, 0);
     }
 
-    /** The answer to a request of {@link CoreFixture#request}. */
+    /** The response to a request that was delivered with {@link CoreFixture#request}. */
     static Effect.Send reply(ReplicaKey to, Message.Response response, long after) {
         return send(to, ASKED, response, after);
     }

@@ -23,8 +23,9 @@ import static io.canvass.raft.core.Messages.unsupported;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tests each of the four locks on a stale grant (see {@code docs/design/elections.md}). {@link EachLockAloneTest}
- * checks that these tests fail when their lock is removed.
+ * Tests the four safeguards ("locks") that keep a stale pre-vote grant from starting an election (see
+ * {@code docs/design/elections.md}). {@link EachLockAloneTest} checks that these tests fail when their safeguard is
+ * removed.
  */
 class FourLocksTest {
     private static final RoundId FIRST = new RoundId(1, 1);

@@ -42,7 +42,7 @@ class GuardedTransitionsTest {
         Elections elections = new Elections(state);
         assertThatIllegalStateException()
                 .isThrownBy(() -> elections.campaign(RoleTransitions.Promotion.ROUND_WON, RoundSummary.Ending.WON))
-                .withMessage("A replica that is UNATTACHED may not become Candidate because of ROUND_WON");
+                .withMessage("ROUND_WON is not a valid reason for a replica in role UNATTACHED to become Candidate");
         assertThatIllegalStateException()
                 .isThrownBy(() -> elections.campaign(RoleTransitions.Promotion.SOLE_VOTER, RoundSummary.Ending.WON));
         assertThat(state.hardState()).isEqualTo(hard(5, NONE, NONE));
@@ -53,7 +53,7 @@ class GuardedTransitionsTest {
         state.grantVoteTo(N2);
         assertThatIllegalStateException()
                 .isThrownBy(() -> state.grantVoteTo(N3))
-                .withMessage("The vote of epoch 5 for " + N2 + " cannot be changed");
+                .withMessage("Cannot change the vote in epoch 5: this replica already voted for " + N2);
         assertThatIllegalStateException()
                 .isThrownBy(() -> state.adopt(4))
                 .withMessage("The epoch cannot decrease from 5 to 4");
@@ -65,7 +65,7 @@ class GuardedTransitionsTest {
         Role before = state.role();
         assertThatIllegalStateException()
                 .isThrownBy(() -> state.update(new Role.Follower(N2, true, new ElectionTimer.Never())))
-                .withMessage("Changing from UNATTACHED to FOLLOWER is a role transition, not an update");
+                .withMessage("Updating a role's data must not change the role from UNATTACHED to FOLLOWER");
         assertThat(state.role()).isEqualTo(before);
     }
 }

@@ -43,7 +43,7 @@ class ImpossibleMessagesTest {
 
         assertThat(replica.response(N3, replica.asked(N3), preVoteGranted(5, N3, FIRST)))
                 .containsExactly(
-                        new Effect.Refused(N3, "names " + N3 + " as leader of epoch 5, which " + N2 + " leads"));
+                        new Effect.Refused(N3, "names " + N3 + " as leader of epoch 5, although the known leader is " + N2));
 
         assertThat(replica.role()).isEqualTo(before);
     }

@@ -20,8 +20,8 @@ import static io.canvass.raft.core.Messages.unsupported;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A resigned leader's configuration arrives during a pre-vote round. Only a round that asked the voters of the latest
- * configuration may promote.
+ * A configuration from a leader that has resigned arrives during a pre-vote round. The replica may become a candidate
+ * only if the round asked the voters in the latest configuration.
  */
 class LateConfigurationTest {
     private CoreFixture replica;

@@ -19,7 +19,10 @@ import static io.canvass.raft.core.Messages.voteGranted;
 import static io.canvass.raft.core.Messages.voteRefused;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Deciding grants that arrive after the replica has ended its round by voting or by following a leader. */
+/**
+ * A grant that would complete the majority arrives after the replica has ended its round by voting or by following a
+ * leader.
+ */
 class LateVoteAnswersTest {
     /** A replica must not compete with the candidate that it has just voted for. */
     @Test

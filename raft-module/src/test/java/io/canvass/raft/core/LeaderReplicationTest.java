@@ -370,12 +370,12 @@ class LeaderReplicationTest {
     void invalidResponseIsRefusedAndReported() {
         CoreFixture replica = established(Configs.of());
         assertThat(replica.response(N2, follows(1, ELECTED, 9)))
-                .containsExactly(new Effect.Refused(N2, "claims entry 9 of a log that ends at 4"));
+                .containsExactly(new Effect.Refused(N2, "acknowledges entry 9, although the leader's log ends at index 4"));
         assertThat(replica.response(N2, follows(1, 0, ELECTED, new Message.AppendResult.Refused())))
-                .containsExactly(new Effect.Refused(N2, "refuses the leader of its own epoch"));
+                .containsExactly(new Effect.Refused(N2, "rejects this leader's requests although both are in the same epoch"));
         assertThat(replica.response(CoreFixture.otherDisk(N2), follows(1, ELECTED, 4)))
                 .containsExactly(new Effect.Refused(
-                        CoreFixture.otherDisk(N2), "answers for " + N2 + ", which is another replica"));
+                        CoreFixture.otherDisk(N2), "answers a request that was sent to another replica, " + N2));
         assertThat(replica.response(CoreFixture.replica(7), follows(1, ELECTED, 4))).isEmpty();
     }
 

@@ -40,7 +40,7 @@ class LeadershipTransferTest {
         return replica;
     }
 
-    /** n2 lacks 5@5. */
+    /** A leader whose follower n2 lacks the last entry (index 5, epoch 5). */
     private static CoreFixture waitingForN2() {
         CoreFixture replica = leader();
         replica.propose(1, "x");

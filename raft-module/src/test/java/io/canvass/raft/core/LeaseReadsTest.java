@@ -88,7 +88,7 @@ class LeaseReadsTest {
         replica.response(N3, promises(2, ELECTED, 4));
         replica.at(replica.now() + LEASE - 1);
         replica.response(N3, promises(2, ELECTED, 4));
-        // n3 is a voter as soon as this is appended, and Check Quorum treats it as just heard.
+        // n3 is a voter as soon as this is appended, and Check Quorum treats it as if it had just responded.
         replica.change(9, new MemberChange.Promote(N3, 1000));
         replica.persisted();
         assertThat(byLease(replica)).containsExactly(served(4));

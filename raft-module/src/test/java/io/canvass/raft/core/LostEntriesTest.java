@@ -46,8 +46,8 @@ class LostEntriesTest {
         List<Effect> effects = replica.at(LATER).response(N2, mismatched(1, LATER, at(4, 5)));
 
         assertThat(effects)
-                .contains(new Effect.Refused(N2, "acknowledged the log up to entry 6 and now has it up to 4 at most: its disk"
-                        + " lost entries, or two processes use copies of one data directory"));
+                .contains(new Effect.Refused(N2, "acknowledged the log up to entry 6 but now has no matching"
+                        + " entry after 4: its disk lost entries, or two processes use copies of one data directory"));
         assertThat(matchOf(replica, 0)).isEqualTo(-1);
         replica.persisted();
         assertThat(replica.commitIndex()).as("only the leader has entries 5 and 6").isEqualTo(4);

@@ -93,7 +93,8 @@ class MembershipTimerTest {
         replica.timeReached(replica.now());
         Entry removal = configuration(4, 5, N2, N3);
 
-        // The leader has resigned, so this is not contact. The entry and the commit index still apply.
+        // The leader has resigned, so its message does not count as leader contact. The entry and the commit index are
+        // still accepted.
         assertThat(replica.request(N2, append(5, END, 4, removal)))
                 .containsExactly(
                         persist(2, hard(5, NONE, N2), removal),

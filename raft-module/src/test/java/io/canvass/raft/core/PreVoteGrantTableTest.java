@@ -180,7 +180,10 @@ class PreVoteGrantTableTest {
         assertRefuses(replica, N3, SAME, N2, VoteRefusal.LEADER_ALIVE);
     }
 
-    /** The observer may have been promoted by an entry that it lacks, and it has no timer to expire its leader. */
+    /**
+     * The observer may have been promoted by an entry that it has not received. It has no election timer that would
+     * make it give up on a silent leader.
+     */
     @Test
     void observerGrantsOneTimeoutAfterItsLastLeaderContact() {
         CoreFixture following = RoleFixtures.followerThatHeard(voters(3).voters(N2, N3).observers(N1));

@@ -16,8 +16,8 @@ import static io.canvass.raft.core.Messages.unsupported;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * The promotion guard (lock 3 in {@code docs/design/elections.md}). The other locks normally end the round first, so
- * these tests set up the state directly.
+ * Tests the last check before a replica becomes a candidate (lock 3 in {@code docs/design/elections.md}). The other
+ * safeguards normally end the round first, so these tests set up the state directly.
  */
 class PromotionGuardTest {
     private static final RoundId FIRST = new RoundId(1, 1);

@@ -217,10 +217,10 @@ class RemovalTest {
                 .containsExactly(leads(again, 3, at(6, 5), 5, ELECTED));
         assertThat(replica.response(N3, follows(2, ELECTED, 5)))
                 .containsExactly(
-                        new Effect.Refused(N3, "answers for " + again + ", which is another replica"));
+                        new Effect.Refused(N3, "answers a request that was sent to another replica, " + again));
         assertThat(replica.response(N3, follows(3, ELECTED, 6)))
                 .containsExactly(
-                        new Effect.Refused(N3, "answers for " + again + ", which is another replica"));
+                        new Effect.Refused(N3, "answers a request that was sent to another replica, " + again));
     }
 
     // ---- replacing a disk

@@ -67,13 +67,13 @@ class RewrittenLogTest {
         twice.truncate(3);
         assertThatIllegalStateException()
                 .isThrownBy(() -> twice.truncate(2))
-                .withMessage("A step may truncate only once, and only before it appends");
+                .withMessage("A step must not truncate the log twice, or after it has appended entries");
 
         ReplicaLog after = new ReplicaLog(stored(), 1 << 20);
         after.append(command(4, 2));
         assertThatIllegalStateException()
                 .isThrownBy(() -> after.truncate(3))
-                .withMessage("A step may truncate only once, and only before it appends");
+                .withMessage("A step must not truncate the log twice, or after it has appended entries");
     }
 
     /** Entries 1@0 to 3@0, of which 1 is the configuration. */

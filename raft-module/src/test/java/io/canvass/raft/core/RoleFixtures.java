@@ -63,7 +63,7 @@ final class RoleFixtures {
         return fixture;
     }
 
-    /** Follows n2, which it heard at T. */
+    /** A follower that last heard from its leader, n2, one election timeout after starting. */
     static CoreFixture followerThatHeard(CoreFixture.Builder builder) {
         CoreFixture fixture = builder.start().at(T);
         fixture.request(N2, heartbeat(5));
@@ -71,7 +71,7 @@ final class RoleFixtures {
         return fixture;
     }
 
-    /** Follows n2, which it knows only from a hint. */
+    /** A follower that learned of its leader, n2, from another peer and has not heard from n2 itself. */
     static CoreFixture followerThatDidNotHear(CoreFixture.Builder builder) {
         CoreFixture fixture = prospective(builder);
         fixture.response(N2, fixture.asked(N2), preVoteRefused(5, N2, fixture.round().id()));
@@ -85,7 +85,7 @@ final class RoleFixtures {
         return fixture;
     }
 
-    /** The leader of five voters, in epoch 5, elected by n2 and n3; sessions 1 to 4 are those of n2 to n5. */
+    /** The leader of five voters, in epoch 5, elected by n2 and n3. Its peers n2 to n5 have session IDs 1 to 4. */
     static CoreFixture leaderOfFive() {
         CoreFixture fixture = prospective(CoreFixture.voters(5).epoch(4));
         fixture.response(N2, fixture.asked(N2), preVoteGranted(4, NONE, fixture.round().id()));

@@ -11,7 +11,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** When a round is won or lost, for every number of voters and every combination of responses. */
 class RoundTest {
     private static final int MOST_VOTERS = 7;
-    /** No response, granted or refused. */
+    /** The number of possible outcomes per voter: no response, granted or refused. */
     private static final int ANSWERS = 3;
 
     @Test

@@ -63,7 +63,7 @@ class SlowDisksTest {
         assertThat(replica.request(N3, heartbeat(6))).containsExactly(reply(N3, matched(6, N3, 0), 3));
     }
 
-    /** Otherwise a new leader could lose its quorum while its followers' disks store its identity. */
+    /** If responses waited, a new leader could lose its quorum while its followers write the leader's ID to disk. */
     @Test
     void responsesDoNotWaitForTheLeadersIdentityToBeDurable() {
         CoreFixture voter = RoleFixtures.votedForN2(voters(3));

@@ -102,7 +102,7 @@ class SnapshotInstallTest {
 
         assertThat(replica.request(N3, lastPart(5, SNAPSHOT)))
                 .containsExactly(
-                        new Effect.Refused(N3, "claims to lead epoch 5, which " + N2 + " leads"),
+                        new Effect.Refused(N3, "claims to lead epoch 5, although the known leader is " + N2),
                         reply(N3, snapshot(5, N2, Message.SnapshotResult.REFUSED), 1));
     }
 
@@ -130,7 +130,7 @@ class SnapshotInstallTest {
                         reply(N2, snapshot(5, N2, Message.SnapshotResult.REFUSED), 1));
         assertThat(replica.request(N2, misled))
                 .containsExactly(
-                        new Effect.Refused(N2, "means " + N3),
+                        new Effect.Refused(N2, "addressed its request to another replica, " + N3),
                         reply(N2, snapshot(5, N2, Message.SnapshotResult.REFUSED), 1));
         assertThat(replica.request(N2, lastPart(5, new LogBase(at(20, 6), THREE))))
                 .containsExactly(

@@ -249,7 +249,7 @@ class SnapshotSendingTest {
         CoreFixture replica = sending();
 
         assertThat(replica.at(ELECTED + 500).response(N3, takes(4, ELECTED + 400, Message.SnapshotResult.REFUSED)))
-                .containsExactly(new Effect.Refused(N3, "refuses the leader of its own epoch"));
+                .containsExactly(new Effect.Refused(N3, "rejects this leader's requests although both are in the same epoch"));
         assertThat(replica.core.status().leaderContactNanos()).isEqualTo(ELECTED);
     }
 

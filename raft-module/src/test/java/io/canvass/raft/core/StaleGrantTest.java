@@ -42,7 +42,7 @@ class StaleGrantTest {
 
     @Test
     void aGrantThatArrivesAfterTheSameLeadersHeartbeatStartsNoElectionUntilTheNextTimeout() {
-        // 1 and 2: the timer expires, and the round gets one grant less than a majority.
+        // Steps 1 and 2: the timer expires, and the round gets one grant less than a majority.
         assertThat(replica.timeReached(EXPIRED))
                 .containsExactly(
                         became(RoleName.PROSPECTIVE, 5, NONE),
@@ -52,15 +52,15 @@ class StaleGrantTest {
                         send(N5, 4, askPreVote(N5, 5, END, FIRST), 1));
         assertThat(replica.at(EXPIRED + 10).response(N3, 2, preVoteGranted(5, N2, FIRST))).isEmpty();
         assertThat(replica.round().granted()).containsExactly("n1", "n3");
-        // 3: the same leader's heartbeat.
+        // Step 3: a heartbeat arrives from the same leader.
         assertThat(replica.at(EXPIRED + 20).request(N2, heartbeat(5)))
                 .containsExactly(
                         preVoteEnded(FIRST, 5, RoundSummary.Ending.ENDED_BY_LEADER_CONTACT, 2, 3),
                         became(RoleName.FOLLOWER, 5, N2),
                         reply(N2, matched(5, N2, 0), 0));
-        // 4: the delayed grant that would have completed the majority.
+        // Step 4: the delayed grant arrives. It would have completed the majority.
         assertThat(replica.at(EXPIRED + 30).response(N4, 3, preVoteGranted(5, N2, FIRST))).isEmpty();
-        // 5: no vote was stored or requested, and the replica stays a follower until the next timeout.
+        // Step 5: no vote was stored or requested, and the replica stays a follower until the next timeout.
         assertFollowsUntil(EXPIRED + 20 + FULL);
     }
 

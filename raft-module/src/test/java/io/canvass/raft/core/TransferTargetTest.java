@@ -162,7 +162,7 @@ class TransferTargetTest {
         assertThat(replica.request(N2, new Message.TransferRequest(OTHER_CLUSTER, N1, 5, 3)))
                 .containsExactly(new Effect.Refused(N2, "belongs to cluster " + OTHER_CLUSTER), answer);
         assertThat(replica.request(N2, new Message.TransferRequest(CoreFixture.CLUSTER, N3, 5, 3)))
-                .containsExactly(new Effect.Refused(N2, "means " + N3), answer);
+                .containsExactly(new Effect.Refused(N2, "addressed its request to another replica, " + N3), answer);
         assertThat(replica.role()).isEqualTo(before);
     }
 

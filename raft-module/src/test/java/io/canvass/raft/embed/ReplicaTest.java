@@ -84,8 +84,8 @@ class ReplicaTest {
         ReplicaBuilder builder = Replica.builder("a", folder).voter("b", "127.0.0.1:1");
 
         assertThatThrownBy(() -> builder.voter("c", "127.0.0.1")).hasMessageContaining("host:port");
-        assertThatThrownBy(() -> builder.voter("b", "127.0.0.1:2")).hasMessageContaining("repeats");
-        assertThatThrownBy(() -> builder.voter("c", "127.0.0.1:1")).hasMessageContaining("repeats");
+        assertThatThrownBy(() -> builder.voter("b", "127.0.0.1:2")).hasMessageContaining("has the same id or address");
+        assertThatThrownBy(() -> builder.voter("c", "127.0.0.1:1")).hasMessageContaining("has the same id or address");
         assertThatThrownBy(() -> builder.electionTimeout(Duration.ZERO)).hasMessageContaining("electionTimeout");
         assertThatThrownBy(() -> builder.start(new Counter())).hasMessageContaining("a is not among the voters [b]");
         assertThat(folder).isEmptyDirectory();

@@ -2,7 +2,7 @@ package io.canvass.raft.exploration;
 
 import java.util.Locale;
 
-/** The limits of an exploration. A switch is a limit of 0 or 1. */
+/** The limits of an exploration. On/off options use the values 1 and 0. */
 enum Bound {
     EPOCHS(2, "highest epoch; steps beyond it are checked but not explored further"),
     IN_FLIGHT(4, "messages in flight or held at once; steps beyond this are not explored"),
@@ -29,7 +29,7 @@ enum Bound {
         this.meaning = meaning;
     }
 
-    /** Budgets that choices use up. Their remainders are part of the state. */
+    /** The bounds that limit how often an event may happen. The remaining count for each is part of the explored state. */
     static final Bound[] SPENT = {
         TIMEOUTS, HEARTBEATS, PAUSES, RESTARTS, SLOW_WRITES, PROPOSALS, RESIGNATIONS, DUPLICATES
     };

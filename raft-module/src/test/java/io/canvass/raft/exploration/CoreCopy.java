@@ -65,7 +65,8 @@ final class CoreCopy {
                         .toList(),
                 replica.granted(),
                 replica.contact(),
-                // Messages from an earlier epoch never count as contact, so its resignation is irrelevant.
+                // Messages from an earlier epoch never count as leader contact, so it does not matter whether that
+                // epoch's leader resigned.
                 replica.resignedEpoch() < replica.epoch() ? -1 : replica.resignedEpoch());
     }
 

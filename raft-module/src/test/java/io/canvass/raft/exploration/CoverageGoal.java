@@ -18,7 +18,7 @@ enum CoverageGoal {
     LOGS_IN_CONFLICT,
     WRITE_LEFT_UNDONE,
     JUST_STARTED,
-    /** A grant is in flight for a round that leader contact has ended, and the requester follows that leader. */
+    /** A grant is still in flight, but the requester has heard from a leader, ended the round and become a follower. */
     STALE_GRANT_AFTER_CONTACT,
     /** A grant is in flight for an old round, and the requester has started a new one. */
     STALE_GRANT_IN_A_NEWER_ROUND,

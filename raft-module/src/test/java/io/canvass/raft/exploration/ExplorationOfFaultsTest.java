@@ -19,9 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Removes the locks on a stale grant (see {@code docs/design/elections.md}) and checks that the exploration finds the
- * resulting violations. Each path is compared with a stored transcript; {@code -Dexploration.update=true} regenerates
- * these.
+ * Removes the safeguards against stale pre-vote grants (see {@code docs/design/elections.md}) and checks that the
+ * exploration finds the resulting violations. Each path is compared with a stored transcript;
+ * {@code -Dexploration.update=true} regenerates these.
  */
 class ExplorationOfFaultsTest {
     private static final Path FOLDER = Path.of("src/test/resources/exploration");

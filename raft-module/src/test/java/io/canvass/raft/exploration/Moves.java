@@ -24,7 +24,7 @@ final class Moves {
         this.cluster = new Cluster(bounds);
     }
 
-    /** A replica that started on an empty disk T ago. */
+    /** A replica that started with an empty disk one election timeout ago. */
     Replica first(int number) {
         long start = Cluster.NOW - Cluster.TIMEOUT;
         List<Entry> log = List.of(cluster.bootstrap());
@@ -98,8 +98,9 @@ final class Moves {
     // ---- time
 
     /**
-     * The next time at which the replica's behaviour can change. This is its deadline, or T after its start, its last
-     * quorum contact or (with lease reads) its last leader contact.
+     * The next time at which the replica's behaviour can change. This is either its deadline, or one election timeout
+     * after one of these events: its start, its last contact with a quorum, or (with lease reads) its last contact with
+     * a leader.
      */
     long nextMoment(Replica replica) {
         long next = sooner(replica, Outcome.NEVER, replica.deadline());

@@ -36,7 +36,7 @@ record Naming(
     static final long CURRENT_CORRELATION = 1_000;
     static final long CURRENT_SESSION = 1_000;
     private static final long STALE = 1;
-    /** The naming in which every ID is stale. */
+    /** A renumbering that treats every ID as stale. */
     private static final Naming ORPHANED = new Naming("", 0, 0, 0, null, Map.of(), Map.of(), -1);
 
     static Naming of(Replica replica) {
@@ -184,7 +184,7 @@ record Naming(
         };
     }
 
-    /** If a response is not from the epoch that its receiver leads, only its epoch is read. */
+    /** Unless the receiver is the leader of the response's epoch, it reads only the epoch from the response. */
     private Message renamed(String peer, Message.AppendResponse m) {
         if (isIndifferent(m)) {
             return new Message.AppendResponse(

@@ -93,7 +93,7 @@ final class Space {
         return histories.get(state[HISTORY]);
     }
 
-    /** Equal for equivalent states. */
+    /** Returns a value that is the same for all equivalent states. */
     long hash(int[] state) {
         return symmetry.hash(state, replicas, flights, histories);
     }

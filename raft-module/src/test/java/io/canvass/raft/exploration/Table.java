@@ -8,7 +8,7 @@ import java.util.Map;
 
 import io.canvass.raft.core.Bytes;
 
-/** Assigns a number to each distinct value, and to its image under each renaming of the replicas. */
+/** Assigns a number to each distinct value, and to each variant of it that results from renaming the replicas. */
 final class Table<T> {
     private static final int UNKNOWN = -1;
 

@@ -69,7 +69,7 @@ final class Walk {
 
     // ---- choices
 
-    /** Takes the choice that corresponds to this choice of the canonical state. */
+    /** Takes a choice that was found in the canonical (renumbered) state, by mapping it to the real state of this walk. */
     void takeAs(Choice canonical) {
         Flight wanted = canonical.flight();
         if (wanted == null) {

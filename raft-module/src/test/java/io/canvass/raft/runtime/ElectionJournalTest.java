@@ -189,7 +189,7 @@ class ElectionJournalTest {
                     assertThat(asked.round().id().sequence()).isEqualTo(rounds);
                     assertThat(asked.unanswered()).containsExactly("kv-1", "kv-3");
                 });
-        assertThat(endless.story()).contains("(9988 rounds in between left out.) No leader yet, in epoch 7.");
+        assertThat(endless.story()).contains("(9988 intermediate rounds omitted.) No leader yet, in epoch 7.");
     }
 
     @Test

@@ -57,7 +57,7 @@ class ElectionsTest {
                             () -> group.node(alone).elections().getLast(), e -> !e.isOver() && e.steps().size() >= 2);
             assertThat(open.isOver()).isFalse();
             assertThat(open.cause()).as(open.story()).isNotEqualTo(Election.Cause.STARTED);
-            // The first rounds may have been answered: the others were stopped one after the other.
+            // The other nodes were stopped one at a time, so they may still have answered the first rounds.
             Election later = await().atMost(LocalGroup.PATIENCE)
                     .until(
                             () -> group.node(alone).elections().getLast(),

@@ -86,7 +86,7 @@ class LeaderNotificationsTest {
         }
     }
 
-    /** Exactly the node that others name as an epoch's leader must have reported itself as that leader. */
+    /** If other nodes name a leader for an epoch, that node and no other must have reported itself as the leader. */
     private void assertOneLeaderAnEpoch() {
         Map<Long, String> leaders = new HashMap<>();
         recorders.forEach((id, recorder) -> recorder.told.stream()

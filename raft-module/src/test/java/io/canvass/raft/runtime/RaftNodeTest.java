@@ -83,7 +83,7 @@ class RaftNodeTest {
                     group.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
             group.propose(leader, "c");
 
-            // Under load a heartbeat may be late, and then there is no lease for a moment.
+            // Under load a heartbeat may be late, so the leader may briefly hold no lease.
             await().atMost(LocalGroup.PATIENCE).until(() -> leaseRead(group, leader));
             assertThat(group.machine(leader).commands()).contains("c");
             assertThat(leaseRead(group, follower)).isFalse();

@@ -69,7 +69,7 @@ class ShortLogsTest {
         }
         List<String> messages = lines.list.stream().map(ILoggingEvent::getMessage).toList();
         long started = messages.stream().filter(line -> line.endsWith("sending a snapshot")).count();
-        long ended = messages.stream().filter(line -> line.startsWith("The snapshot for {} ended")).count();
+        long ended = messages.stream().filter(line -> line.startsWith("The snapshot transfer to {} ended")).count();
         assertThat(ended).as("the end of a transfer is logged once").isBetween(1L, started);
     }
 

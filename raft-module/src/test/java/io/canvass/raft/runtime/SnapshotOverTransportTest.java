@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A sender and a receiver with gRPC between them, wired as by their replicas, without a core. */
+/** Connects a snapshot sender and a receiver over gRPC, as their replicas would, but without a Raft core. */
 class SnapshotOverTransportTest {
     private static final ReplicaKey LEADER = new ReplicaKey("n1", new UUID(1, 1));
     private static final ReplicaKey FOLLOWER = SnapshotTrees.PEER;

@@ -35,7 +35,7 @@ final class SnapshotPipe implements SnapshotSender.Line {
         this.receiver = receiver;
     }
 
-    /** Starts to send; answers go to the newest sender. */
+    /** Starts a transfer. Responses go to the most recently started sender. */
     SnapshotSender begin(SnapshotSender.Source source, SnapshotSender.Limits limits, long session) {
         SnapshotSender sender = new SnapshotSender(
                 new Recipient(SnapshotTrees.CLUSTER, SnapshotTrees.PEER, 7, session),

@@ -138,7 +138,7 @@ final class ScriptRunner {
         void accept(String from, String to);
     }
 
-    /** {@code n1>n2} is one way, {@code n1-n2} both. */
+    /** Parses a link: {@code n1>n2} means one direction, and {@code n1-n2} means both. */
     private static void way(String text, OnWay action) {
         String[] ends = text.split("[>-]", -1);
         if (ends.length != 2) {
@@ -224,7 +224,11 @@ final class ScriptRunner {
 
     // ---- expectations
 
-    /** expect n1 [not] ROLE | expect n1 epoch 5 | leader n2 | commit 7 | heard | nothing-under-way | no CANDIDATE */
+    /**
+     * Checks an {@code expect} line. Most name a replica and its expected state, as in
+     * {@code expect n1 FOLLOWER epoch 5}. Two forms apply to the whole cluster: {@code expect no CANDIDATE}, and
+     * {@code expect nothing-under-way}, which means that no message is in flight.
+     */
     private void expect(List<String> words) {
         if (words.equals(List.of("nothing-under-way"))) {
             require(cluster().post().pending().isEmpty(), "under way are " + cluster().post().pending());

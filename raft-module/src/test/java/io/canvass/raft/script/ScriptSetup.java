@@ -30,7 +30,10 @@ record ScriptSetup(
     private static final int PLENTY = 1 << 20;
     private static final int MANY = 64;
 
-    /** n1 n2 n3 [observer n4] [stranger n5] [old n3] [by-node] [leases] [under-way 3] [uncommitted 100] */
+    /**
+     * Parses the voters' names and any options that follow them. Syntax:
+     * {@code n1 n2 n3 [observer n4] [stranger n5] [old n3] [by-node] [leases] [under-way 3] [uncommitted 100]}.
+     */
     static ScriptSetup of(List<String> words) {
         List<String> voters = new ArrayList<>();
         List<String> observers = new ArrayList<>();

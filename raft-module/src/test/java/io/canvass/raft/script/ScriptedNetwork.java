@@ -81,7 +81,10 @@ final class ScriptedNetwork {
         };
     }
 
-    /** The correlation ID of the newest request to this response's sender, as a faulty transport might assign. */
+    /**
+     * Returns the correlation ID of the newest request sent to the responder. A faulty transport might attach this ID
+     * to an older response.
+     */
     long mixedUp(PendingMessage response) {
         Asked question = newest.get(new Way(response.to(), response.from()));
         if (question == null || !(response.message() instanceof Message.Response)) {

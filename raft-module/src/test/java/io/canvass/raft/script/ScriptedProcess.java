@@ -40,7 +40,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
     private final long started;
     private final StepLines lines;
     private final ScriptedTransport transport;
-    /** Maps the node's request number n, at index n - 1, to its number in the transcript. */
+    /** The number that each request has in the transcript. The node's request n is at index n - 1. */
     private final List<Long> requests = new ArrayList<>();
     /** Tokens of writes that are not durable. */
     private final Deque<Long> unsynced = new ArrayDeque<>();

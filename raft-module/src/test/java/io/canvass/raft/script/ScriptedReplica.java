@@ -207,8 +207,8 @@ final class ScriptedReplica {
     }
 
     /**
-     * How far to run an installation. Each step includes the earlier ones. The node records the pending installation
-     * without a command.
+     * How far to run a snapshot installation. Each step includes the earlier ones. The first step, recording the
+     * pending installation, needs no script command.
      */
     enum Step {
         NOTED,

@@ -42,17 +42,17 @@ final class AimedFaults {
     }
 
     private void everySyncIsSlow() {
-        // Between T and 2T, even on a clock that is 20% fast.
+        // Each sync takes between one and two election timeouts, even on a clock that is 20% fast.
         long syncNanos = T + random.nextLong(6 * T / 10);
         simulation.replicas().forEach(replica -> replica.disk().everySyncTakes(syncNanos));
-        // A write waits for the sync in progress and for its own. At one write per T, the in-flight limit is never
-        // reached.
+        // A write waits for the sync in progress and then for its own sync. At one write per election timeout, the
+        // in-flight limit is never reached.
         requireWritesConfirmed("SlowIsNotDead", 2 * syncNanos + T / 2, 8 * T);
         simulation.replicas().forEach(SimulatedReplica::mend);
         simulation.tally().count(Tally.Count.ALL_SYNCS_SLOW);
     }
 
-    /** The process of a replaced disk still runs under the leader's name. */
+    /** Simulates an old process that still runs on a replaced disk and keeps connecting with the leader's node ID. */
     private void oldProcessKeepsDialling() {
         if (simulation.options().weather().inOrder()) {
             dialUntil(Simulation.keyOf(leader.number(), REPLACED_DIRECTORY), simulation.now() + 3 * T);
@@ -68,7 +68,10 @@ final class AimedFaults {
         }
     }
 
-    /** The leader restarts with entries that only it holds, wins, and reads them for a follower. The next leader truncates them. */
+    /**
+     * The leader restarts with entries that no other replica has, and is elected again. While it reads those entries
+     * for a follower, a new leader truncates them.
+     */
     private void leaderIsDeposedWhileItReads() {
         List<SimulatedReplica> followers = followers();
         int needed = leader.core().configuration().majority() - 1;
@@ -97,7 +100,7 @@ final class AimedFaults {
                 .toList();
     }
 
-    /** Writes once per T. The leader has to stay, and to confirm each write in time. */
+    /** Writes once per election timeout. The leader must keep its leadership and acknowledge each write in time. */
     private void requireWritesConfirmed(String promise, long withinNanos, long forNanos) {
         long epoch = leader.hardState().epoch();
         Deque<Write> waiting = new ArrayDeque<>();

@@ -9,7 +9,7 @@ import io.canvass.raft.core.Outcome;
 
 /** Checks that replicas handle their deadlines and do not wake in a busy loop. */
 final class Bounds implements Observer {
-    /** A leader sends ten heartbeats per election timeout. The rest allows for elections and reads. */
+    /** A leader sends ten heartbeats per election timeout. The limit is higher to allow for elections and reads. */
     static final int MAX_TIMER_STEPS_PER_TIMEOUT = 60;
 
     /** Each commit can cause a delayed commit notice, and a second one for slow peers. */

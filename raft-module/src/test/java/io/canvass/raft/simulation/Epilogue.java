@@ -67,7 +67,7 @@ final class Epilogue {
         }
     }
 
-    /** The number of voters beyond a majority. */
+    /** The number of voters that can fail without losing the majority. */
     private long spare() {
         SimulatedReplica leader = simulation.leader();
         return leader == null ? 0 : live().size() - (long) leader.core().configuration().majority();
@@ -106,7 +106,7 @@ final class Epilogue {
         if (dead == null) {
             throw new InvariantViolation("StableLeadership", "the leader of a healthy cluster lost leadership");
         }
-        // Anywhere between two heartbeats.
+        // Crash the leader at a random point between two heartbeats.
         simulation.runFor(random.nextLong(T));
         dead.crash();
         long died = simulation.now();

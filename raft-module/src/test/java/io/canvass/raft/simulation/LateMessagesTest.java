@@ -102,7 +102,7 @@ class LateMessagesTest {
         assertThat(sleeper.role()).isEqualTo(RoleName.FOLLOWER);
     }
 
-    /** The replica whose round the held grants would win, or the crashed replica if there is none. */
+    /** The replica that would win its round if the held grants were delivered. If there is none, the crashed replica. */
     private static SimulatedReplica sleeper(Scenario script) {
         SimulatedReplica dead = script.simulation.replicas().getFirst();
         for (SimulatedReplica replica : script.simulation.replicas()) {

@@ -30,7 +30,7 @@ class LeaseDriftTest {
                 .hasValueSatisfying(found -> assertThat(found).hasMessageContaining("LinearizableReads"));
     }
 
-    /** Without promises there is no lease, so clock drift does not matter. */
+    /** If followers do not promise to withhold their votes, the leader has no lease, so clock drift does not matter. */
     @Test
     void noStaleReadsWithoutFollowerPromises() {
         int leader = new Scenario(options(Set.of())).steadyLeader().number();

@@ -76,7 +76,8 @@ final class LogSafety implements Observer {
     }
 
     /**
-     * Late votes can elect a leader after a newer one has committed, so only commits of earlier epochs are required.
+     * Delayed votes can elect a leader after a newer leader has committed entries. A leader therefore needs only the
+     * entries that were committed in earlier epochs.
      */
     private void elected(SimulatedReplica leader) {
         List<Entry> log = leader.memory();

@@ -120,7 +120,7 @@ final class Network {
         if (cutOff || random.nextDouble() < weather.lost()) {
             simulation.tally().count(cutOff ? Tally.Count.LOST_ON_A_CUT_LINK : Tally.Count.LOST);
             trace(envelope, "is lost, and its stream breaks");
-            // Both ends notice a cut link late.
+            // If the link is cut, both ends notice only after a delay.
             long noticed = cutOff ? 1 + random.nextLong(RunOptions.TIMEOUT_NANOS) : 0;
             simulation.agenda().in(noticed, () -> breakStreams(envelope.from(), envelope.to(), send.lane()));
             return;

@@ -20,7 +20,7 @@ import io.canvass.raft.core.StoredState;
 enum PlantedFault {
     NONE,
 
-    /** Votes and vote requests leave before they are durable. */
+    /** Votes and vote requests are sent before they are durable. */
     VOTE_NOT_AWAITED {
         @Override
         boolean leavesAtOnce(Effect.Send send) {
@@ -78,7 +78,7 @@ enum PlantedFault {
         }
     },
 
-    /** A leader counts itself for entries that its disk has not synced yet. */
+    /** A leader counts itself towards the majority for entries that it has not synced yet. */
     LEADER_COUNTS_UNSYNCED {
         @Override
         boolean reportsBeforeSync(SimulatedReplica replica) {

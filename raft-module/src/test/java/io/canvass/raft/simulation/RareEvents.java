@@ -28,7 +28,7 @@ final class RareEvents implements Observer {
     private final Set<Notice> notices = new HashSet<>();
     /** For each leadership, the peers with an unfinished snapshot and their latest sessions. */
     private final Map<Office, Map<String, Long>> sending = new HashMap<>();
-    /** By replica: the round that was open when a leader was heard. */
+    /** For each replica, the round that was open when it heard from a leader. */
     private final Map<Integer, RoundId> endedByContact = new HashMap<>();
 
     RareEvents(Simulation simulation) {
@@ -99,7 +99,7 @@ final class RareEvents implements Observer {
         }
     }
 
-    /** A snapshot receiver delays compaction until it has caught up, but only up to a limit. */
+    /** The leader delays compaction until a peer that received a snapshot has caught up, but only up to a limit. */
     private void compacted(Step step, Input.Compact compact, boolean underWay) {
         CoreStatus status = step.replica().core().status();
         long base = status.logBase();

@@ -111,7 +111,7 @@ class ReturningServersTest {
         assertThat(script.highestEpoch()).as("one election, and no more").isEqualTo(epoch + 3);
     }
 
-    /** Leaves the server isolated, two epochs above the returned epoch. */
+    /** Leaves the server isolated. Its epoch is then two higher than the epoch that this method returns. */
     private static long standsTwiceUnheard(
             Scenario script, SimulatedReplica leader, SimulatedReplica other, SimulatedReplica higher) {
         long epoch = script.highestEpoch();

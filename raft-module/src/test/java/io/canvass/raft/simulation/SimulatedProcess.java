@@ -203,7 +203,7 @@ final class SimulatedProcess extends VirtualHost {
     @Override
     public long nanoTime() {
         if (!asked) {
-            // The node counts its time from here on.
+            // The node uses this first reading as its start time.
             asked = true;
             return clock.started();
         }

@@ -37,7 +37,7 @@ final class SimulatedReplica {
     private final MachineClock clock;
     private RaftConfig config;
     private SimulatedDisk disk;
-    /** The final logs of its lost directories. */
+    /** The log of each data directory that this server has lost, as it was at the time of the loss. */
     private final Map<ReplicaKey, List<Entry>> lostLogs = new HashMap<>();
     private int directory;
     private long life;
@@ -143,7 +143,7 @@ final class SimulatedReplica {
         return isAmong(configuration.members());
     }
 
-    /** After a disk loss, the server no longer matches a member that has only its node ID. */
+    /** After a disk loss, a member entry without a directory ID no longer refers to this server. */
     private boolean isAmong(List<Configuration.Member> members) {
         return members.stream()
                 .anyMatch(member -> isForeign() ? member.key().equals(key()) : member.key().matches(key()));

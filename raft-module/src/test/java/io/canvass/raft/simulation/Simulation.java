@@ -233,7 +233,7 @@ final class Simulation {
         return agenda.now();
     }
 
-    /** The majority of the initial voters. */
+    /** The number of initial voters that form a majority. */
     int majority() {
         return options.voters() / 2 + 1;
     }

@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Every log read takes up to 2T of virtual time. So does every sync, unless a test says otherwise. */
 class SlowDiskScenariosTest {
     private static final long T = RunOptions.TIMEOUT_NANOS;
-    /** A write waits for the previous sync and for its own, on a majority. */
+    /** On a majority of the voters, a write must wait for the previous sync and then for its own sync. */
     private static final long CONFIRMED_WITHIN_NANOS = 2 * 2 * T + T / 10;
 
     private static Scenario ofThreeWithSlowDisks(RunOptions.Bounds bounds) {

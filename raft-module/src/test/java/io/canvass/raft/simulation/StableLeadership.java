@@ -11,12 +11,12 @@ import io.canvass.raft.core.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Checks stable leadership (see {@code docs/design/elections.md}). Suppose a fixed majority, including the leader, has
- * been in contact for 2T with no gap of T, and no higher epoch exists. Then no replica may become Candidate, whatever
- * happens in the rest of the network.
+ * Checks stable leadership (see {@code docs/design/elections.md}). Suppose that no higher epoch exists, and that a
+ * fixed majority including the leader has been in contact for two election timeouts, with every gap shorter than one.
+ * Then no replica may become Candidate, whatever happens in the rest of the network.
  */
 final class StableLeadership implements Observer {
-    /** A period of leader contact with no gap of T on the replica's clock. */
+    /** A period in which a replica never went a full election timeout, on its own clock, without hearing from the leader. */
     private record Contact(long epoch, long sinceNanos, long lastNanos) {}
 
     private record Office(long epoch, long sinceNanos, long life) {}

@@ -39,7 +39,10 @@ public interface Workload {
     /** Called with a replica's state after a start, a snapshot installation or an applied batch. */
     default void stands(int replica, long life, Machine machine) {}
 
-    /** Called when a replica's process and its machine end. {@link #stands} reports the next machine. */
+    /**
+     * Called when a replica's process ends and its state machine is discarded. {@link #stands} reports the next state
+     * machine.
+     */
     default void crashed(int replica) {}
 
     /** @throws InvariantViolation if the clients' results are inconsistent */

@@ -102,7 +102,7 @@ class DamagedBaseTest {
     @Test
     void aBaseOfAHigherEpochThanTheFirstEntryIsRefused() throws Exception {
         damage(database -> put(database, MetaKey.LOG_BASE, MetaCodec.base(MetaKey.LOG_BASE, Stores.base(3, 5))));
-        assertRefused("log entry 4 of epoch 4 after one of epoch 5");
+        assertRefused("log entry 4 with epoch 4 after an entry with epoch 5");
     }
 
     @Test
@@ -129,7 +129,7 @@ class DamagedBaseTest {
                 database.db().delete(database.log(), EntryCodec.key(index));
             }
         });
-        assertRefused("a log that ends at index 3 in epoch 3, where index 6 in epoch 6 was acknowledged");
+        assertRefused("a log that ends at index 3 in epoch 3, although index 6 in epoch 6 was acknowledged");
     }
 
     @Test
@@ -138,7 +138,7 @@ class DamagedBaseTest {
             store.write(List.of(Stores.compact(Stores.epoch(LAST), Stores.base(LAST, LAST))));
         }
         damage(database -> put(database, MetaKey.HARD_STATE, MetaCodec.hardState(Stores.epoch(5))));
-        assertRefused("epoch 5 stored beside a log of epoch 6, so this node may have forgotten a vote");
+        assertRefused("a stored epoch of 5, although the log ends in epoch 6, so this node may have forgotten a vote");
     }
 
     @Test
@@ -153,6 +153,6 @@ class DamagedBaseTest {
     void aBaseInADirectoryOfTheFormatWithoutBasesIsRefused() throws Exception {
         damage(database -> put(
                 database, MetaKey.FORMAT, MetaCodec.format(StoreFormat.of(StoreFormat.WHOLE_LOG))));
-        assertRefused("a record \"log-base\" in a directory of format 1, which has no such record");
+        assertRefused("a record \"log-base\" that is not allowed in storage format 1");
     }
 }

@@ -112,21 +112,21 @@ class DamagedStoreTest {
     @Test
     void theLastEntryMissingIsRefused() throws Exception {
         damage(database -> database.db().delete(database.log(), EntryCodec.key(LAST)));
-        assertRefused("a log that ends at index 5 in epoch 5, where index 6 in epoch 6 was acknowledged");
+        assertRefused("a log that ends at index 5 in epoch 5, although index 6 in epoch 6 was acknowledged");
     }
 
     @Test
     void anEpochThatDecreasesIsRefused() throws Exception {
         damage(database -> database.db().put(
                 database.log(), EntryCodec.key(5), EntryCodec.value(Stores.command(5, 3, "old"))));
-        assertRefused("log entry 5 of epoch 3 after one of epoch 4");
+        assertRefused("log entry 5 with epoch 3 after an entry with epoch 4");
     }
 
     @Test
     void aStoredEpochBelowThatOfTheLogIsRefused() throws Exception {
         damage(database -> database.db().put(
                 database.meta(), MetaKey.HARD_STATE.bytes(), MetaCodec.hardState(Stores.epoch(5))));
-        assertRefused("epoch 5 stored beside a log of epoch 6, so this node may have forgotten a vote");
+        assertRefused("a stored epoch of 5, although the log ends in epoch 6, so this node may have forgotten a vote");
     }
 
     @Test
@@ -173,7 +173,7 @@ class DamagedStoreTest {
                 database.db().delete(database.log(), EntryCodec.key(index));
             }
         });
-        assertRefused("a log that ends at index 0 in epoch 0, where index 6");
+        assertRefused("a log that ends at index 0 in epoch 0, although index 6");
     }
 
     @Test

@@ -115,7 +115,7 @@ class DamagedWalTest {
     @Test
     void aChangedBitInAnyHeaderIsFound() throws Exception {
         forgetWhatWasAcknowledged();
-        // The 40th change takes two blocks; the last is the vote.
+        // Record 40 spans two blocks, and the last record is the vote.
         for (int record : List.of(0, 1, 20, 40, records.size() - 2, records.size() - 1)) {
             assertEachBitIsFound(records.get(record));
         }
@@ -175,7 +175,7 @@ class DamagedWalTest {
             Files.write(log, Arrays.copyOf(written, begin));
             assertCutAfter(last);
             change(bytes -> Arrays.fill(bytes, begin, bytes.length, (byte) 0));
-            // The last bytes may be zeros anyway.
+            // If the last bytes were already zero, the file has not changed.
             if (!Arrays.equals(Files.readAllBytes(log), written)) {
                 assertCutAfter(last);
             }

@@ -170,7 +170,7 @@ class InterruptedInstallTest {
         note(Relation.LOG_IS_OF_ANOTHER_HISTORY.base());
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThatThrownBy(() -> store.recovered(5)).isInstanceOf(StorageException.class)
-                    .hasMessageContainingAll("ends at index 4", "holds index 5");
+                    .hasMessageContainingAll("ends at index 4", "contains index 5");
             assertBeginsAfter(Relation.LOG_IS_OF_ANOTHER_HISTORY, store.recovered(4));
         }
     }

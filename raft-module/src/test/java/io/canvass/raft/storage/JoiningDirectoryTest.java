@@ -137,7 +137,7 @@ class JoiningDirectoryTest {
         join().close();
         assertThatThrownBy(() -> reopened(5))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("holds index 5");
+                .hasMessageContaining("contains index 5");
     }
 
     @Test
@@ -177,7 +177,8 @@ class JoiningDirectoryTest {
         }
         assertThatThrownBy(this::reopen)
                 .isInstanceOf(StorageException.class)
-                .hasMessageContaining("no log base, in a directory that was formatted with one");
+                .hasMessageContaining("no record of where the log begins, although one was written when the"
+                        + " directory was formatted");
     }
 
     @Test

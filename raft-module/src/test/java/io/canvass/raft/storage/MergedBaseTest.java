@@ -134,47 +134,47 @@ class MergedBaseTest {
 
     @Test
     void aBaseThatIsNotInTheLogIsRefused() {
-        assertContradicts("a base at 7@2, which is not in a log that ends at 6@2", compact(7, 2));
+        assertContradicts("up to entry 7@2, which is not in the log. The log ends at 6@2", compact(7, 2));
     }
 
     @Test
     void aBaseOfAnotherEpochThanTheEntryIsRefused() {
-        assertContradicts("a base at 5@1", compact(5, 1));
+        assertContradicts("it compacts up to entry 5@1", compact(5, 1));
     }
 
     @Test
     void aBaseThatDoesNotRiseIsRefused() {
-        assertContradicts("a base at 2@1 after one at 2@1", compact(2, 1));
+        assertContradicts("base 2@1 is not after the current base 2@1", compact(2, 1));
     }
 
     @Test
     void aSnapshotBelowTheBaseIsRefused() {
-        assertContradicts("a base at 1@1 after one at 2@1", replace(1, 1));
+        assertContradicts("base 1@1 is not after the current base 2@1", replace(1, 1));
     }
 
     @Test
     void aSnapshotThatWouldDropAnAcknowledgedTailIsRefused() {
-        assertContradicts("a log which already contains that entry", replace(5, 2));
+        assertContradicts("the log already contains that entry", replace(5, 2));
     }
 
     @Test
     void aSnapshotWithEntriesIsRefused() {
-        assertContradicts("entries in the same write", new Effect.Persist(Token.NOTHING, Stores.epoch(2),
+        assertContradicts("both appends entries and replaces the log", new Effect.Persist(Token.NOTHING, Stores.epoch(2),
                 new Effect.LogWrite(1, List.of(entry(21, 2)), Stores.base(20, 2))));
     }
 
     @Test
     void aTruncationAtOrBelowTheBaseIsRefused() {
-        assertContradicts("a truncation from 2 in a log that begins after 2", Stores.persist(Stores.epoch(2), 2));
+        assertContradicts("it truncates from index 2, but the log begins after 2", Stores.persist(Stores.epoch(2), 2));
     }
 
     @Test
     void aSnapshotOfAnEpochThatIsNotYetStoredIsRefused() {
-        assertContradicts("epoch 2 below epoch 3", replace(20, 3));
+        assertContradicts("epoch 2 is lower than epoch 3", replace(20, 3));
     }
 
     @Test
     void anEntryBelowTheEpochOfTheBaseIsRefused() {
-        assertContradicts("epoch 1 after one of epoch 2", replace(20, 2), append(entry(21, 1)));
+        assertContradicts("epoch 1 after an entry with epoch 2", replace(20, 2), append(entry(21, 1)));
     }
 }

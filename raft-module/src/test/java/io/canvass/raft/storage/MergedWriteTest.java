@@ -78,18 +78,18 @@ class MergedWriteTest {
     @Test
     void anEpochThatDecreasesInTheLogIsRefused() {
         assertThatThrownBy(() -> merge(Stores.append(Stores.epoch(2), entry(6, 1))))
-                .hasMessageContaining("epoch 1 after one of epoch 2");
+                .hasMessageContaining("epoch 1 after an entry with epoch 2");
     }
 
     @Test
     void anEntryOfAnEpochThatIsNotYetStoredIsRefused() {
         assertThatThrownBy(() -> merge(Stores.append(Stores.epoch(2), entry(6, 3))))
-                .hasMessageContaining("epoch 2 below epoch 3 of log entry 6");
+                .hasMessageContaining("epoch 2 is lower than epoch 3 of log entry 6");
     }
 
     @Test
     void anEpochThatDecreasesInTheStateIsRefused() {
-        assertThatThrownBy(() -> merge(Stores.append(Stores.epoch(1)))).hasMessageContaining("epoch 1 after epoch 2");
+        assertThatThrownBy(() -> merge(Stores.append(Stores.epoch(1)))).hasMessageContaining("lowers the epoch from 2 to 1");
     }
 
     @Test
@@ -105,7 +105,7 @@ class MergedWriteTest {
 
     @Test
     void theEntryThatFormedTheClusterIsNeverTruncated() {
-        assertThatThrownBy(() -> merge(Stores.persist(Stores.epoch(2), 1))).hasMessageContaining("truncation from 1");
+        assertThatThrownBy(() -> merge(Stores.persist(Stores.epoch(2), 1))).hasMessageContaining("truncates from index 1");
     }
 
     @Test

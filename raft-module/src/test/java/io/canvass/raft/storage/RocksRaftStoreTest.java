@@ -177,7 +177,7 @@ class RocksRaftStoreTest {
         try (RocksRaftStore store = Stores.open(directory())) {
             assertThat(store.recovered(1).appliedIndex()).isEqualTo(1);
             assertThatThrownBy(() -> store.recovered(2)).isInstanceOf(StorageException.class)
-                    .hasMessageContaining("ends at index 1").hasMessageContaining("holds index 2");
+                    .hasMessageContaining("ends at index 1").hasMessageContaining("contains index 2");
         }
     }
 

@@ -20,8 +20,9 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Tears a write that moves the log base at every seventh byte, or at every byte with {@code -Dtorn.every=1}. The log,
- * base, hard state and installation record must all change together or not at all.
+ * Cuts short a write that moves the log base, as a crash would. The test tries every seventh length, or every length
+ * with {@code -Dtorn.every=1}. The log, base, hard state and installation record must all change together or not at
+ * all.
  */
 @Timeout(300)
 class TornBaseTest {

@@ -125,7 +125,8 @@ class GrpcTransportExchangeTest {
                 one.transport.send(slow.key, Lane.DATA, i, Messages.heartbeat(slow.key));
             }
             await().until(() -> slow.received.size() == InboundCredit.MAX_UNRELEASED_MESSAGES);
-            // The other lane has its own credit. By the time its message arrives, any excess here would have too.
+            // The other lane has its own credit. Once its message has arrived, any extra message on this lane would
+            // have arrived too.
             one.transport.send(slow.key, Lane.CONTROL, 999, Messages.heartbeat(slow.key));
             await().until(() -> slow.received.stream().anyMatch(it -> it.lane() == Lane.CONTROL));
             assertThat(slow.received).hasSize(InboundCredit.MAX_UNRELEASED_MESSAGES + 1);

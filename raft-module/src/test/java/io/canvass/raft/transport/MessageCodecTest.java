@@ -132,12 +132,12 @@ class MessageCodecTest {
 
     @Test
     void idsOfTheWrongLengthAndMissingOnesAreMalformed() {
-        assertMalformed(frame -> frame.getAppendRequestBuilder().setClusterId(ByteString.EMPTY), "0 bytes, not 16");
+        assertMalformed(frame -> frame.getAppendRequestBuilder().setClusterId(ByteString.EMPTY), "16 bytes long, not 0");
         assertMalformed(
                 frame -> frame.getAppendRequestBuilder().getToBuilder().setDirectoryId(ByteString.copyFromUtf8("x")),
-                "directory id of to has 1 bytes");
+                "field 'to' must be 16 bytes long, not 1");
         assertMalformed(frame -> frame.getAppendRequestBuilder().getToBuilder().setNodeId(""), "no node id");
-        assertMalformed(frame -> frame.getAppendRequestBuilder().clearTo(), "No node id in to");
+        assertMalformed(frame -> frame.getAppendRequestBuilder().clearTo(), "Field 'to' has no node id");
     }
 
     @Test
@@ -171,7 +171,7 @@ class MessageCodecTest {
         frame.getSnapshotResponseBuilder().setResultValue(9);
         assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)
-                .hasMessageContaining("result of a snapshot");
+                .hasMessageContaining("result in a snapshot response");
         frame.getSnapshotResponseBuilder().setResult(SnapshotResponse.Result.TAKEN).setReceived(-1);
         assertThatThrownBy(() -> MessageDecoder.decode(frame.build()))
                 .isInstanceOf(MalformedFrameException.class)

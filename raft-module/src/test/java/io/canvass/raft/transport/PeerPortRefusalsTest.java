@@ -170,13 +170,13 @@ class PeerPortRefusalsTest {
     @Test
     void aSnapshotOnAnyOtherLaneIsRefused() {
         Frame snapshot = MessageEncoder.encode(1, Messages.snapshot(node.key, 1));
-        assertGreetedThenRefused(Lane.DATA, snapshot, RefusalReason.WRONG_LANE, "does not carry SNAPSHOT_REQUEST");
+        assertGreetedThenRefused(Lane.DATA, snapshot, RefusalReason.WRONG_LANE, "SNAPSHOT_REQUEST messages are not allowed");
     }
 
     @Test
     void otherMessagesOnTheSnapshotLaneAreRefused() {
         Frame append = MessageEncoder.encode(1, Messages.append(node.key, 1));
-        assertGreetedThenRefused(Lane.SNAPSHOT, append, RefusalReason.WRONG_LANE, "does not carry APPEND_REQUEST");
+        assertGreetedThenRefused(Lane.SNAPSHOT, append, RefusalReason.WRONG_LANE, "APPEND_REQUEST messages are not allowed");
     }
 
     @Test

@@ -73,7 +73,7 @@ class SnapshotLaneTest {
             await().until(() -> node.refusals(RefusalReason.REFUSED_BY_PEER) > 0);
             await().until(() -> node.detail("n2").contains("INVALID_REQUEST"));
             assertThat(node.detail("n2")).startsWith("Cannot send snapshots: ");
-            // Repeated demand must not cause more attempts.
+            // Asking for the lane repeatedly must not cause more connection attempts.
             for (int i = 0; i < 10_000; i++) {
                 assertThat(isReady()).isFalse();
             }

@@ -73,7 +73,7 @@ public final class TestAuthority {
         return pem("CERTIFICATE", encoded(certificate));
     }
 
-    /** Valid for months. */
+    /** Issues a certificate that is valid for months. */
     public Issued issue(String... dnsNames) {
         return issue(LONG, names(GeneralName.dNSName, dnsNames));
     }
@@ -82,7 +82,7 @@ public final class TestAuthority {
         return issue(LONG, names(GeneralName.uniformResourceIdentifier, uris));
     }
 
-    /** Valid since yesterday. A negative lifetime gives an expired certificate. */
+    /** Issues a certificate whose validity began yesterday. A negative lifetime gives an expired certificate. */
     public Issued issue(Duration life, String... dnsNames) {
         return issue(life, names(GeneralName.dNSName, dnsNames));
     }

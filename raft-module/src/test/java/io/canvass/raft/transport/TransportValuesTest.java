@@ -19,7 +19,7 @@ import static io.canvass.raft.transport.TestNode.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-/** The small parts that need no network. */
+/** Tests the transport's small helper classes, which need no network. */
 class TransportValuesTest {
     @Test
     void backoffDoublesUpToItsMaximumWithJitterInTheUpperHalf() {
