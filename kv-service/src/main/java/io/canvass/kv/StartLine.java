@@ -53,7 +53,7 @@ class StartLine {
         }
     }
 
-    /** The JVM reports class sharing only if it has accepted the cache. */
+    /** The JVM reports class sharing only if it has accepted the AOT cache. */
     private static boolean hasAotCache() {
         return System.getProperty("java.vm.info", "").contains("sharing")
                 && ManagementFactory.getRuntimeMXBean().getInputArguments().stream().anyMatch(flag -> flag.startsWith("-XX:AOTCache="));

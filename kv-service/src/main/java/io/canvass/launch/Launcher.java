@@ -11,7 +11,7 @@ public final class Launcher {
 
     private Launcher() {}
 
-    /** @param args as those of the service */
+    /** @param args the command-line arguments, which are passed on to the service */
     public static void main(String[] args) throws Throwable {
         int java = Runtime.version().feature();
         if (java < OLDEST_JAVA) {

@@ -28,7 +28,10 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Apply must depend only on its input, or replicas would diverge. It may not call nondeterministic methods. */
+/**
+ * Applying a log entry must be deterministic, or replicas would diverge. Checks that the state machine calls no
+ * nondeterministic methods.
+ */
 @AnalyzeClasses(packages = "io.canvass.kv.store", importOptions = ImportOption.DoNotIncludeTests.class)
 class DeterminismTest {
     private static final Set<String> RANDOM_OR_UNORDERED = Set.of(
@@ -44,7 +47,7 @@ class DeterminismTest {
             "java.util.Locale.getDefault", "java.util.TimeZone.getDefault", "java.time.ZoneId.systemDefault",
             "java.nio.charset.Charset.defaultCharset", "java.lang.String.formatted",
             "java.util.Collection.parallelStream",
-            // Their iteration order differs between processes.
+            // The iteration order of these collections differs between processes.
             "java.util.Set.of", "java.util.Map.of", "java.util.Map.ofEntries", "java.util.Set.copyOf",
             "java.util.Map.copyOf", "java.util.stream.Collectors.toSet", "java.util.stream.Collectors.toMap",
             "java.util.stream.Collectors.groupingBy");
@@ -85,7 +88,7 @@ class DeterminismTest {
                 .anyMatch(detail -> detail.contains("Culprit." + method + "("));
     }
 
-    /** Does everything that apply must not do. */
+    /** Makes the nondeterministic calls that the state machine must avoid. */
     @SuppressWarnings({"unused", "JavaTimeDefaultTimeZone", "StringCaseLocaleUsage"}) // Only analyzed, never run.
     static final class Culprit {
         long clock() {

@@ -10,7 +10,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** For each limit in {@code docs/api.md}, a node starts with the boundary value and rejects the next one. */
+/** For each limit in {@code docs/api.md}, a node starts with the boundary value and rejects the first value beyond it. */
 class LimitSettingsTest {
     /** Uses the default address from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -85,9 +85,10 @@ class WrongSettingsTest {
                         + ", but that is not true or false: correct it, or leave it out for the default."),
                 arguments("kv.raft.election-timout=2s", "There is no setting kv.raft.election-timout" + origin("kv.raft.election-timout")
                         + ". The nearest is kv.raft.election-timeout: correct the name, or remove it."),
-                arguments("kv.memory.total=1MB", "kv.memory.total is \"1MB\", but of these 1 MiB the heap may take "
-                        + (Runtime.getRuntime().maxMemory() >> 20) + " and the JVM and the log 384, which does not leave the 64 that the"
-                        + " state needs: give the node more memory, or its heap less (-XX:MaxRAMPercentage or -Xmx in JAVA_TOOL_OPTIONS)."),
+                arguments("kv.memory.total=1MB", "kv.memory.total is \"1MB\", but that is only 1 MiB. The heap may use "
+                        + (Runtime.getRuntime().maxMemory() >> 20) + " MiB, and the JVM and the log need 384 MiB."
+                        + " That leaves less than the 64 MiB that the state store needs:"
+                        + " give the node more memory, or reduce its heap (-XX:MaxRAMPercentage or -Xmx in JAVA_TOOL_OPTIONS)."),
                 arguments("kv.cluster.voters=kv-1:9080", "kv.cluster.voters is \"kv-1:9080\", but an item must have the form"
                         + " id@host:peerPort or id@host:peerPort=httpUrl: use a value such as kv-0@kv-0.example.net:9080."),
                 arguments("kv.cluster.voters=kv-1@a:9080,", "kv.cluster.voters is \"kv-1@a:9080,\", but one of its items is empty: remove"

@@ -123,7 +123,7 @@ final class AdminCalls {
             case TOO_MANY_MEMBERS -> of(ProblemType.TOO_MANY_MEMBERS, reply, "Remove a member first.");
             case NOT_SUPPORTED -> of(ProblemType.NOT_SUPPORTED, reply, "Upgrade all members first.");
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> ClusterProblems.of(Attempt.ADMIN, Reason.OUTCOME_UNKNOWN, reply.getDetail());
-            case NONE -> throw new IllegalStateException("No refusal");
+            case NONE -> throw new IllegalStateException("Expected a refusal, but the reply contains none");
         };
     }
 

@@ -33,7 +33,7 @@ final class AdminRefusals {
             case RaftException.TransferFailed failed -> switch (failed.why()) {
                 case NO_SUCH_VOTER, NO_VOTER_ANSWERS, REFUSED -> Refusal.TRANSFER_FAILED;
                 case BUSY -> Refusal.NOT_READY;
-                // The target may still take over.
+                // The target of the transfer may still become the leader.
                 case TIMED_OUT -> Refusal.OUTCOME_UNKNOWN;
             };
         };

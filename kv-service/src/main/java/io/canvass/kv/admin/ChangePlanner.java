@@ -84,7 +84,8 @@ final class ChangePlanner {
         if (directory.equals(ReplicaKey.UNASSIGNED)
                 || (replace.getDirectoryId().isEmpty() && directory.equals(lost.key().directoryId()))) {
             throw new RefusedException(
-                    Refusal.DIRECTORY_UNKNOWN, replace.getId() + " has not connected with any directory other than "
+                    Refusal.DIRECTORY_UNKNOWN, replace.getId() + " has not connected with a new data directory. Its current"
+                            + " directory ID is "
                             + lost.key().directoryId());
         }
         boolean self = lost.key().matches(status.self());
@@ -168,7 +169,7 @@ final class ChangePlanner {
             return ReplicaKey.UNASSIGNED;
         }
         return Uuids.of(bytes).orElseThrow(
-                () -> new RefusedException(Refusal.INVALID, "A directory id has 16 bytes, not " + bytes.size()));
+                () -> new RefusedException(Refusal.INVALID, "A directory ID must be 16 bytes long, not " + bytes.size()));
     }
 
     /** Explains a refusal in a sentence without a full stop. */
@@ -186,12 +187,12 @@ final class ChangePlanner {
             case NOTHING_TO_DO -> switch (change) {
                 case MemberChange.Promote _ -> id + " is a voter already";
                 case MemberChange.Demote _ -> id + " is an observer already";
-                case MemberChange.Replace _ -> id + " has this directory already";
+                case MemberChange.Replace _ -> id + " already uses this data directory";
                 case MemberChange.Update _, MemberChange.Add _, MemberChange.Remove _ -> id + " already has these settings";
             };
             case TOO_FAR_BEHIND -> health.faultOf(status, id)
                     .orElse(id + " was not within " + health.maxLag() + " entries of the log's end");
-            case TOO_MANY_MEMBERS -> "The cluster has " + Configuration.MAX_MEMBERS + " members";
+            case TOO_MANY_MEMBERS -> "The cluster already has the maximum of " + Configuration.MAX_MEMBERS + " members";
             case OLD_VERSION -> "A member uses an older version of the peer protocol, or has not been heard from, so it may not"
                     + " support this change";
         };

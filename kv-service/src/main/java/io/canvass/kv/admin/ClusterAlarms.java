@@ -6,7 +6,7 @@ import io.canvass.proto.kv.v1.Alarm;
 
 /** Collects the alarms of all members. Thread-safe. */
 public interface ClusterAlarms {
-    /** The {@code silent} reason for a member whose release cannot report alarms. That member may well be healthy. */
+    /** The value of {@code silent} for a member whose release cannot report alarms. That member may well be healthy. */
     String OLDER_RELEASE = "its version does not report alarms to peers";
 
     /**
@@ -31,7 +31,7 @@ public interface ClusterAlarms {
             disarmed = List.copyOf(disarmed);
         }
 
-        /** Creates the response of a member that is ready or did not respond. */
+        /** Creates a response with an empty {@code notReady} reason. */
         public Member(String id, List<Alarm> alarms, List<Alarm> disarmed, String silent) {
             this(id, alarms, disarmed, "", silent);
         }

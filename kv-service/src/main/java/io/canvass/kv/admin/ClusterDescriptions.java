@@ -90,7 +90,7 @@ final class ClusterDescriptions {
         if (peer.matchIndex() >= 0) {
             described.setMatchIndex(peer.matchIndex()).setLag(lag(status, peer));
         }
-        // The versions from the handshake are more recent than those in the log.
+        // The protocol versions from the handshake are more recent than those in the log.
         if (peer.maxVersion() > 0) {
             described.setMinVersion(peer.minVersion()).setMaxVersion(peer.maxVersion());
         }

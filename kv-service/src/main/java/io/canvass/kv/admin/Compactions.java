@@ -46,7 +46,7 @@ final class Compactions implements Endpoints {
         JsonBody.read(request, List.of(REVISION), (_, json) -> {
             long number = json.number(Long.MIN_VALUE, Long.MAX_VALUE);
             if (number < 1) {
-                throw QueryParameters.invalid("The body's member 'revision' is " + number + "; revisions begin at 1.");
+                throw QueryParameters.invalid("The body's member 'revision' is " + number + ". It must be at least 1.");
             }
             revision[0] = number;
         });

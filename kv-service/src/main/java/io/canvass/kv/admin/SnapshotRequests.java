@@ -71,7 +71,7 @@ final class SnapshotRequests implements Endpoints {
         Consistency consistency = Consistency.of(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_OCTET_STREAM_VALUE, "Accept it or */*.");
         Consistency had = cluster.awaitFreshness(consistency);
-        // Check again, so that the rights are as fresh as the data.
+        // Authorize again, because the caller's rights may have changed while this node caught up.
         security.require(Callers.of(request, security), Need.of(Right.BACKUP));
         LongWork.call("kv-snapshot", () -> {
             try (Backups.Backup backup = backups.begin()) {
@@ -192,7 +192,7 @@ final class SnapshotRequests implements Endpoints {
     }
 
     private static ProblemException tooLarge(SnapshotTooLargeException e) {
-        return Problem.of(ProblemType.SNAPSHOT_TOO_LARGE, "The snapshot has " + e.actualBytes() + " bytes; at most "
+        return Problem.of(ProblemType.SNAPSHOT_TOO_LARGE, "The snapshot is " + e.actualBytes() + " bytes long; at most "
                         + e.limitBytes() + " can be verified here. Nothing was stored. Check it with 'kvctl snapshot verify"
                         + " FILE', or raise " + VERIFY_LIMIT_PROPERTY + ".")
                 .withMembers(json -> {

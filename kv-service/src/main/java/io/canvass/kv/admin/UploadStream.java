@@ -30,7 +30,7 @@ final class UploadStream extends FilterInputStream {
     @Override
     public int read(byte[] target, int offset, int length) throws IOException {
         if (System.nanoTime() - startNanos > limit.toNanos()) {
-            throw new StalledException("It did not arrive within " + limit.toSeconds() + " s", null);
+            throw new StalledException("The body did not arrive within " + limit.toSeconds() + " s", null);
         }
         try {
             return super.read(target, offset, length);

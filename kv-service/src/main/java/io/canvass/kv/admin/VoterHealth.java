@@ -57,7 +57,7 @@ record VoterHealth(Duration electionTimeout, long maxLag) {
         Optional<RaftStatus.Peer> found =
                 status.peers().stream().filter(peer -> peer.key().nodeId().equals(id)).findFirst();
         if (found.isEmpty()) {
-            return Optional.of(id + " was not heard from yet");
+            return Optional.of(id + " has not been heard from yet");
         }
         RaftStatus.Peer peer = found.get();
         return silence(peer).or(() -> {
@@ -79,10 +79,10 @@ record VoterHealth(Duration electionTimeout, long maxLag) {
                     id + " is not connected" + (peer.detail().isEmpty() ? "" : " (" + peer.detail() + ")"));
         }
         if (peer.contactAgeMillis() < 0) {
-            return Optional.of(id + " was not heard from yet");
+            return Optional.of(id + " has not been heard from yet");
         }
         return peer.contactAgeMillis() >= electionTimeout.toMillis()
-                ? Optional.of(id + " was last heard " + peer.contactAgeMillis() + " ms ago")
+                ? Optional.of(id + " was last heard from " + peer.contactAgeMillis() + " ms ago")
                 : Optional.empty();
     }
 
@@ -114,7 +114,7 @@ record VoterHealth(Duration electionTimeout, long maxLag) {
                         .filter(peer -> peer.key().nodeId().equals(id))
                         .findFirst()
                         .map(this::silence)
-                        .orElse(Optional.of(id + " was not heard from yet"))
+                        .orElse(Optional.of(id + " has not been heard from yet"))
                         .ifPresent(silent::add);
             }
         }

@@ -7,8 +7,8 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Creates an AOT cache for the jar that it runs from. One node of a temporary cluster records its classes and method profiles under
- * load, as follower and as leader. A cache fits only the same JVM, jar and garbage collector.
+ * Creates an AOT cache for the jar that it runs from. One node of a temporary cluster records its classes and method
+ * profiles under load, as follower and as leader. A cache works only with the same JVM, jar and garbage collector.
  */
 public final class Train {
     private static final String USAGE = """

@@ -76,7 +76,7 @@ final class TrainingCluster implements AutoCloseable {
         return urls;
     }
 
-    /** Holds each port until the next is chosen, so that they all differ. */
+    /** Keeps each port open while the next is chosen, so that no port is chosen twice. */
     private static String voters(int count) throws IOException {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             return (count == 1 ? "" : voters(count - 1) + ",") + nodeId(count - 1) + "@127.0.0.1:" + free.getLocalPort();

@@ -19,7 +19,7 @@ class AuthConfiguration {
         return new MappedInterceptor(null, null, new SpringGate(gate));
     }
 
-    /** Primary, so that components get the view that checks rights by default. */
+    /** The primary bean, so that components read the store with permission checks by default. */
     @Bean
     @Primary
     KvQueries guardedQueries(KvQueries queries, Security security) {

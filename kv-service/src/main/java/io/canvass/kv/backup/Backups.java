@@ -113,8 +113,8 @@ public final class Backups {
                 state.keyCount(),
                 files);
         if (!header.describes(state)) {
-            throw new IOException("The copy of the state ends at " + state.appliedIndex() + "@" + state.appliedEpoch()
-                    + " instead of " + copy.base().position());
+            throw new IOException("The copy of the state ends at log position " + state.appliedIndex() + "@"
+                    + state.appliedEpoch() + ", but should end at " + copy.base().position());
         }
         MessageDigest digest = SnapshotFormat.sha256();
         SnapshotWriter writer = new SnapshotWriter(header, copy.directory(), turn::await);

@@ -32,8 +32,8 @@ import org.springframework.util.FileSystemUtils;
  */
 public final class Restore {
     /**
-     * Names allowed in an empty directory. A dedicated volume has the first, and an unfinished bootstrap leaves the
-     * second.
+     * File names that a directory may contain and still count as empty. The first exists on a dedicated volume. The second
+     * is left by an unfinished bootstrap.
      */
     private static final Set<String> NOT_FOREIGN = Set.of("lost+found", "MEMBERSHIP");
 
@@ -128,7 +128,7 @@ public final class Restore {
         try {
             verified = new SnapshotCheck(copy).extract(in, Long.MAX_VALUE);
         } catch (SnapshotTooLargeException e) {
-            throw new AssertionError("A restore has no size limit", e);
+            throw new AssertionError("Unexpected size error, although no size limit was set", e);
         }
         SnapshotHeader header = verified.header();
         Revisions.requireRoom(header.revision(), raise);

@@ -21,8 +21,8 @@ public final class Revisions {
      */
     static void requireRoom(long revision, long raise) {
         if (raise < 1 || raise > Commands.MAX_REVISION_RAISE) {
-            throw new IllegalArgumentException("The revision can be raised by 1 to " + Commands.MAX_REVISION_RAISE
-                    + ", not by " + raise + ".");
+            throw new IllegalArgumentException("The revision increase must be from 1 to " + Commands.MAX_REVISION_RAISE
+                    + ", but is " + raise + ".");
         }
         if (revision > MAX_REVISION - raise) {
             throw new IllegalArgumentException("Revision " + revision + " raised by " + raise + " would be above "

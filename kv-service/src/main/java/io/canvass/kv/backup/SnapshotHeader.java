@@ -42,7 +42,7 @@ public record SnapshotHeader(
     public record File(String path, long size) {
         public File {
             if (size < 0) {
-                throw new IllegalArgumentException("The file " + path + " has " + size + " bytes");
+                throw new IllegalArgumentException("The file " + path + " has a negative size: " + size + " bytes");
             }
         }
     }

@@ -90,7 +90,7 @@ final class SnapshotReader {
         }
         int length = fixed.getInt();
         if (length < 0 || length > SnapshotFormat.MAX_HEADER_BYTES) {
-            throw new InvalidSnapshotException("it announces a header of " + Integer.toUnsignedString(length)
+            throw new InvalidSnapshotException("it declares a header of " + Integer.toUnsignedString(length)
                     + " bytes; at most " + SnapshotFormat.MAX_HEADER_BYTES + " are allowed");
         }
         byte[] header = read(length, "its header");
@@ -138,7 +138,7 @@ final class SnapshotReader {
     }
 
     private InvalidSnapshotException endsIn(String what) {
-        return new InvalidSnapshotException("it ends after " + position + " bytes, within " + what);
+        return new InvalidSnapshotException("it ends after " + position + " bytes, in the middle of " + what);
     }
 
     private void took(byte[] bytes, int length) {
@@ -150,7 +150,7 @@ final class SnapshotReader {
         try {
             return ((MessageDigest) digest.clone()).digest();
         } catch (CloneNotSupportedException e) {
-            throw new AssertionError("The JDK's SHA-256 can be cloned", e);
+            throw new AssertionError("The SHA-256 digest cannot be cloned", e);
         }
     }
 

@@ -8,7 +8,7 @@ public final class SnapshotTooLargeException extends Exception {
     private final long limitBytes;
 
     SnapshotTooLargeException(long actualBytes, long limitBytes) {
-        super("The snapshot has " + actualBytes + " bytes; the limit is " + limitBytes);
+        super("The snapshot is " + actualBytes + " bytes long; the limit is " + limitBytes);
         this.actualBytes = actualBytes;
         this.limitBytes = limitBytes;
     }

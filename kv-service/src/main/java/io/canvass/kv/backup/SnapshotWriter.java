@@ -45,7 +45,7 @@ final class SnapshotWriter {
         DigestOutputStream out = new DigestOutputStream(target, all);
         byte[] encoded = header.encode();
         if (encoded.length > SnapshotFormat.MAX_HEADER_BYTES) {
-            throw new IOException("The header of a snapshot would have " + encoded.length + " bytes, at most "
+            throw new IOException("The snapshot header would be " + encoded.length + " bytes long, but at most "
                     + SnapshotFormat.MAX_HEADER_BYTES + " are allowed");
         }
         out.write(SnapshotFormat.magic());
@@ -74,7 +74,8 @@ final class SnapshotWriter {
                 pace.await(wanted);
                 int read = in.readNBytes(chunk, 0, wanted);
                 if (read < wanted) {
-                    throw new EOFException("The file " + file.path() + " of the copy is shorter than " + file.size() + " bytes");
+                    throw new EOFException("The file " + file.path() + " in the copy of the state is shorter than " + file.size()
+                            + " bytes");
                 }
                 digest.update(chunk, 0, read);
                 out.write(chunk, 0, read);
@@ -88,7 +89,7 @@ final class SnapshotWriter {
         try {
             return ((MessageDigest) digest.clone()).digest();
         } catch (CloneNotSupportedException e) {
-            throw new AssertionError("The JDK's SHA-256 can be cloned", e);
+            throw new AssertionError("The SHA-256 digest cannot be cloned", e);
         }
     }
 }

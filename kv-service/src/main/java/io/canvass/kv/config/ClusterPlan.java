@@ -113,7 +113,7 @@ public record ClusterPlan(
 
     /** The settings that decide how a node with an empty data directory starts. */
     public BootstrapSettings bootstrapSettings(KvProperties.Cluster cluster) {
-        // No peer can know an ephemeral port, so there is no reason to wait for one.
+        // Peers cannot know an ephemeral port, so there is no reason to wait for them to connect.
         long listenNanos = bindPort == 0 ? 0 : cluster.formDelay().toNanos();
         return new BootstrapSettings(
                 nodeId,

@@ -23,7 +23,7 @@ public class ConfigConfiguration {
         return Exposure.of(properties.security(), environment);
     }
 
-    /** @param exposure a dependency only, so that the exposure check fails before the node opens any file or port */
+    /** @param exposure unused; it is injected so that the exposure check fails before the node opens any file or port */
     @Bean
     ClusterPlan clusterPlan(
             KvProperties properties,

@@ -18,7 +18,10 @@ public record MemoryPlan(long cacheBytes, long writeBufferBytes) {
     static final String PROPERTY = "kv.memory.total";
     private static final long MIB = 1 << 20;
 
-    /** For the Raft log's RocksDB and the JVM's native memory: classes, compiled code, stacks and network buffers. */
+    /**
+     * Memory reserved for the Raft log's RocksDB and the JVM's native memory: classes, compiled code, stacks and network
+     * buffers.
+     */
     static final long RESERVED_BYTES = 384 * MIB;
 
     private static final MemoryPlan DEFAULT = new MemoryPlan(32 * MIB, 16 * MIB);
@@ -42,7 +45,7 @@ public record MemoryPlan(long cacheBytes, long writeBufferBytes) {
         return of(settings.total(), system.getTotalMemorySize(), Runtime.getRuntime().maxMemory());
     }
 
-    /** @param seenBytes the base for a percentage */
+    /** @param seenBytes the memory of the container or machine, to which a percentage refers */
     static MemoryPlan of(String total, long seenBytes, long heapBytes) {
         if (total.isEmpty()) {
             return DEFAULT;
@@ -53,10 +56,10 @@ public record MemoryPlan(long cacheBytes, long writeBufferBytes) {
             throw new InvalidSettingException(
                     PROPERTY,
                     total,
-                    "of these " + mebibytes(totalBytes) + " MiB the heap may take " + mebibytes(heapBytes)
-                            + " and the JVM and the log " + mebibytes(RESERVED_BYTES) + ", which does not leave the "
-                            + mebibytes(LEAST_BYTES) + " that the state needs",
-                    "give the node more memory, or its heap less (-XX:MaxRAMPercentage or -Xmx in JAVA_TOOL_OPTIONS)");
+                    "that is only " + mebibytes(totalBytes) + " MiB. The heap may use " + mebibytes(heapBytes)
+                            + " MiB, and the JVM and the log need " + mebibytes(RESERVED_BYTES)
+                            + " MiB. That leaves less than the " + mebibytes(LEAST_BYTES) + " MiB that the state store needs",
+                    "give the node more memory, or reduce its heap (-XX:MaxRAMPercentage or -Xmx in JAVA_TOOL_OPTIONS)");
         }
         long buffers = Math.clamp(left / WRITE_BUFFER_SHARE, LEAST_WRITE_BUFFER_BYTES, MOST_WRITE_BUFFER_BYTES);
         return new MemoryPlan(left - 2 * buffers, buffers);

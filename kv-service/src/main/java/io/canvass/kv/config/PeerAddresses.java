@@ -131,7 +131,7 @@ record PeerAddresses(String bindHost, int bindPort, String address, String url) 
         if (!HostNames.isLoopback(reachedAt)) {
             return ALL_ADDRESSES;
         }
-        // A name such as localhost is not an address to listen on.
+        // Listening requires an IP address, so replace a name such as localhost with the loopback address.
         return Character.isLetter(reachedAt.charAt(0)) ? LOOPBACK : HostNames.bare(reachedAt);
     }
 

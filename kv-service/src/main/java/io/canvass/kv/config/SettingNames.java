@@ -23,7 +23,7 @@ final class SettingNames {
     private final Map<String, String> properties = new LinkedHashMap<>();
     /** Maps each accepted environment variable to the documented property name. */
     private final Map<String, String> variables = new LinkedHashMap<>();
-    /** The settings whose names can end with an index. */
+    /** The list settings, whose names can end with an index such as {@code [0]}. */
     private final Set<String> lists = new HashSet<>();
 
     SettingNames() {

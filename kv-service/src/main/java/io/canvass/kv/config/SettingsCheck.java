@@ -101,9 +101,10 @@ final class SettingsCheck implements ConfigurationPropertiesBindHandlerAdvisor {
         PropertySource<?> commandLine = environment.getPropertySources().get(CommandLinePropertySource.COMMAND_LINE_PROPERTY_SOURCE_NAME);
         if (commandLine != null
                 && commandLine.getProperty(CommandLinePropertySource.DEFAULT_NON_OPTION_ARGS_PROPERTY_NAME) instanceof String ignored
-                // Spring joins them with commas. Scripts pass an empty argument for a variable that is not set.
+                // Spring joins the non-option arguments with commas. Scripts pass an empty argument for a variable that is
+                // not set.
                 && !ignored.replace(",", "").isBlank()) {
-            // The value can be a password.
+            // Print only the name, because the value may be a password.
             problems.add("The argument \"" + ignored.split("=", 2)[0] + "\" would be ignored. Write each setting as --name=value,"
                     + " without spaces, and put JVM options before -jar.");
         }
@@ -114,7 +115,7 @@ final class SettingsCheck implements ConfigurationPropertiesBindHandlerAdvisor {
             if (OURS.matcher(name).matches() && names.ofProperty(name).isEmpty() && !isEmpty(source, name)) {
                 problems.add(unknown(name, String.valueOf(PropertySourceOrigin.get(source, name)), names.nearest(name)));
             }
-            // If the setting is also given, this name can be the source of a placeholder: kv.data-dir=${data-dir}.
+            // Allow the name without its prefix if the real setting is also set, as in kv.data-dir=${data-dir}.
             names.ofProperty(KvProperties.PREFIX + "." + name)
                     .filter(setting -> !environment.containsProperty(setting))
                     .ifPresent(setting -> problems.add(unknown(name, String.valueOf(PropertySourceOrigin.get(source, name)), setting)));

@@ -106,7 +106,7 @@ public final class FreeSpace implements AutoCloseable {
     }
 
     private static String describe(Disk disk) {
-        return "the disk of " + disk.directory() + " has " + disk.freeBytes() + " of " + disk.totalBytes()
+        return "the disk that holds " + disk.directory() + " has " + disk.freeBytes() + " of " + disk.totalBytes()
                 + " bytes free, less than the reserve of " + disk.reserveBytes() + " (kv.disk.min-free)";
     }
 
@@ -160,7 +160,7 @@ public final class FreeSpace implements AutoCloseable {
         if (low && !wasLow) {
             LOG.warn("Low disk space. While this node is the leader, writes that need space are rejected: {}", describe(disk));
         } else if (wasLow && !low) {
-            LOG.info("The disk of {} has {} bytes free again; accepting writes", directory, room.usableBytes());
+            LOG.info("The disk that holds {} has {} bytes free again; accepting writes", directory, room.usableBytes());
         }
         return disk;
     }

@@ -5,7 +5,10 @@ import java.time.Duration;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.Timer;
 
-/** Histogram buckets. All histograms share a few, which keeps a node at hundreds of series instead of thousands. */
+/**
+ * Histogram buckets. All histograms share a few bucket boundaries, which keeps a node at hundreds of series instead of
+ * thousands.
+ */
 final class Buckets {
     private static final Duration[] LATENCIES = {
         Duration.ofNanos(100_000), Duration.ofNanos(250_000), Duration.ofNanos(500_000),

@@ -42,7 +42,8 @@ final class BatchOperations {
             case PUT -> command.setPut(operation.getPut());
             case DELETE -> command.setDelete(operation.getDelete());
             case DELETE_RANGE -> command.setDeleteRange(DeleteRange.newBuilder().setRange(operation.getDeleteRange()));
-            case GET, KIND_NOT_SET -> throw new IllegalArgumentException("Not a write: " + operation.getKindCase());
+            case GET, KIND_NOT_SET -> throw new IllegalArgumentException("Expected a write operation, but got "
+                    + operation.getKindCase());
         }
         return command.build();
     }
@@ -68,7 +69,7 @@ final class BatchOperations {
             protection.require(KeyRanges.span(operation.getDeleteRange()));
         } else if ((operation.hasPut() && !operation.getPut().hasPrecondition())
                 || (operation.hasDelete() && !operation.getDelete().hasPrecondition())) {
-            protection.require(Bytes.wrap(key(operation).toByteArray()), "Give the line an ifRevision or ifExists.");
+            protection.require(Bytes.wrap(key(operation).toByteArray()), "Add ifRevision or ifExists to the line.");
         }
     }
 }

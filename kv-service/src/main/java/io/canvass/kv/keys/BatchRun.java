@@ -181,7 +181,7 @@ final class BatchRun {
         };
     }
 
-    /** The store is read when the result is due. No later line with this key starts before then. */
+    /** The store is read when it is this line's turn to respond. No later line with this key starts before then. */
     private Answer read(ByteString key) {
         CompletableFuture<Void> fresh = cluster.beginRead();
         return () -> {

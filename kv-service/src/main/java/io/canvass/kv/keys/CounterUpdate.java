@@ -82,7 +82,7 @@ final class CounterUpdate {
         }
         if (add.hasMinimum() && add.hasMaximum() && add.getMinimum() > add.getMaximum()) {
             throw QueryParameters.invalid(
-                    "min is " + add.getMinimum() + ", above max, which is " + add.getMaximum() + ".");
+                    "min is " + add.getMinimum() + ", but must not be greater than max, which is " + add.getMaximum() + ".");
         }
         return add;
     }

@@ -79,7 +79,7 @@ final class KvReads implements Endpoints {
                 .toList();
     }
 
-    /** A read without parameters: linearizable, of the current value. */
+    /** Starts a read without query parameters, which is a linearizable read of the current value. */
     private PendingReply getPlain(HttpServletRequest request, HttpServletResponse response) {
         Bytes key = KeyPath.parse(RawPath.of(request));
         RequestHeaders.requireAccepts(request, Format.RAW.mediaType, Format.RAW.advice);
@@ -87,7 +87,7 @@ final class KvReads implements Endpoints {
         CompletableFuture<Void> confirmed = ReadGroup.confirm(request, cluster::beginRead);
         AtomicReference<Optional<KvReader.Lookup>> cached = new AtomicReference<>(Optional.empty());
         BooleanSupplier inMemory = () -> {
-            // The response for a key with a lease needs the lease's row too.
+            // Skip the cache for a key with a lease, because the lease may have to be read from disk.
             cached.set(reader.getCached(key).filter(found -> found.value().isEmpty() || found.value().get().lease() == 0));
             return cached.get().isPresent();
         };
@@ -149,7 +149,8 @@ final class KvReads implements Endpoints {
             switch (condition) {
                 case ETagCondition.MustNotExist unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
                 case ETagCondition.NoneOf unmet -> response.setStatus(HttpServletResponse.SC_NOT_MODIFIED);
-                case ETagCondition.None unmet -> throw new IllegalStateException("An empty condition cannot fail");
+                case ETagCondition.None unmet -> throw new IllegalStateException("A precondition failed, although the request"
+                        + " has none");
                 case ETagCondition.MustExist unmet -> throw conflict(entry, request);
                 case ETagCondition.AnyOf unmet -> throw conflict(entry, request);
             }

@@ -141,7 +141,7 @@ final class KvWrites implements Endpoints {
         Bytes key = KeyPath.parse(RawPath.of(request));
         RequestHeaders.requirePlainBody(request);
         boolean wantsPrevious = query.flag(PREV);
-        // prev=true needs a body. It wins, because a server may ignore a preference (RFC 7240).
+        // prev=true needs a response body, so it overrides return=minimal. RFC 7240 lets a server ignore a preference.
         boolean minimal = !wantsPrevious && RequestHeaders.prefersMinimal(request);
         ETagCondition condition = ETagCondition.of(request);
         if (condition instanceof ETagCondition.None) {

@@ -205,7 +205,7 @@ final class OperationJson {
                 case "end64" -> end = bound(end, base64url());
                 case "value" -> value = value(value, json.utf8());
                 case "value64" -> value = value(value, base64());
-                default -> throw new IllegalArgumentException("Not a key or a value: " + name);
+                default -> throw new IllegalArgumentException("Expected a key or value field, but got " + name);
             }
         }
 
@@ -237,14 +237,14 @@ final class OperationJson {
 
         private Bytes key(@Nullable Bytes before, Bytes read) {
             if (read.size() == 0) {
-                throw json.invalid("is empty; a key has at least one byte");
+                throw json.invalid("is empty; it must be at least one byte long");
             }
             return bound(before, read);
         }
 
         private Bytes bound(@Nullable Bytes before, Bytes read) {
             if (read.size() > KeyPath.MAX_KEY_BYTES) {
-                throw json.invalid("is " + read.size() + " bytes long; keys have at most " + KeyPath.MAX_KEY_BYTES);
+                throw json.invalid("is " + read.size() + " bytes long; the maximum key length is " + KeyPath.MAX_KEY_BYTES);
             }
             return single(before, read);
         }

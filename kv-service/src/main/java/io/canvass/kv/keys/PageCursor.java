@@ -13,9 +13,9 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.raft.core.Bytes;
 
 /**
- * The position after a page: the revision of all pages, and the last key or folder. Clients receive it as base64url and can
- * send it to any node. A checksum over the cursor and its range catches mistakes. It does not prevent forgery, which would
- * gain a client nothing.
+ * Marks where the next page starts. It holds the revision at which all pages are read, and the last key or folder returned.
+ * Clients receive it as base64url and can send it to any node. A checksum over the cursor and its range catches mistakes. It
+ * does not prevent forgery, which would gain a client nothing.
  */
 record PageCursor(long revision, Bytes last) {
     static final String PARAMETER = "cursor";

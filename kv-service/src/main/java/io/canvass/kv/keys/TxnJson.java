@@ -115,7 +115,7 @@ final class TxnJson {
             }
         });
         if (compare.getRelation() == Relation.UNKNOWN) {
-            throw json.invalid("has none of " + String.join(", ", RELATIONS));
+            throw json.invalid("must have one of " + String.join(", ", RELATIONS));
         }
     }
 

@@ -191,7 +191,7 @@ final class Txns implements Endpoints {
                     json.writeNullProperty("get");
                 }
             }
-            case OUTCOME_NOT_SET -> throw new IllegalStateException("The store left an operation without a result");
+            case OUTCOME_NOT_SET -> throw new IllegalStateException("The store returned no result for an operation");
         }
     }
 

@@ -19,7 +19,8 @@ final class LeaseProblems {
                         json.writeNumberProperty("limit", refused.getLimit());
                         json.writeNumberProperty("actual", refused.getActual());
                     });
-            default -> throw new IllegalStateException("The store refused a lease for " + refused.getReason());
+            default -> throw new IllegalStateException("The store refused a lease command for an unexpected reason: "
+                    + refused.getReason());
         };
     }
 

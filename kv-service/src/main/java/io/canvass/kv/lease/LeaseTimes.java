@@ -66,7 +66,7 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
         clock.applied(leaseChanges, nanoTime());
     }
 
-    /** Reloading blocks the apply thread, but only briefly compared with the installation. */
+    /** Reloading the leases blocks the apply thread, but only briefly compared with installing the snapshot. */
     @Override
     public void installed(StoreState state) {
         KvStore installed = store;

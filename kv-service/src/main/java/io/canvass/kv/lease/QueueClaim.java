@@ -83,8 +83,8 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
             throw QueryParameters.invalid("The field '" + kind.claimant() + "' contains an unpaired Unicode surrogate.");
         }
         if (bytes < 1 || bytes > ApplyLimits.MAX_NAME_BYTES) {
-            throw QueryParameters.invalid("The field '" + kind.claimant() + "' has " + bytes
-                    + " bytes of UTF-8. It must have 1 to " + ApplyLimits.MAX_NAME_BYTES + ".");
+            throw QueryParameters.invalid("The field '" + kind.claimant() + "' is " + bytes
+                    + " bytes long in UTF-8. Its length must be from 1 to " + ApplyLimits.MAX_NAME_BYTES + ".");
         }
     }
 

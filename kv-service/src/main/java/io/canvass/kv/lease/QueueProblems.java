@@ -16,7 +16,7 @@ final class QueueProblems {
     /** Caps {@code Retry-After}, because the holder may release early. */
     private static final long MAX_RETRY_SECONDS = 30;
 
-    /** Has no example, because users would mistake the number for their own token. */
+    /** This advice shows no example token, because users would mistake the number for their own token. */
     static final String TOKEN = "Send the 'token' from the PUT response in If-Match, in double quotes.";
 
     private QueueProblems() {}
@@ -58,7 +58,7 @@ final class QueueProblems {
     static Problem outcomeUnknown(QueueKind kind, String why) {
         return Problem.of(ProblemType.OUTCOME_UNKNOWN, "The " + kind.claimant() + " joined the queue of the " + kind.noun()
                 + " and may still be in it. " + why + " Send the request again: the same " + kind.claimant()
-                + " keeps its place. Otherwise the place ends with its lease.")
+                + " keeps its place. Otherwise it leaves the queue when its lease expires.")
                 .whenRepeated(Problem.Repeat.SAFE);
     }
 
@@ -68,8 +68,8 @@ final class QueueProblems {
     }
 
     static Problem tokenRequired(QueueKind kind) {
-        return Problem.of(ProblemType.PRECONDITION_REQUIRED, "The " + kind.noun() + " is released by its token. Nothing was"
-                + " released. " + TOKEN);
+        return Problem.of(ProblemType.PRECONDITION_REQUIRED, "The " + kind.noun() + " can be released only with its token."
+                + " Nothing was released. " + TOKEN);
     }
 
     static Problem notHolder(QueueKind kind, Ticket holder, Map<Long, Long> left) {

@@ -76,7 +76,7 @@ final class QueueRequests implements Endpoints {
         Ticket ticket = taken.ticket();
         Map<Long, Long> left = claim.lease().isPresent()
                 ? deadlines.remainingMillis(List.of(ticket.getLease()), LeaseDeadlines.Whom.LEADER)
-                // A lower bound, because the leader started the TTL after the command was sent.
+                // The remaining time is a lower bound, because the leader started the TTL after the command was sent.
                 : Map.of(ticket.getLease(), Math.max(0, claim.ttl().toMillis() - millisSince(taken.askedNanos())));
         response.setStatus(taken.renewed() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_CREATED);
         Replies.stamp(request, response, cluster.view());
@@ -123,7 +123,7 @@ final class QueueRequests implements Endpoints {
         if (result.hasRefused()) {
             Refused refused = result.getRefused();
             if (refused.getReason() != Refused.Reason.NOT_HOLDER) {
-                throw new IllegalStateException("The store refused a release for " + refused.getReason());
+                throw new IllegalStateException("The store refused a release for an unexpected reason: " + refused.getReason());
             }
             if (refused.hasHolder()) {
                 throw notHolder(kind, refused.getHolder(), request);
@@ -174,7 +174,8 @@ final class QueueRequests implements Endpoints {
     }
 
     private static ProblemException unclear(QueueKind kind) {
-        return QueryParameters.invalid("The " + kind.noun() + " is released by If-Match with one token. " + QueueProblems.TOKEN);
+        return QueryParameters.invalid("The " + kind.noun() + " can be released only with exactly one token in If-Match. "
+                + QueueProblems.TOKEN);
     }
 
     private static void reply(HttpServletResponse response, byte[] body) throws IOException {

@@ -64,7 +64,7 @@ final class QueueWait {
      */
     record Taken(Ticket ticket, boolean renewed, long revision, long askedNanos) {}
 
-    /** @param revision the revision that this node must apply before it can see the place */
+    /** @param revision the revision that this node must apply before it can see the queue entry */
     private record Place(Ticket ticket, long revision) {}
 
     QueueWait(HttpServletRequest request, QueueClaim claim, Parts parts) {
@@ -75,7 +75,7 @@ final class QueueWait {
         this.deadlineNanos = System.nanoTime() + claim.waitTime().toNanos();
     }
 
-    /** @throws ProblemException if it was not taken: 404, 409, 503 or 504; 401 or 403 */
+    /** @throws ProblemException if the lock was not acquired: 404, 409, 503 or 504; 401 or 403 */
     Taken take() {
         if (claim.waitTime().isZero()) {
             Result result = acquire(Duration.ZERO);
@@ -235,7 +235,7 @@ final class QueueWait {
         }
     }
 
-    /** @throws ProblemException if the place was removed */
+    /** @throws ProblemException if the request's queue entry was removed */
     private boolean isTurn() {
         Place own = place.orElseThrow();
         LockQueue queue = parts.reader().lock(claim.kind().space(), claim.name(), 1);
@@ -274,7 +274,7 @@ final class QueueWait {
         };
     }
 
-    /** Withdraws, and returns the failure to report. If the place is kept, the failure names its token. */
+    /** Tries to leave the queue, and returns the failure to report. If the queue entry remains, the failure names its token. */
     private ProblemException leave(ProblemException failure) {
         LockReleased withdrawal = giveUp();
         if (!withdrawal.getKept()) {
@@ -286,7 +286,7 @@ final class QueueWait {
                 : failure.problem().withDetail(why).asException();
     }
 
-    /** The client keeps its own lease alive, so it must not assume that such a place will expire. */
+    /** A queue entry with the client's own lease does not expire while the client renews that lease. */
     private boolean keepsLeasedPlace(LockReleased withdrawal) {
         return withdrawal.getKept() && claim.lease().isPresent();
     }
@@ -301,8 +301,8 @@ final class QueueWait {
 
     /**
      * Withdraws this request's claim, even if the caller has lost its rights. The client may have retried at another
-     * node and hold the lock by now, so only the state machine can decide whether the place is removed. Without a claim
-     * ID it cannot decide, and the place stays.
+     * node and hold the lock by now, so only the state machine can decide whether the queue entry is removed. Without a claim
+     * ID it cannot decide, and the entry stays.
      */
     private LockReleased giveUp() {
         if (claimId == 0) {

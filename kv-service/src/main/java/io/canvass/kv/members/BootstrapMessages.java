@@ -53,16 +53,19 @@ final class BootstrapMessages {
                         "it is empty, and " + settings.nodeId() + " is a member of cluster " + heard.clusterId()
                                 + ", according to " + heard.from().nodeId() + ", with data directory "
                                 + heard.to().directoryId() + ". No second cluster was formed",
-                        "if a volume is not mounted, mount it; if the data is lost, set " + VOTERS + " to " + heard.from().nodeId()
-                                + " or another running member, and this node joins that cluster; if this is to be a new cluster, first run"
-                                + " `kvctl member remove " + settings.nodeId() + "` there, or stop the old members");
+                        "if a volume is not mounted, mount it; if the data is lost, set " + VOTERS + " to "
+                                + heard.from().nodeId() + " or another running member, so that this node joins that cluster;"
+                                + " if this is to be a new cluster, first run `kvctl member remove " + settings.nodeId()
+                                + "` there, or stop the old members");
             case BootstrapRefusal.Unconfirmed _ ->
                 new InvalidSettingException(
                         DATA_DIR, dataDirectory.toString(),
-                        "it is empty, and " + settings.nodeId() + " is alone in " + VOTERS + " and can be reached from other machines,"
-                                + " so that members of an earlier cluster may exist. No cluster was formed",
-                        "if this is a new cluster, start this node once with kv.cluster.confirm-new=true; if its data is missing, mount the volume;"
-                                + " if it is lost, set " + VOTERS + " to a running member, and this node joins");
+                        "it is empty, and " + settings.nodeId() + " is the only node in " + VOTERS
+                                + " and can be reached from other machines, so it may belong to an existing cluster. No"
+                                + " cluster was formed",
+                        "if this is a new cluster, start this node once with kv.cluster.confirm-new=true; if its data is"
+                                + " missing, mount the volume; if it is lost, set " + VOTERS
+                                + " to a running member, so that this node joins the existing cluster");
         };
     }
 

@@ -64,7 +64,8 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     void start() {
         String others = settings.others().stream().map(Discovery::text).collect(Collectors.joining(", "));
         if (!settings.isInitialVoter()) {
-            LOG.info("{} has no data yet and is not an initial voter. Looking for the cluster of {}", settings.nodeId(), others);
+            LOG.info("{} has no data yet and is not an initial voter. Contacting these nodes to join their cluster: {}",
+                    settings.nodeId(), others);
         } else if (!others.isEmpty()) {
             LOG.info("{} has no data yet. Contacting the other initial voters: {}", settings.nodeId(), others);
         }
@@ -186,7 +187,7 @@ final class Discovery implements MembersService.Node, AutoCloseable {
 
     private void say() {
         if (!decision.isDone() && !waitsFor.isEmpty()) {
-            LOG.info("{} waits for {}", settings.nodeId(), settings.others().stream()
+            LOG.info("{} is waiting for {}", settings.nodeId(), settings.others().stream()
                     .filter(other -> waitsFor.containsKey(other.key().nodeId()))
                     .map(other -> text(other) + " (" + waitsFor.getOrDefault(other.key().nodeId(), "") + ")")
                     .collect(Collectors.joining(", ")));

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
  * in turn until it finds the leader. Thread-safe.
  */
 final class Joiner {
-    /** Leader contact within this time means that this node is a member, even if its log does not show that yet. */
+    /** A message from the leader within this time means that this node is a member, even if its log does not show that yet. */
     static final Duration SILENCE = Duration.ofSeconds(10);
 
     private static final Logger LOG = LoggerFactory.getLogger(Joiner.class);
@@ -40,7 +40,7 @@ final class Joiner {
     private boolean asking;
     private int turn;
     private String leaderAddress = "";
-    private volatile String answer = "no member was asked yet";
+    private volatile String answer = "no member has been asked yet";
 
     /**
      * @param ask sends a join request to an address

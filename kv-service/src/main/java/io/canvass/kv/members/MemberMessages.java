@@ -36,7 +36,7 @@ final class MemberMessages {
             case CHANGE_PENDING -> "another membership change is not committed yet";
             case NO_COMMIT_IN_EPOCH -> "the leader has committed nothing yet";
             case WOULD_LOSE_QUORUM -> "no majority of the resulting voters is responding";
-            case ALREADY_A_MEMBER -> "a node of this name is a member already";
+            case ALREADY_A_MEMBER -> "a node with this ID is already a member";
             case NOT_A_MEMBER -> "it is not a member";
             case NOTHING_TO_DO -> "nothing would change";
             case TOO_FAR_BEHIND -> "it is too far behind";

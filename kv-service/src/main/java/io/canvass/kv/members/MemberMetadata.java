@@ -20,7 +20,7 @@ record MemberMetadata(String url, short minVersion, short maxVersion) {
     /** @throws IllegalArgumentException if the URL is too long or the version range is invalid */
     static MemberMetadata of(String url, int minVersion, int maxVersion) {
         if (url.length() > MAX_URL) {
-            throw new IllegalArgumentException("its URL has more than " + MAX_URL + " characters");
+            throw new IllegalArgumentException("its URL is longer than " + MAX_URL + " characters");
         }
         if (minVersion < 0 || maxVersion < minVersion || maxVersion > Short.MAX_VALUE) {
             throw new IllegalArgumentException("its protocol version range " + minVersion + " to " + maxVersion + " is invalid");

@@ -148,7 +148,8 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         try {
             parts.notes().outside(why);
         } catch (IOException e) {
-            LOG.error("Could not record on disk that this node is outside its cluster. After a restart it must detect this again", e);
+            LOG.error("Could not record on disk that this node formed a separate cluster by mistake. After a restart it must"
+                    + " detect this again", e);
         }
     }
 

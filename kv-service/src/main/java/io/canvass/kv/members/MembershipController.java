@@ -110,7 +110,8 @@ final class MembershipController {
     private synchronized Optional<MemberChange> next(RaftStatus status) {
         long now = nanoTime.getAsLong();
         watchObservers(status, now);
-        // A member that has not connected yet counts as old, so try again as soon as one connects or is upgraded.
+        // A member counts as running an old release until it connects. Try the new configuration format again as soon as a
+        // member connects or is upgraded.
         Map<ReplicaKey, Integer> versions = status.peers().stream()
                 .collect(Collectors.toMap(RaftStatus.Peer::seen, RaftStatus.Peer::maxVersion, Math::min));
         plainSince = plainSince.filter(since -> now - since < PLAIN_FOR.toNanos() && versions.equals(versionsTried));

@@ -14,7 +14,7 @@ import io.canvass.kv.disk.DurableFile;
 
 /**
  * Durable membership facts that cannot be stored in the log. One file holds {@code name=value} lines, and another marks
- * a node that is outside its cluster. Thread-safe.
+ * a node that formed a separate cluster by mistake. Thread-safe.
  */
 final class MembershipNotes {
     private static final String NEXT_DIRECTORY_ID = "next-directory-id";
@@ -87,7 +87,7 @@ final class MembershipNotes {
         DurableFile.write(outsideFile, why + "\n");
     }
 
-    /** Why this node is outside its cluster, if it has found that out. */
+    /** The explanation recorded when this node found that it had formed a separate cluster by mistake, if any. */
     synchronized Optional<String> outside() {
         try {
             return Files.exists(outsideFile) ? Optional.of(Files.readString(outsideFile).strip()) : Optional.empty();

@@ -63,7 +63,8 @@ final class NodeBootstrapper implements Bootstrapper {
         UUID directoryId = notes.nextDirectoryId();
         return switch (discover(settings, directoryId)) {
             case BootstrapDecision.Form form -> {
-                LOG.info("{} forms cluster {} of {}", plan.nodeId(), form.clusterId(), Bootstrap.list(form.first()));
+                LOG.info("{} forms cluster {} with the initial voters {}", plan.nodeId(), form.clusterId(),
+                        Bootstrap.list(form.first()));
                 noteFormed();
                 yield Formation.founding(plan.nodeId(), form.clusterId(), plan.clusterIdIsExplicit(), form.first());
             }

@@ -78,12 +78,14 @@ final class NodeInfoCodec {
 
     static UUID uuid(ByteString bytes, String what) {
         return Uuids.of(bytes)
-                .orElseThrow(() -> new IllegalArgumentException("its " + what + " has " + bytes.size() + " bytes, not 16"));
+                .orElseThrow(() -> new IllegalArgumentException("its " + what + " is " + bytes.size()
+                        + " bytes long, but must be 16"));
     }
 
     static String nodeId(String nodeId) {
         if (nodeId.isEmpty() || nodeId.length() > MAX_NODE_ID) {
-            throw new IllegalArgumentException("its node id has " + nodeId.length() + " characters, not 1 to " + MAX_NODE_ID);
+            throw new IllegalArgumentException("its node id is " + nodeId.length() + " characters long, but the length must"
+                    + " be from 1 to " + MAX_NODE_ID);
         }
         return nodeId;
     }
@@ -114,7 +116,8 @@ final class NodeInfoCodec {
                 .map(voter -> {
                     int at = voter.indexOf('@');
                     if (at <= 0) {
-                        throw new IllegalArgumentException("its list names \"" + voter + "\", which is not id@host:port");
+                        throw new IllegalArgumentException("its voter list contains \"" + voter
+                                + "\", which is not id@host:port");
                     }
                     return new Member(ReplicaKey.ofNode(voter.substring(0, at)), voter.substring(at + 1));
                 })

@@ -77,7 +77,8 @@ final class PendingJoins {
             ReplicaKey key, String address, MemberMetadata metadata, long lastIndex, long committedIndex, boolean besideMember) {
         private Request {
             if (committedIndex < 0 || committedIndex > lastIndex) {
-                throw new IllegalArgumentException("its log ends at " + lastIndex + " and is committed up to " + committedIndex);
+                throw new IllegalArgumentException("its log ends at index " + lastIndex
+                        + ", which is inconsistent with its commit index " + committedIndex);
             }
         }
 
@@ -117,7 +118,7 @@ final class PendingJoins {
                 wire.getCommittedIndex(),
                 wire.getRefusedBesideMember());
         if (!NodeInfoCodec.uuid(wire.getClusterId(), "cluster id").equals(status.clusterId())) {
-            return reply(JoinReply.Answer.REFUSED, "this is a node of cluster " + status.clusterId());
+            return reply(JoinReply.Answer.REFUSED, "the contacted node belongs to cluster " + status.clusterId());
         }
         if (!status.leads()) {
             return notLeader(status);
@@ -132,7 +133,8 @@ final class PendingJoins {
 
     private static String address(String address) {
         if (address.isEmpty() || address.length() > MAX_ADDRESS) {
-            throw new IllegalArgumentException("its address has " + address.length() + " characters, not 1 to " + MAX_ADDRESS);
+            throw new IllegalArgumentException("its address is " + address.length() + " characters long, but the length must"
+                    + " be from 1 to " + MAX_ADDRESS);
         }
         return address;
     }
@@ -204,9 +206,9 @@ final class PendingJoins {
         boolean holdsAll = request.lastIndex() == 0 || status.log().firstIndex() <= request.committedIndex() + 1;
         return holdsAll
                 ? Optional.empty()
-                : Optional.of("it has entries up to " + request.lastIndex() + " (committed up to " + request.committedIndex()
-                        + "), but the leader's log begins with " + status.log().firstIndex()
-                        + ", so it may have been removed in between. An operator must add it");
+                : Optional.of("its log ends at index " + request.lastIndex() + " (committed up to " + request.committedIndex()
+                        + "), but the leader's log begins at index " + status.log().firstIndex()
+                        + ", so the missing entries may have removed it from the cluster. An operator must add it");
     }
 
     /**
@@ -231,8 +233,8 @@ final class PendingJoins {
         }
         if (request.besideMember()) {
             return Optional.of(new Objection(
-                    both + " was connected at its first request: two nodes have the same id. If the member's disk is lost, run"
-                            + " `kvctl member remove " + old.nodeId() + "` to let the new node join", false, true));
+                    both + " was connected when the new node first asked: two nodes have the same id. If the member's disk is"
+                            + " lost, run `kvctl member remove " + old.nodeId() + "` to let the new node join", false, true));
         }
         return isGone(request, peer, status.configuration().isVoter(old))
                 ? Optional.empty()

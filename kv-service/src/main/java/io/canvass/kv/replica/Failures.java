@@ -15,7 +15,7 @@ import io.canvass.raft.runtime.RaftException;
 final class Failures {
     private Failures() {}
 
-    /** The response of a leader whose proposal failed. An unexpected error leaves the outcome unknown. */
+    /** Builds the leader's response for a failed proposal. An unexpected error leaves the outcome unknown. */
     static WriteResponse responseTo(Throwable failure) {
         WriteResponse.Builder response = WriteResponse.newBuilder().setDetail(messageOf(failure));
         return (switch (failure) {
@@ -48,7 +48,7 @@ final class Failures {
             // Nothing was written, and a retry would be refused too.
             case INVALID -> new Fail(Reason.NO_QUORUM);
             case OUTCOME_UNKNOWN, UNRECOGNIZED -> new Fail(Reason.OUTCOME_UNKNOWN);
-            case NONE -> throw new IllegalArgumentException("The write was not refused");
+            case NONE -> throw new IllegalArgumentException("Expected a refusal, but the response contains none");
         };
     }
 

@@ -102,7 +102,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             return;
         }
         if (needsDisk(command)) {
-            // Leave gRPC's thread: it also carries heartbeats, and the disk may hang.
+            // Switch to another thread: gRPC's thread also carries heartbeats, and the disk may hang.
             Thread.ofVirtual().name("kv-forwarded").start(RequestScope.carried(() -> admit(raft.get(), request, command, bytes, work)));
         } else {
             admit(raft.get(), request, command, bytes, work);
@@ -163,7 +163,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         CompletableFuture<Applied<Result>> proposal = keepAlives.concern(command)
                 ? keepAlives.during(command, () -> proposed(access, bytes))
                 : proposed(access, PrincipalKeys.proposed(command, bytes, access.configuration()));
-        // Time out a copy at the client's deadline. Only the replica may complete its own future.
+        // Apply the client's deadline to a copy of the future. Only the replica may complete the original.
         CompletableFuture<?> _ = proposal.copy()
                 .orTimeout(Integer.toUnsignedLong(request.getTimeoutMillis()), TimeUnit.MILLISECONDS)
                 .whenComplete((applied, failure) -> {

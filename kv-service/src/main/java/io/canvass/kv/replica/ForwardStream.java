@@ -132,7 +132,7 @@ final class ForwardStream {
             try {
                 dial();
             } catch (RuntimeException e) {
-                return Optional.of(new PeerReply.NotSent<>(peer + " cannot be dialled: " + Failures.messageOf(e)));
+                return Optional.of(new PeerReply.NotSent<>(peer + " cannot be reached: " + Failures.messageOf(e)));
             }
         }
         bytesInFlight += call.command().size();

@@ -85,7 +85,7 @@ final class LeadershipHandover implements SmartLifecycle {
 
     private CompletableFuture<Void> within(Supplier<CompletableFuture<Void>> request) {
         try {
-            // Time out a copy. Only the replica may complete its own future.
+            // Set the timeout on a copy of the future. Only the replica may complete the original.
             return request.get().copy().orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);

@@ -49,7 +49,8 @@ final class LeasePromise {
     void begin(Duration next) {
         try {
             Duration last = read();
-            // Otherwise no wait is needed, because the replica refuses votes for that long after it starts.
+            // Wait only if the old promise was longer. The replica itself refuses votes for the new duration after it
+            // starts.
             if (last.compareTo(next) > 0) {
                 LOG.info("Waiting {} for the leader lease granted under the previous settings to expire", last);
                 pause.of(last);

@@ -35,8 +35,8 @@ final class MessageLimit {
         int usedBytes = hasLog ? recorded() : 0;
         if (usedBytes > setBytes) {
             LOG.warn(
-                    "kv.peer.max-message-size is {} bytes, but the log can hold an entry of {} bytes, so that size stays in force. Set it to"
-                            + " at least that on all nodes",
+                    "kv.peer.max-message-size is {} bytes, but the log may contain an entry of {} bytes, so the larger limit"
+                            + " is used. Raise the setting to at least that size on all nodes",
                     setBytes, usedBytes);
         } else if (usedBytes < setBytes) {
             record(setBytes);

@@ -82,7 +82,8 @@ final class ReplicatedStore implements Replication {
             return CompletableFuture.failedFuture(refusal.get());
         }
         CompletableFuture<Boolean> reached = revisions.await(revision, timeout.toNanos());
-        // The caller cancels when its client leaves. It gets a copy, because a cancelled stage would never free the slot.
+        // The caller cancels the future when its client disconnects. Return a copy, because cancelling the original would
+        // skip the step that frees the in-flight slot.
         CompletableFuture<Boolean> counted = counted(reached, _ -> {}).copy();
         CompletableFuture<Boolean> _ = counted.whenComplete((_, _) -> reached.cancel(false));
         return counted;

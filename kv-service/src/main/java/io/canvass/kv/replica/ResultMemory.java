@@ -14,13 +14,16 @@ import org.springframework.stereotype.Component;
  */
 @Component
 public final class ResultMemory {
-    /** The heap size is divided by this. Up to three copies of a result exist while it is encoded or forwarded. */
+    /**
+     * The memory limit is the heap size divided by this number. Up to three copies of a result exist while it is encoded or
+     * forwarded.
+     */
     private static final int HEAP_SHARE = 16;
 
     private static final long LEAST_BYTES = 1 << 20;
     private static final int UNIT_BYTES = 1024;
 
-    /** For a write whose result has no values. */
+    /** The empty reservation, for a write whose result has no values. */
     static final Hold NOTHING = new Hold(new Semaphore(0), 0);
 
     private final int units;

@@ -25,7 +25,7 @@ final class StartingHttp implements AutoCloseable {
 
     private static final String ALIVE = "{\"status\":\"UP\"}";
     private static final String STARTING = "{\"type\":\"/problems/starting\",\"title\":\"The node is starting\",\"status\":503,"
-            + "\"detail\":\"This node waits for the other nodes of its cluster. Its log names them. Nothing was done.\","
+            + "\"detail\":\"This node is waiting for the other nodes of its cluster. Its log names them. Nothing was done.\","
             + "\"outcome\":\"not-applied\",\"retryable\":true}";
     private static final Logger LOG = LoggerFactory.getLogger(StartingHttp.class);
 

@@ -167,7 +167,7 @@ final class WriteAttempt {
         CompletableFuture<Applied<Result>> proposal = keepAlive
                 .map(renewing -> context.keepAlives().during(renewing, this::proposeHere))
                 .orElseGet(this::proposeHere);
-        // A later result arrives on a replica thread, which must not be held up. Success only completes a future, but a
+        // An asynchronous result arrives on a replica thread, which must not be held up. Success only completes a future, but a
         // failure is handled on another thread.
         boolean immediate = proposal.isDone();
         CompletableFuture<?> _ = proposal.whenComplete((applied, failure) -> {

@@ -7,7 +7,7 @@ import java.util.Map;
 
 /** Limits the denials logged per second for each caller and address. The excess is only counted. Not thread-safe. */
 final class RefusalThrottle {
-    /** Per caller and address. */
+    /** Maximum number of denials logged per second for each caller and address. */
     static final int MAX_PER_SECOND = 100;
 
     /** Maximum number of sources tracked in one second. Further sources share one counter. */

@@ -56,7 +56,7 @@ public final class LameDuck implements SmartLifecycle {
             leave();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            LOG.warn("Interrupted while clients went elsewhere; the stop goes on");
+            LOG.warn("Interrupted while waiting for clients to move to other nodes. Shutdown continues");
         }
     }
 
@@ -98,7 +98,7 @@ public final class LameDuck implements SmartLifecycle {
     /** All streams were asked to end when the shutdown began. The remaining ones are not being read. */
     private static void endStreams(List<ProtocolHandler> handlers, Set<String> open) {
         if (!open.isEmpty()) {
-            LOG.info("{} streams whose clients do not read are cut off", open.size());
+            LOG.info("Closing {} streams whose clients have stopped reading", open.size());
         }
         for (ProtocolHandler handler : handlers) {
             if (handler instanceof OpenHttp11Protocol http) {

@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tomcat's HTTP/1.1, extended to lend connections and to close those of stalled clients. Tomcat creates it by class
- * name.
+ * Extends Tomcat's HTTP/1.1 handler to lend connections to the fast path and to disconnect stalled clients. Tomcat creates
+ * it by class name.
  */
 public final class OpenHttp11Protocol extends Http11NioProtocol implements FastPath.Lender {
     /** Tomcat's start time for a request whose first byte has not arrived. */
@@ -49,7 +49,7 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
                 try {
                     connection.getSocket().getIOChannel().shutdownOutput();
                 } catch (IOException e) {
-                    LOG.debug("The client has gone", e);
+                    LOG.debug("The client has disconnected", e);
                 }
             }
         }

@@ -25,7 +25,7 @@ import org.springframework.stereotype.Component;
 final class RateLimits {
     static final int MAX_ADDRESSES = 100_000;
 
-    /** An idle bucket is full again by then, so it can be dropped. */
+    /** After this idle time, a client's token bucket is full again and can be dropped. */
     private static final Duration FORGOTTEN_AFTER = Duration.ofMinutes(1);
 
     private final int perSecond;

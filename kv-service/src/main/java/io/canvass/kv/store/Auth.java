@@ -168,7 +168,7 @@ final class Auth {
                 true);
     }
 
-    /** No older secret stays valid for longer than the one being replaced now. */
+    /** Secrets from earlier rotations must expire no later than the secret that is being replaced now. */
     private static List<Principal.Previous> previous(Credential.Token token, long untilMillis) {
         return Stream.concat(
                         Stream.of(new Principal.Previous(token.sha256(), untilMillis)),

@@ -44,12 +44,12 @@ public final class AuthValidity {
                 return invalid("The role grants an unknown right.");
             }
             if (!right.get().isOnNames() && !grant.getPrefix().isEmpty()) {
-                return invalid("The right '" + right.get().word() + "' applies to the whole cluster and has no prefix.");
+                return invalid("The right '" + right.get().word() + "' applies to the whole cluster and must not have a prefix.");
             }
             bytes += grant.getPrefix().size();
         }
         return bytes > ApplyLimits.MAX_ROLE_BYTES
-                ? invalid("The prefixes of a role have at most " + ApplyLimits.MAX_ROLE_BYTES + " bytes together.")
+                ? invalid("The prefixes of a role must not exceed " + ApplyLimits.MAX_ROLE_BYTES + " bytes in total.")
                 : Optional.empty();
     }
 
@@ -85,7 +85,7 @@ public final class AuthValidity {
     private static Optional<Refused> ofHash(ByteString hash) {
         return hash.size() == HASH_BYTES
                 ? Optional.empty()
-                : invalid("A token hash must have " + HASH_BYTES + " bytes.");
+                : invalid("A token hash must be " + HASH_BYTES + " bytes long.");
     }
 
     private static Optional<Refused> ofCertificate(String identity) {
@@ -94,7 +94,7 @@ public final class AuthValidity {
         return known && identity.getBytes(StandardCharsets.UTF_8).length <= ApplyLimits.MAX_CERTIFICATE_BYTES
                 ? Optional.empty()
                 : invalid("A certificate name must begin with one of " + String.join(", ", CERTIFICATE_KINDS)
-                        + " and have at most " + ApplyLimits.MAX_CERTIFICATE_BYTES + " bytes.");
+                        + " and be at most " + ApplyLimits.MAX_CERTIFICATE_BYTES + " bytes long.");
     }
 
     static Optional<Refused> ofAuthority(Authority authority) {
@@ -104,7 +104,7 @@ public final class AuthValidity {
     static Optional<Refused> ofName(String name) {
         return isName(name)
                 ? Optional.empty()
-                : invalid("A role or principal name must have 1 to " + ApplyLimits.MAX_AUTH_NAME_BYTES
+                : invalid("A role or principal name must consist of 1 to " + ApplyLimits.MAX_AUTH_NAME_BYTES
                         + " letters, digits, '.', '_' or '-', and begin with a letter or digit.");
     }
 

@@ -22,7 +22,7 @@ import io.canvass.raft.core.RaftConfig;
 import org.rocksdb.RocksDBException;
 
 /**
- * Applies consecutive entries to a {@link ApplyBatch}, so that they share one write. Each command sees the effects of
+ * Applies consecutive entries to an {@link ApplyBatch}, so that they share one write. Each command sees the effects of
  * earlier ones. The store is unchanged until the batch is committed. Not thread-safe.
  *
  * <p>The result must depend only on the store and the entries, or replicas would diverge.

@@ -19,10 +19,13 @@ import io.canvass.raft.core.RaftConfig;
  * only partly understood must not be applied.
  */
 public final class Commands {
-    /** The version of commands that every release can apply. */
+    /** The protocol version of commands that every release can apply. */
     public static final int FIRST_VERSION = 0;
 
-    /** Allows thousands of raises below 2^53, up to which every JSON parser keeps integers exact. */
+    /**
+     * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
+     * integers.
+     */
     public static final long MAX_REVISION_RAISE = 1_000_000_000_000L;
 
     private Commands() {}

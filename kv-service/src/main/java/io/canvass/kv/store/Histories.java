@@ -141,7 +141,7 @@ final class Histories {
                 case KeyLayout.LOCK -> new Change.Lock(
                         LockSpace.forNumber(changed.key()[0]),
                         Bytes.wrap(Arrays.copyOfRange(changed.key(), 1, changed.key().length)));
-                default -> throw StoreException.damaged("a change at revision " + revision + " is of kind "
+                default -> throw StoreException.damaged("a change at revision " + revision + " has the unknown kind "
                         + changed.kind());
             };
         }

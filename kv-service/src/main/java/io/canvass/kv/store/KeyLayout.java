@@ -43,16 +43,16 @@ final class KeyLayout {
     /** The newest format that this release supports. */
     static final long FORMAT = 5;
 
-    /** Set by the first command that needs {@link SystemLayout} rows. */
+    /** The store is upgraded to this format by the first command that needs {@link SystemLayout} rows. */
     static final long SYSTEM_FORMAT = 2;
 
-    /** Set by the first command that changes a role or principal, or runs as a principal. */
+    /** The store is upgraded to this format by the first command that changes a role or principal, or runs as a principal. */
     static final long SECURITY_FORMAT = 3;
 
-    /** Set by the first command that needs protocol version 6, such as a token rotation. */
+    /** The store is upgraded to this format by the first command that needs protocol version 6, such as a token rotation. */
     static final long ROTATION_FORMAT = 4;
 
-    /** Set by the first command with a lock claim. */
+    /** The store is upgraded to this format by the first command with a lock claim. */
     static final long CLAIMS_FORMAT = 5;
 
     /** The format of a new store. */
@@ -87,7 +87,7 @@ final class KeyLayout {
 
     static long number(byte[] row) {
         if (row.length != Long.BYTES) {
-            throw StoreException.damaged("a number has " + row.length + " bytes instead of "
+            throw StoreException.damaged("a stored number is " + row.length + " bytes long instead of "
                     + Long.BYTES);
         }
         return ByteBuffer.wrap(row).getLong();
@@ -137,7 +137,8 @@ final class KeyLayout {
     static byte[] keyOf(byte[] row) {
         int end = row.length - Long.BYTES - END_BYTES;
         if (end < 0) {
-            throw StoreException.damaged("a row of its versions has " + row.length + " bytes");
+            throw StoreException.damaged("a row key in the 'versions' column family has an invalid length of " + row.length
+                    + " bytes");
         }
         byte[] key = new byte[end];
         int length = 0;
@@ -179,7 +180,7 @@ final class KeyLayout {
             return Optional.empty();
         }
         if (record.length < VALUE_OFFSET || record[0] != PUT) {
-            throw StoreException.damaged("the version of a key of " + key.size() + " bytes at revision "
+            throw StoreException.damaged("the stored version of a key (length " + key.size() + " bytes) at revision "
                     + revision + " cannot be read");
         }
         ByteBuffer in = ByteBuffer.wrap(record, 1, record.length - 1);
@@ -210,7 +211,7 @@ final class KeyLayout {
                 changes.add(new Changed(kind, key));
             }
         } catch (BufferUnderflowException | NegativeArraySizeException e) {
-            throw StoreException.damaged("a row of its changes cannot be read");
+            throw StoreException.damaged("a row in the 'changes' column family cannot be read");
         }
         return changes;
     }

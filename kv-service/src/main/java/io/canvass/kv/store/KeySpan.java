@@ -16,7 +16,8 @@ public record KeySpan(Bytes start, Optional<Bytes> end, int prefixBytes) {
 
     public KeySpan {
         if (prefixBytes < 0 || prefixBytes > start.size()) {
-            throw new IllegalArgumentException("A span's start has " + start.size() + " bytes, so its prefix cannot have "
+            throw new IllegalArgumentException("The prefix length must be from 0 to " + start.size()
+                    + " (the length of the start key), but is "
                     + prefixBytes);
         }
     }

@@ -34,8 +34,8 @@ record KeyState(long createRevision, long modRevision, long version, long lease)
 
     static KeyState decode(byte[] row) {
         if (row.length != BYTES) {
-            throw StoreException.damaged("a row of its index has " + row.length
-                    + " bytes instead of " + BYTES);
+            throw StoreException.damaged("a row in the 'index' column family is " + row.length
+                    + " bytes long instead of " + BYTES);
         }
         ByteBuffer in = ByteBuffer.wrap(row);
         return new KeyState(in.getLong(), in.getLong(), in.getLong(), in.getLong());

@@ -30,7 +30,7 @@ abstract sealed class KeyWalk implements AutoCloseable {
     @Override
     public abstract void close();
 
-    /** Walks the current revision, using the index. */
+    /** Iterates over the current keys by reading the {@code index} column family. */
     static final class Current extends KeyWalk {
         private final Database database;
         private final ReadOptions options;
@@ -94,7 +94,7 @@ abstract sealed class KeyWalk implements AutoCloseable {
         }
     }
 
-    /** Walks a past revision, using the versions and skipping keys that did not exist then. */
+    /** Iterates over the keys that existed at a past revision by reading the {@code versions} column family. */
     static final class Past extends KeyWalk {
         private final RocksIterator versions;
         private final long revision;
@@ -144,7 +144,7 @@ abstract sealed class KeyWalk implements AutoCloseable {
                     byte[] wanted = KeyLayout.versionKey(key, revision);
                     versions.seek(wanted);
                     if (!versions.isValid() || !KeyLayout.sameKey(versions.key(), wanted)) {
-                        // The key was created later, so the seek has already moved past it.
+                        // The key was created after the requested revision, so the seek has already moved past it.
                         continue;
                     }
                 }

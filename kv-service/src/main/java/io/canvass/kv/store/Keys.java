@@ -10,7 +10,7 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.RocksDBException;
 
-/** Writes user keys to a {@link ApplyBatch} and maintains their lease attachments. */
+/** Writes user keys to an {@link ApplyBatch} and maintains their lease attachments. */
 final class Keys {
     private final ApplyBatch draft;
     private final Leases leases;

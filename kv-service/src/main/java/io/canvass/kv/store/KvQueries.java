@@ -100,7 +100,7 @@ public interface KvQueries extends KvReader {
         }
     }
 
-    /** @param value empty: the key was deleted */
+    /** @param value empty if the key was deleted */
     record Version(long revision, Optional<StoredValue> value) {}
 
     /** @param more whether older versions exist */

@@ -59,7 +59,7 @@ record LeaseRecord(
 
     static LeaseRecord decode(byte[] row) {
         if (row.length < BYTES || (row.length > BYTES) != ((row[BYTES - 1] & OWNED) != 0)) {
-            throw StoreException.damaged("a lease has " + row.length + " bytes instead of " + BYTES);
+            throw StoreException.damaged("a lease row is " + row.length + " bytes long instead of " + BYTES);
         }
         ByteBuffer in = ByteBuffer.wrap(row);
         long ttlMillis = in.getLong();

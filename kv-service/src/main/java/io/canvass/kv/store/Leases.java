@@ -10,7 +10,7 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.RocksDBException;
 
-/** Reads and writes leases and their attachments in a {@link ApplyBatch}. */
+/** Reads and writes leases and their attachments in an {@link ApplyBatch}. */
 final class Leases {
     private static final byte[] NOTHING = new byte[0];
 

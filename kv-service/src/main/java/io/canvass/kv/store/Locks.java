@@ -36,7 +36,7 @@ final class Locks {
 
         static Queue decode(byte[] row) {
             if (row.length != BYTES) {
-                throw StoreException.damaged("a lock has " + row.length + " bytes instead of " + BYTES);
+                throw StoreException.damaged("a lock row is " + row.length + " bytes long instead of " + BYTES);
             }
             ByteBuffer in = ByteBuffer.wrap(row);
             return new Queue(in.getLong(), in.getLong());
@@ -65,7 +65,8 @@ final class Locks {
             boolean superseded = followUp && !known.get().isLatest(ask.getClaim());
             Result.Builder result = again(ask, lock, queue.get(), known.get().token(), superseded);
             if (superseded && result.hasLockTaken()) {
-                // Requests can arrive out of order, so the client may rely on this result. No other claim may undo it.
+                // Requests can arrive out of order, so the client may rely on this result. Add claim 0, so that no other
+                // request can remove the ticket by withdrawing.
                 changeClaims(SystemLayout.owner(lock, owner), known.get(), known.get().with(0));
             } else if (!followUp && !result.hasRefused()) {
                 changeClaims(SystemLayout.owner(lock, owner), known.get(), known.get().with(ask.getClaim()));

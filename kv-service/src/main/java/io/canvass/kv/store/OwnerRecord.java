@@ -51,7 +51,7 @@ record OwnerRecord(long token, List<Long> claims) {
 
     static OwnerRecord decode(byte[] row) {
         if (row.length == 0 || row.length % Long.BYTES != 0) {
-            throw StoreException.damaged("a lock owner's row has " + row.length + " bytes");
+            throw StoreException.damaged("a lock owner's row has an invalid length of " + row.length + " bytes");
         }
         ByteBuffer in = ByteBuffer.wrap(row);
         long token = in.getLong();

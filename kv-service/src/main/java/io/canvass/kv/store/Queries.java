@@ -114,8 +114,8 @@ final class Queries implements KvQueries {
 
     private static void requireBounds(int limit, long maxBytes) {
         if (limit < 1 || maxBytes < 0) {
-            throw new IllegalArgumentException("A read needs a limit above zero and no negative size: limit " + limit
-                    + ", " + maxBytes + " bytes");
+            throw new IllegalArgumentException("The read limit must be positive and the maximum size must not be negative: limit "
+                    + limit + ", maximum size " + maxBytes + " bytes");
         }
     }
 }

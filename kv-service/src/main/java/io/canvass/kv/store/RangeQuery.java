@@ -40,14 +40,14 @@ public record RangeQuery(
 
     public RangeQuery {
         if (limit < 1 || maxBytes < 0) {
-            throw new IllegalArgumentException("A range needs a limit above zero and no negative size: limit " + limit
-                    + ", " + maxBytes + " bytes");
+            throw new IllegalArgumentException("The range limit must be positive and the maximum size must not be negative:"
+                    + " limit " + limit + ", maximum size " + maxBytes + " bytes");
         }
         if (separator.isPresent() && separator.get().size() == 0) {
-            throw new IllegalArgumentException("A separator has at least one byte");
+            throw new IllegalArgumentException("The separator must not be empty");
         }
         if (revision.isPresent() && revision.getAsLong() < 0) {
-            throw new IllegalArgumentException("There is no revision " + revision.getAsLong());
+            throw new IllegalArgumentException("The revision must not be negative: " + revision.getAsLong());
         }
     }
 

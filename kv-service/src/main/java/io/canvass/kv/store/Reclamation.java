@@ -41,7 +41,8 @@ final class Reclamation {
             } finally {
                 running.set(false);
             }
-            // A compaction applied after the last step could not start a thread while this one was running.
+            // Check for work again: a compaction applied after the last step could not start a new thread, because this one
+            // was still running.
         } while (isDue.getAsBoolean() && running.compareAndSet(false, true));
     }
 }

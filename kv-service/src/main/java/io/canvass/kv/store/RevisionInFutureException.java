@@ -8,7 +8,7 @@ public final class RevisionInFutureException extends RuntimeException {
     private final long storeRevision;
 
     RevisionInFutureException(long revision, long storeRevision) {
-        super("Revision " + revision + " is not there yet; this node has applied up to revision " + storeRevision
+        super("Revision " + revision + " is not available yet; this node has applied up to revision " + storeRevision
                 + ". Nothing was read.");
         this.revision = revision;
         this.storeRevision = storeRevision;

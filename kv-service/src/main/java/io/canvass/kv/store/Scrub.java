@@ -56,7 +56,7 @@ final class Scrub {
                 pace(table.bytes());
             }
         }
-        LOG.info("Verified the checksums of {} tables of the state", verified);
+        LOG.info("Verified the checksums of {} SST files in the state store", verified);
         return verified;
     }
 

@@ -59,8 +59,8 @@ public final class StateCopies {
                 requireRevision(found.modRevision(), state);
                 StoredValue value = Reads.existing(database, once, key, found);
                 if (value.createRevision() != found.createRevision() || value.version() != found.version()) {
-                    throw StoreException.damaged("the index and the newest version of a key of " + key.size()
-                            + " bytes contradict each other");
+                    throw StoreException.damaged("the index entry and the newest stored version of a key (length " + key.size()
+                            + " bytes) contradict each other");
                 }
                 keys++;
             }
@@ -76,7 +76,8 @@ public final class StateCopies {
             for (versions.seekToFirst(); versions.isValid(); versions.next()) {
                 byte[] row = versions.key();
                 if (row.length < Long.BYTES) {
-                    throw StoreException.damaged("a version has a name of " + row.length + " bytes");
+                    throw StoreException.damaged("a row key in the 'versions' column family has an invalid length of "
+                            + row.length + " bytes");
                 }
                 long revision = KeyLayout.revisionOf(row);
                 requireRevision(revision, state);

@@ -79,7 +79,10 @@ final class StateDirectories {
         return Optional.of(active);
     }
 
-    /** A crash cannot leave a later database without an {@code ACTIVE} file, so the file must have been deleted. */
+    /**
+     * Only the first database can exist without an {@code ACTIVE} file after a crash. If a later one exists, the file was
+     * deleted.
+     */
     private void requireNothingButFirst() {
         for (Path state : states()) {
             if (!state.equals(first())) {
@@ -90,7 +93,7 @@ final class StateDirectories {
     }
 
     /**
-     * Copies the files of {@code source} into a new directory beside {@code active}, durably. Tables are linked where
+     * Copies the files of {@code source} into a new directory beside {@code active}, durably. SST files are hard-linked where
      * possible.
      */
     Path stage(Path source, Path active) {
@@ -202,7 +205,8 @@ final class StateDirectories {
                 }
             }
         } catch (IOException e) {
-            throw new StoreException("The files of an earlier install in " + root + " could not be removed: " + e, e);
+            throw new StoreException("The files left by an earlier snapshot installation in " + root + " could not be removed: "
+                    + e, e);
         }
     }
 

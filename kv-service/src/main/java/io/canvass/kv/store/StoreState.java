@@ -32,7 +32,7 @@ public record StoreState(
 
     static StoreState decode(byte[] row) {
         if (row.length != BYTES) {
-            throw StoreException.damaged("its state has " + row.length + " bytes instead of " + BYTES);
+            throw StoreException.damaged("its state row is " + row.length + " bytes long instead of " + BYTES);
         }
         ByteBuffer in = ByteBuffer.wrap(row);
         return new StoreState(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());

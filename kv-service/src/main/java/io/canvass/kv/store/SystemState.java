@@ -43,7 +43,7 @@ final class SystemState {
 
     static SystemState decode(byte[] row) {
         if (row.length != BYTES && row.length != BYTES_WITH_AUTH) {
-            throw StoreException.damaged("its system state has " + row.length + " bytes instead of " + BYTES);
+            throw StoreException.damaged("its system state row is " + row.length + " bytes long instead of " + BYTES);
         }
         ByteBuffer in = ByteBuffer.wrap(row);
         SystemState state = new SystemState();

@@ -82,13 +82,14 @@ public final class Validity {
                         && key <= ApplyLimits.MAX_IDEMPOTENCY_KEY_BYTES
                         && digest > 0
                         && digest <= ApplyLimits.MAX_DIGEST_BYTES,
-                "An idempotency key has 1 to " + ApplyLimits.MAX_IDEMPOTENCY_KEY_BYTES + " bytes, a digest 1 to "
-                        + ApplyLimits.MAX_DIGEST_BYTES + ".");
+                "An idempotency key must be 1 to " + ApplyLimits.MAX_IDEMPOTENCY_KEY_BYTES
+                        + " bytes long, and its digest must be 1 to " + ApplyLimits.MAX_DIGEST_BYTES + " bytes long.");
     }
 
     private static Optional<Refused> ofAcquire(LockAcquire ask) {
         return ofLock(ask.getSpace(), ask.getName())
-                .or(() -> unless(isName(ask.getOwner()), "An owner has 1 to " + ApplyLimits.MAX_NAME_BYTES + " bytes."))
+                .or(() -> unless(isName(ask.getOwner()), "A lock owner's name must be 1 to " + ApplyLimits.MAX_NAME_BYTES
+                        + " bytes long."))
                 .or(() -> unless(ask.hasLease() || ask.hasTtlMillis(), "A lock needs a lease or a TTL."))
                 .or(() -> ask.hasTtlMillis() ? ofTtl(ask.getTtlMillis()) : Optional.empty());
     }
@@ -100,7 +101,7 @@ public final class Validity {
     private static Optional<Refused> ofLock(LockSpace space, ByteString name) {
         return unless(
                 space != LockSpace.LOCK_SPACE_UNKNOWN && isName(name),
-                "A lock needs a known space and a name of 1 to " + ApplyLimits.MAX_NAME_BYTES + " bytes.");
+                "A lock must have a known namespace, and its name must be 1 to " + ApplyLimits.MAX_NAME_BYTES + " bytes long.");
     }
 
     private static boolean isName(ByteString name) {
@@ -131,7 +132,7 @@ public final class Validity {
                 compare.getRelation() != Compare.Relation.UNKNOWN
                         && compare.getTargetCase() != Compare.TargetCase.TARGET_NOT_SET
                         && (equality || !compare.hasExists()),
-                "A comparison needs a relation and a target. Existence can only be compared for equality.");
+                "A comparison must have a relation and a target. Existence can only be compared for equality.");
     }
 
     private static Optional<Refused> ofOperations(List<Operation> operations) {

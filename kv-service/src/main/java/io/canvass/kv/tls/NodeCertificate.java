@@ -117,7 +117,7 @@ record NodeCertificate(List<X509Certificate> chain) {
         return chain.getFirst();
     }
 
-    /** The latest start of validity in the chain. */
+    /** The latest "not before" time of the certificates in the chain. */
     Instant begin() {
         return chain.stream()
                 .map(certificate -> certificate.getNotBefore().toInstant())

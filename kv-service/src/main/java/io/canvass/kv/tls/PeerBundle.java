@@ -91,7 +91,7 @@ final class PeerBundle {
             throw new IllegalArgumentException("its certificate ("
                     + certificate.own().getSubjectX500Principal().getName() + ") names "
                     + (ids.isEmpty() ? "no node" : String.join(", ", ids)) + " under the pattern " + identity
-                    + ", and this node is " + nodeId);
+                    + ", but this node is " + nodeId);
         }
         if (bundle.getStores().getTrustStore() == null) {
             // The JVM's default trust store would accept a certificate from any public CA as a peer.

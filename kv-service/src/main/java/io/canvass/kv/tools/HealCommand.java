@@ -69,8 +69,8 @@ final class HealCommand implements Callable<Integer> {
             throw new ToolException(ExitStatus.REFUSED, "A snapshot installation in " + data + " was interrupted, so"
                     + " the log may not match the state. Nothing was changed. The node must be replaced." + REPLACE);
         }
-        out.println("The log of " + log.identity().nodeId() + " is intact: after index " + log.begin().index()
-                + " up to " + log.end().index() + ", epoch " + log.state().epoch() + ".");
+        out.println("The log of " + log.identity().nodeId() + " is intact: it begins after index " + log.begin().index()
+                + " and ends at index " + log.end().index() + ". The node is in epoch " + log.state().epoch() + ".");
         Path state = data.resolve(KvProperties.STATE);
         Path aside = data.resolve(KvProperties.STATE + ".damaged-" + NAME.format(Instant.now()));
         if (dryRun) {

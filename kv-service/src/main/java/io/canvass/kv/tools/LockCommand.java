@@ -19,7 +19,8 @@ final class LockCommand extends StoreCommand {
     @Parameters(index = "0", paramLabel = "NAME")
     private String name = "";
 
-    @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND", description = "Write '--' before it if it has options.")
+    @Parameters(index = "1..*", arity = "1..*", paramLabel = "COMMAND", description = "The command to run. Put '--' before it"
+            + " if it has options.")
     private List<String> command = List.of();
 
     @Option(

@@ -257,7 +257,7 @@ final class Preflight {
             if (bytes == header.totalBytes()) {
                 age(header, clusterId);
             } else {
-                add(Verdict.WARNING, "snapshot", "it is broken: it has " + bytes + " bytes, but its header declares "
+                add(Verdict.WARNING, "snapshot", "it is broken: it is " + bytes + " bytes long, but its header declares "
                         + header.totalBytes());
             }
         } catch (InvalidSnapshotException e) {

@@ -51,7 +51,7 @@ final class PutCommand extends StoreCommand {
             throw new ToolException(ExitStatus.USAGE, "Give the value either as VALUE or with --file.");
         }
         if (ifAbsent && ifRevision.isPresent()) {
-            throw new ToolException(ExitStatus.USAGE, "--if-absent and --if-revision exclude each other.");
+            throw new ToolException(ExitStatus.USAGE, "--if-absent and --if-revision cannot be used together.");
         }
     }
 

@@ -39,7 +39,7 @@ final class RecoverCommand implements Callable<Integer> {
             description = "The surviving node's kv.data-dir. The node must be stopped.")
     private Path dataDir = Path.of("");
 
-    @Option(names = "--i-accept-data-loss", description = "Do it.")
+    @Option(names = "--i-accept-data-loss", description = "Perform the recovery instead of a dry run.")
     private boolean accepted;
 
     @Option(

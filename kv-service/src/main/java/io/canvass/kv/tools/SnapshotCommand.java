@@ -118,7 +118,7 @@ final class SnapshotCommand {
                 try {
                     return new SnapshotCheck(parent.resolve("snapshot")).run(in, Long.MAX_VALUE);
                 } catch (SnapshotTooLargeException e) {
-                    throw new AssertionError("Unreachable: no size limit was set", e);
+                    throw new AssertionError("Unexpected size error, although no size limit was set", e);
                 } finally {
                     FileSystemUtils.deleteRecursively(parent);
                 }

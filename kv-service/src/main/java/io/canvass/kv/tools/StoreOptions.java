@@ -35,7 +35,7 @@ final class StoreOptions {
     /** @throws ToolException if the options are not valid */
     CanvassClient client() {
         if (timeoutSeconds < 1) {
-            throw new ToolException(ExitStatus.USAGE, "--timeout is at least 1, not " + timeoutSeconds + ".");
+            throw new ToolException(ExitStatus.USAGE, "--timeout must be at least 1, not " + timeoutSeconds + ".");
         }
         urls.forEach(NodeUrls::require);
         Access shown = access.access();

@@ -11,7 +11,8 @@ final class TimeSpan implements ITypeConverter<Duration> {
     @Override
     public Duration convert(String text) {
         if (!text.matches("[0-9]{1,9}(ms|s|m|h|d)")) {
-            throw new TypeConversionException("'" + text + "' is not a time. Write a whole number with its unit: ms, s, m, h or d");
+            throw new TypeConversionException("'" + text + "' is not a valid duration. Write a whole number with its unit:"
+                    + " ms, s, m, h or d");
         }
         return DurationStyle.SIMPLE.parse(text);
     }

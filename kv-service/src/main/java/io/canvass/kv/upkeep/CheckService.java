@@ -24,7 +24,7 @@ import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/** Reports this node's state hashes and disk status to the leader, and receives the leader's findings. */
+/** Reports this node's state hashes and disk status to the leader, and receives the leader's comparison results (findings). */
 public final class CheckService extends CheckGrpc.CheckImplBase {
     /** A finding expires unless a leader repeats it within this many check intervals. */
     private static final int REMEMBERED_ROUNDS = 3;
@@ -56,14 +56,14 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
         gate.open(clusterId, new Attached(own, executor, source, copies));
     }
 
-    /** Reports a recent difference between states for which no majority agreed. */
+    /** Returns an alarm if the replicas recently had different state hashes and no hash had a majority. */
     List<Alarm> alarms() {
         return doubt.filter(known -> clock.getAsLong() - known.atNanos() <= rememberedNanos)
                 .map(known -> List.of(Alarms.of("STATES_DIFFER", known.finding())))
                 .orElse(List.of());
     }
 
-    /** Records a difference between states for which no majority agreed. */
+    /** Records that the replicas have different state hashes and no hash has a majority. */
     void recordMismatch(String finding) {
         doubt = Optional.of(new Mismatch(finding, clock.getAsLong()));
     }

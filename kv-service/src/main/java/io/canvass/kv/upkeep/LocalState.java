@@ -63,7 +63,8 @@ final class LocalState {
                 && told.getMajority().getIndex() == index
                 && told.getMajority().getHash() != told.getYours().getHash();
         if (!spokenOf || !differs) {
-            LOG.warn("Ignoring a finding from {} that does not match this node's state: {}", told.getFrom(), told.getFinding());
+            LOG.warn("Ignoring a replica comparison result from {} that does not match this node's state: {}", told.getFrom(),
+                    told.getFinding());
             return false;
         }
         store.markDamaged(told.getFinding());

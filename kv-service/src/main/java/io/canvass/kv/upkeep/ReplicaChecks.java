@@ -49,7 +49,7 @@ final class ReplicaChecks implements AutoCloseable {
     private final SpaceGuard space;
     private final Duration interval;
     private final ScheduledExecutorService executor;
-    /** This node's applied index one round ago, which the others should have reached by now. */
+    /** This node's applied index at the previous check, which the others should have reached by now. */
     private long earlierIndex;
     /** The voters that reported low disk space in the last round. */
     private Set<String> disksLow = Set.of();

@@ -9,7 +9,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Compares the state hashes of replicas, to detect corruption and non-deterministic apply. Stateless. */
+/**
+ * Compares the state hashes of replicas, to detect corruption and commands that were applied non-deterministically.
+ * Stateless.
+ */
 final class StateComparator {
     private StateComparator() {}
 

@@ -127,13 +127,13 @@ final class StateHealing {
         }
     }
 
-    /** A crash cannot leave a marker without its state, so the state must have been moved or deleted. */
+    /** A crash cannot leave an installation marker without the installed state, so the state must have been moved or deleted. */
     private void requireNoNote(StoreInspection log) {
         if (log.installing() != null) {
             throw new StorageException("The state was not healed: the log in " + properties.raftDirectory()
-                    + " needs a state up to " + log.installing() + ", which is missing from " + properties.stateDirectory()
-                    + ". Nothing was changed. If it was moved, put it back. Otherwise start this node on an empty data directory"
-                    + " and run `kvctl member replace`.");
+                    + " needs a state up to log position " + log.installing() + ", which is missing from "
+                    + properties.stateDirectory() + ". Nothing was changed. If it was moved, put it back. Otherwise start"
+                    + " this node on an empty data directory and run `kvctl member replace`.");
         }
     }
 
@@ -214,7 +214,7 @@ final class StateHealing {
             }
         }
         trace.reached(Trace.Step.NOTED);
-        LOG.info("Installed a peer's state up to {}", base.position());
+        LOG.info("Installed a copy of a peer's state at log position {}", base.position());
     }
 
     /** A test hook that is called at each step of healing, to check what a crash there would leave behind. */

@@ -96,12 +96,12 @@ final class StateReceiver {
                 trace.reached(StateHealing.Trace.Step.PART_RECEIVED);
             }
             if (base.isEmpty() || !files.isComplete()) {
-                throw new IOException("its copy ended too soon");
+                throw new IOException("its copy of the state is incomplete");
             }
         }
         long index = base.get().position().index();
         if (index < leastIndex) {
-            throw new IOException("its copy ends at index " + index + ", and this node's log begins after " + leastIndex);
+            throw new IOException("its copy ends at index " + index + ", but this node's log begins after index " + leastIndex);
         }
         return base.get();
     }

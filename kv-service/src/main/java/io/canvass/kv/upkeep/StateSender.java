@@ -56,15 +56,15 @@ final class StateSender {
             LogBase base = source.copyTo(directory);
             if (base.position().index() < leastIndex) {
                 parts.onError(Status.FAILED_PRECONDITION
-                        .withDescription("This node has applied the log up to " + base.position().index()
-                                + " only, but the request needs " + leastIndex)
+                        .withDescription("This node has applied the log only up to index " + base.position().index()
+                                + ", but the request needs index " + leastIndex)
                         .asRuntimeException());
                 return;
             }
             send(FetchPart.newBuilder().setBase(message(base)).build());
             StateFiles.send(directory, part -> send(part(part)));
             parts.onCompleted();
-            LOG.info("Sent the state up to {} to a peer", base.position());
+            LOG.info("Sent a peer a copy of the state at log position {}", base.position());
         } catch (IOException | RuntimeException e) {
             LOG.warn("Could not send the state to a peer: {}", e.getMessage());
             fail(Status.UNAVAILABLE.withDescription(String.valueOf(e.getMessage())));

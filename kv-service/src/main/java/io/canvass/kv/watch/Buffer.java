@@ -87,7 +87,7 @@ final class Buffer extends Subscription {
     void missed(WatchEnd.Compacted gap) {
         lock.lock();
         try {
-            // Keep the queued revisions: they precede the gap.
+            // Keep the queued revisions, because they come before the compacted ones and can still be delivered.
             if (end.isEmpty()) {
                 end = Optional.of(gap);
                 changed.signal();

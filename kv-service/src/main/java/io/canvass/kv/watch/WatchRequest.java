@@ -135,7 +135,7 @@ record WatchRequest(
             }
             if (key.isPresent()) {
                 if (key.get().size() == 0) {
-                    throw QueryParameters.invalid("The key is empty; a key has at least one byte.");
+                    throw QueryParameters.invalid("The key is empty; it must be at least one byte long.");
                 }
                 return new WatchFilter.Key(key.get());
             }

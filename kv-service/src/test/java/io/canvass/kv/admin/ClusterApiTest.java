@@ -23,7 +23,7 @@ import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Members, leadership, and whether a node may be stopped. */
+/** Tests the endpoints for members and leadership, and the check whether a node can be stopped safely. */
 class ClusterApiTest extends ApiTest {
     private static final String KV_4 = "{\"id\":\"kv-4\",\"address\":\"kv-4:9080\"}";
     private final FakeAdmin admin = server.admin();

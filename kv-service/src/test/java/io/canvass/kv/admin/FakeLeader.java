@@ -175,6 +175,6 @@ final class FakeLeader implements RaftAccess {
 
     @Override
     public void close() {
-        // Nothing is open.
+        // This fake has no resources to close.
     }
 }

@@ -46,11 +46,11 @@ class VoterHealthTest {
         assertThat(judgement.safe()).isFalse();
         assertThat(judgement.reason()).startsWith("kv-0 is not connected (Connection refused); stopping kv-2 leaves 1 of 3");
         assertThat(HEALTH.ifStopped(Situations.leader(peer(0, 5120, 200, Statuses.replica(0)), peer(2, 5120)), "kv-2", Map.of()).reason())
-                .startsWith("kv-0 was last heard 200 ms ago");
+                .startsWith("kv-0 was last heard from 200 ms ago");
         assertThat(HEALTH.ifStopped(Situations.leader(peer(0, 5120, 199, Statuses.replica(0)), peer(2, 5120)), "kv-2", Map.of()).safe())
                 .isTrue();
         assertThat(HEALTH.ifStopped(Situations.leader(peer(2, 5120)), "kv-2", Map.of()).reason())
-                .startsWith("kv-0 was not heard from yet");
+                .startsWith("kv-0 has not been heard from yet");
     }
 
     @Test

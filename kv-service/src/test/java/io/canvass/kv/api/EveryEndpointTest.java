@@ -257,7 +257,7 @@ class EveryEndpointTest {
             all.add("Content-Type: " + (lines ? "application/x-ndjson" : "application/json"));
         }
         if (rule.method().equals("DELETE") && rule.template().matches("/v1/(locks|elections|kv|kv64)/.*")) {
-            // Locks are released by their token; no key was ever written at this revision.
+            // Releasing a lock requires a token in If-Match. This value matches no token and no key's revision.
             all.add("If-Match: \"999999\"");
         }
         boolean stream = rule.template().endsWith("/watch");

@@ -7,7 +7,7 @@ import io.canvass.kv.admin.ClusterAlarms;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.proto.kv.v1.Alarm;
 
-/** Members with preset alarms. Disarming clears the remembered ones. */
+/** Members with preset alarms. Disarming clears the alarms about past events. */
 public final class FakeAlarms implements ClusterAlarms {
     private List<Member> members = List.of();
     private boolean overloaded;

@@ -112,7 +112,7 @@ class HttpCertificateRenewalTest {
         await().atMost(PATIENCE).until(() -> shown().equals(second.certificate()));
     }
 
-    /** Every client would reject it. */
+    /** Every client would reject an expired certificate. */
     @Test
     void anExpiredCertificateDoesNotReplaceAValidOne(CapturedOutput output) throws Exception {
         files.write(authority.issue(Duration.ofHours(-1), "localhost"));

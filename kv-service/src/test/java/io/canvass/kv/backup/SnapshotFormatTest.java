@@ -105,7 +105,7 @@ class SnapshotFormatTest {
                     .isInstanceOf(InvalidSnapshotException.class);
         }
         assertThatThrownBy(() -> extract(Arrays.copyOf(snapshot, snapshot.length - 1), NO_LIMIT))
-                .hasMessage("it ends after " + (snapshot.length - 1) + " bytes, within the digest at its end");
+                .hasMessage("it ends after " + (snapshot.length - 1) + " bytes, in the middle of the digest at its end");
     }
 
     @Test

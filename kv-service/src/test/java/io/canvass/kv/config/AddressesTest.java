@@ -39,7 +39,7 @@ class AddressesTest {
                 .run(context -> assertThat(context.getBean(ClusterPlan.class).url()).isEqualTo(url));
     }
 
-    /** Clients send addresses too, when they add a member. */
+    /** Addresses also come from API clients, in requests to add a member. */
     @Test
     void aLongAddressDoesNotOverflowTheStack() {
         assertThat(MemberSyntax.isAddress(":".repeat(50_000))).isFalse();

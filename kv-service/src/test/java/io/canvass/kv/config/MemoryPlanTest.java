@@ -18,7 +18,7 @@ class MemoryPlanTest {
 
     @ParameterizedTest
     @CsvSource({
-        // total, seen, heap, cache, write buffers: all in MiB
+        // Columns, all in MiB: configured total, machine memory, heap, cache, write buffers.
         "100%,  1024,  410,  172,  28",
         "1GB,   99999, 410,  172,  28",
         "50%,   2048,  410,  172,  28",
@@ -44,8 +44,9 @@ class MemoryPlanTest {
     void aTotalThatIsTooSmallIsRefused() {
         assertThatThrownBy(() -> MemoryPlan.of("90%", 512 * MIB, 205 * MIB))
                 .isInstanceOf(InvalidSettingException.class)
-                .hasMessage("kv.memory.total is \"90%\", but of these 460 MiB the heap may take 205 and the JVM and the log 384,"
-                        + " which does not leave the 64 that the state needs: give the node more memory, or its heap less"
+                .hasMessage("kv.memory.total is \"90%\", but that is only 460 MiB. The heap may use 205 MiB,"
+                        + " and the JVM and the log need 384 MiB. That leaves less than the 64 MiB"
+                        + " that the state store needs: give the node more memory, or reduce its heap"
                         + " (-XX:MaxRAMPercentage or -Xmx in JAVA_TOOL_OPTIONS).");
     }
 

@@ -25,7 +25,7 @@ class LinksTest {
     private static final Pattern LINK = Pattern.compile("]\\((?![a-z]+:)([^)\\s]+)[^)]*\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#+ (.+)$");
     private static final Pattern URL = Pattern.compile("https?://\\S+");
-    /** The group leaves out a leading shell variable or "../". */
+    /** Matches the path of a Markdown file. The capturing group excludes a leading shell variable or "../". */
     private static final Pattern CITATION =
             Pattern.compile("(?<![\\w.$-])(?:\\$\\w+/|(?:\\.\\.?/)+)?(\\w[\\w./-]*\\.md)\\b");
     /** Text files, including scripts without an extension. */

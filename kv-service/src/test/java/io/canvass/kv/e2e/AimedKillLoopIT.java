@@ -151,7 +151,7 @@ class AimedKillLoopIT {
         return cluster.nodes().stream().filter(LocalNode::isRunning).toList();
     }
 
-    /** Returns a stopped node whose missing entries the others have compacted. */
+    /** Returns a stopped node that needs log entries which the other nodes have already compacted. */
     private LocalNode late() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode late = cluster.others(leader).toList().get(random.nextInt(NODES - 1));

@@ -25,7 +25,7 @@ final class Client implements AutoCloseable {
         return goesOn.getAsBoolean();
     }
 
-    /** One attempt; the route decides where the next one goes. */
+    /** Sends the request once. The route then chooses the node for the next request. */
     Http.Reply put(String key, String value, String... headers) {
         return settled(url -> http.put(url + "/v1/kv/" + key, value, headers));
     }

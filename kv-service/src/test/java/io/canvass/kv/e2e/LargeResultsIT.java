@@ -17,7 +17,7 @@ import static org.awaitility.Awaitility.await;
 class LargeResultsIT {
     private static final int VALUE_BYTES = 1 << 20;
     private static final int READS = 7;
-    /** Together, their results are twice the heap size. */
+    /** Together, the results of these transactions are twice the heap size. */
     private static final int TRANSACTIONS = 80;
 
     private static final Duration PATIENCE = Duration.ofMinutes(1);

@@ -147,7 +147,7 @@ final class LocalNode implements AutoCloseable {
         return http.get(url() + "/readyz").status() == 200;
     }
 
-    /** How many system calls of the process have read or written. Linux only. */
+    /** The number of read and write system calls that the process has made. Linux only. */
     long readAndWriteCalls() throws IOException {
         return Files.readAllLines(Path.of("/proc", Long.toString(running().pid()), "io")).stream()
                 .filter(line -> line.startsWith("sysc"))

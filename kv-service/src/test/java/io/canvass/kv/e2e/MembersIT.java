@@ -38,8 +38,8 @@ class MembersIT {
         LocalNode one = cluster.node("kv-1");
         three.start();
         one.start();
-        awaitLog(three, "kv-3 waits for kv-2 at");
-        awaitLog(one, "kv-1 waits for kv-2 at");
+        awaitLog(three, "kv-3 is waiting for kv-2 at");
+        awaitLog(one, "kv-1 is waiting for kv-2 at");
         assertThat(one.settings().dataDir().resolve("raft")).as("not formatted until all voters respond").doesNotExist();
 
         long before = System.nanoTime();
@@ -87,7 +87,7 @@ class MembersIT {
             node.start();
         }
         for (LocalNode node : blank) {
-            awaitLog(node, "waits for kv-3 at");
+            awaitLog(node, "is waiting for kv-3 at");
         }
         await().during(WHILE).atMost(WHILE.plusSeconds(5)).until(() -> blank.stream().noneMatch(LocalNode::isReady));
 
@@ -171,7 +171,7 @@ class MembersIT {
             Health health = cluster.awaitLeader().health();
             return health.voters() == voters && health.observers() == observers;
         });
-        // A follower learns of it a moment later.
+        // Followers learn of the change shortly after the leader.
         await(voters + " voters everywhere").atMost(LIMIT).until(() -> cluster.nodes().stream().allMatch(node -> node.health().voters() == voters));
     }
 

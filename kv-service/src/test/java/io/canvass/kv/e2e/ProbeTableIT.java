@@ -74,7 +74,7 @@ class ProbeTableIT {
         LocalNode leader = cluster.awaitLeader();
         LocalNode fourth = cluster.add("kv-4", "--kv.cluster.auto-join=false");
         fourth.start();
-        // The leader does not contact it until it is a member.
+        // The leader does not contact the new node until it is a member.
         ProbeAnswers.await(fourth, ProbeAnswers.NOT_READY, "a node that waits to be added");
 
         String body = JsonMapper.shared().writeValueAsString(Map.of(

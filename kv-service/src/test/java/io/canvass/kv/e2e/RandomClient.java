@@ -66,7 +66,7 @@ final class RandomClient implements AutoCloseable {
         write(key, Operation.Kind.WRITE, Optional.empty());
     }
 
-    /** Reads the key, and replaces what was read. */
+    /** Reads the key, then overwrites it on condition that it has not changed. */
     private void compareAndSet(String key) {
         String url = anyUrl();
         long invoked = history.now();

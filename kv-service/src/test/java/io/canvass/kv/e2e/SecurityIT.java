@@ -66,7 +66,7 @@ class SecurityIT {
                 assertThat(leader.http().delete(leader.url() + "/v1/auth/tokens/ci").isSuccess()).isTrue();
                 assertThat(lines.lines().anyMatch(line -> line.contains("\"revoked\""))).isTrue();
             }
-            // A node may not know of the revocation yet, but apply still rejects the write.
+            // A node may not know of the revocation yet, but the state machine still rejects the write.
             for (LocalNode node : cluster.nodes()) {
                 assertThat(put(client, node, "app/late").status()).isIn(401, 403);
             }

@@ -19,7 +19,7 @@ final class SharedKeys {
     private static final int COUNT = 3;
     private static final long LIFE_NANOS = Duration.ofSeconds(3).toNanos();
 
-    /** A key that exists, or that was deleted once. */
+    /** A shared key. It has been created, and is deleted at most once. */
     static final class Key {
         private final String name;
         private final long createdNanos = System.nanoTime();

@@ -27,7 +27,8 @@ class ShutdownIT {
 
     /** Log messages that indicate a shutdown timeout. */
     private static final List<String> OVERRUN =
-            List.of("Failed to shut down", "Graceful shutdown aborted", "did not end", "did not stop", "did not close in time", "Interrupted while clients");
+            List.of("Failed to shut down", "Graceful shutdown aborted", "did not end", "did not stop", "did not close in time",
+                    "Interrupted while waiting for clients");
 
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(3);

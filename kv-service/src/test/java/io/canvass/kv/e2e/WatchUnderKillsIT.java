@@ -28,7 +28,7 @@ class WatchUnderKillsIT {
             "prefix=register/", "start=create-2&end=plain-2", "start=p", "prefix=nobody/");
 
     @RegisterExtension
-    // Progress events show how far an idle stream is. Small buffers make unread streams lag.
+    // Progress events show which revision an idle stream has reached. Small buffers make unread streams lag.
     private final LocalCluster cluster =
             LocalCluster.of(3, "--kv.watch.progress-interval=1s", "--kv.watch.buffer-revisions=64");
 

@@ -21,7 +21,7 @@ public final class Fuzz {
     private static final int HTTP_TURN = 200;
     private static final int PEER_TURN = 40;
     private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(1);
-    /** Allowed growth on an idle node, compared with the count after the first rounds. */
+    /** Allowed growth in resource usage on an idle node, compared with the count after the first rounds. */
     private static final int MORE_THREADS = 40;
 
     private static final int MORE_FILES = 60;

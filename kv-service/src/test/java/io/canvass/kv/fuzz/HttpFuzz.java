@@ -32,7 +32,7 @@ public final class HttpFuzz {
         this.judge = new ResponseChecks(port);
     }
 
-    /** Sends the requests generated from the number, and returns the problem found, if any. */
+    /** Sends the requests generated from the seed, and returns the problem found, if any. */
     public Optional<String> next(long number) throws IOException {
         Exchange exchange = HttpRequests.exchange(number);
         long before = Plain.revision(port);

@@ -14,7 +14,7 @@ final class HttpRequests {
 
     private HttpRequests() {}
 
-    /** Generates one connection's requests deterministically from the number. */
+    /** Generates one connection's requests deterministically from the seed. */
     static Exchange exchange(long number) {
         Random random = new Random(number);
         return switch (random.nextInt(20)) {

@@ -41,7 +41,7 @@ final class PeerConnections {
 
     private record Call(String path, Descriptor request) {}
 
-    /** Generates one connection's bytes deterministically from the number. */
+    /** Generates one connection's bytes deterministically from the seed. */
     static byte[] bytes(long number) {
         return new PeerConnections(number).bytes();
     }

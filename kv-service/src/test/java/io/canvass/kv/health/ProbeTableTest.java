@@ -123,7 +123,8 @@ class ProbeTableTest {
     void aFailingProbeGivesAReason() {
         NodeHealth health = health(new FakeRaft(Statuses.follower().behind().get()), Gates.open(), DEFAULTS);
         assertThat(health.readiness().getDetails()).containsExactly(Map.entry(
-                "reason", "The node is catching up after its start: it has applied index 5120 of at least 5120"));
+                "reason", "The node is catching up after its start: it has applied index 5120"
+                        + " and must reach at least 5120"));
     }
 
     @Test

@@ -21,7 +21,7 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Whole ranges, one object per line. */
+/** Tests streaming a whole range as one JSON object per line. */
 class RangeStreamsTest extends ApiTest {
     private static final String NDJSON = "Accept: application/x-ndjson";
     /** Enough data to fill the buffers of both sockets. */

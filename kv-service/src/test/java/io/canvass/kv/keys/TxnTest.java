@@ -219,7 +219,7 @@ class TxnTest extends ApiTest {
         return IntStream.range(0, count).mapToObj(i -> "{\"get\":{\"key\":\"a\"}}").collect(Collectors.joining(","));
     }
 
-    /** Each key has four bytes. */
+    /** Each key is four bytes long. */
     private static String puts(int count, String value, String last) {
         return "{\"then\":[" + IntStream.rangeClosed(0, count)
                 .mapToObj(i -> "{\"put\":{\"key\":\"k" + (100 + i) + "\",\"value\":\"" + (i == count ? last : value) + "\"}}")

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** With authentication on, a lease is renewed by its owner only. */
+/** With authentication on, only the owner of a lease may renew it. */
 class ForeignKeepAliveTest {
     private static final long EPOCH = 3;
     private static final long TTL_MILLIS = 10_000;

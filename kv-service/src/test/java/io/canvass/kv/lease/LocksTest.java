@@ -325,7 +325,8 @@ class LocksTest extends ApiTest {
         Wire.Reply tokenless = http.delete(NIGHTLY);
         assertProblem(tokenless, 428, "precondition-required");
         assertThat(tokenless.json().path("detail").asString()).contains("'token'").doesNotContainPattern("[0-9]");
-        assertThat(http.delete("/v1/elections/nightly").json().path("detail").asString()).startsWith("The election is released");
+        assertThat(http.delete("/v1/elections/nightly").json().path("detail").asString())
+                .startsWith("The election can be released only");
         for (String tag : List.of("*", "\"1\", \"2\"", "1045")) {
             assertProblem(http.delete(NIGHTLY, "If-Match: " + tag), 400, "invalid-request");
         }

@@ -154,7 +154,7 @@ class JoinerTest {
         Joiner founder = joiner(true, true);
         founder.tick();
         assertThat(asked).isEmpty();
-        assertThat(founder.answer()).isEqualTo("no member was asked yet");
+        assertThat(founder.answer()).isEqualTo("no member has been asked yet");
     }
 
     @Test

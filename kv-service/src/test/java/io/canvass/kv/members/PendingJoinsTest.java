@@ -27,7 +27,7 @@ import static io.canvass.kv.replica.Statuses.replica;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Nodes ask the leader kv-1 to join kv-0, kv-1 and kv-2. */
+/** Tests join requests to a cluster of kv-0, kv-1 and kv-2, whose leader is kv-1. */
 class PendingJoinsTest {
     private static final ReplicaKey NEW = replica(3);
     private static final ReplicaKey NEW_DISK = new ReplicaKey("kv-2", new UUID(9, 9));
@@ -181,7 +181,7 @@ class PendingJoinsTest {
         assertThat(joins.join(request(NEW_DISK), gone).getAnswer()).as("another replica").isEqualTo(Answer.ACCEPTED);
     }
 
-    /** The leader's log begins with 1001. */
+    /** The leader's log begins at index 1001. */
     @Test
     void aNodeWithEntriesJoinsOnlyIfTheLogRulesOutARemoval() {
         assertThat(joins.join(request(NEW, 1500, 1000), leader).getAnswer()).isEqualTo(Answer.ACCEPTED);
@@ -190,7 +190,7 @@ class PendingJoinsTest {
         assertThat(joins.wanted(leader, false)).containsExactly(new MemberChange.Add(described(NEW)));
         JoinReply old = joins.join(request(NEW, 1500, 999), leader);
         assertThat(old.getAnswer()).isEqualTo(Answer.REFUSED);
-        assertThat(old.getDetail()).contains("committed up to 999", "begins with 1001", "An operator must add it");
+        assertThat(old.getDetail()).contains("committed up to 999", "begins at index 1001", "An operator must add it");
         assertThatThrownBy(() -> joins.join(request(NEW, 5, 6), leader)).isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> joins.join(request(NEW, -1, -1), leader)).isInstanceOf(IllegalArgumentException.class);
     }

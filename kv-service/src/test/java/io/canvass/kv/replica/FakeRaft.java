@@ -227,6 +227,6 @@ public final class FakeRaft implements RaftAccess {
 
     @Override
     public void close() {
-        // Nothing is open.
+        // This fake has no resources to close.
     }
 }

@@ -223,7 +223,8 @@ class ForwardingTest {
         kv1.isLedBy(Statuses.replica(9));
         CompletableFuture<Result> write = write("a");
         delays.pass(TIMEOUT);
-        assertFailed(write, Reason.NO_QUORUM, "No leader accepted the write within 10000 ms: kv-9 cannot be dialled: no peer kv-9");
+        assertFailed(write, Reason.NO_QUORUM,
+                "No leader accepted the write within 10000 ms: kv-9 cannot be reached: no peer kv-9");
     }
 
     @Test

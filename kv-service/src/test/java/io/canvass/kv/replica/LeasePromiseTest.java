@@ -28,7 +28,7 @@ class LeasePromiseTest {
         return directory.resolve("LEASE-PROMISE");
     }
 
-    /** Starts once for each promise duration. */
+    /** Simulates one node start for each promise duration. */
     private void starts(Duration... promised) {
         for (Duration next : promised) {
             new LeasePromise(file(), pauses::add).begin(next);

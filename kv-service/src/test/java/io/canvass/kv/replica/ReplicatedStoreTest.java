@@ -79,7 +79,7 @@ class ReplicatedStoreTest {
         assertThat(put).isCompletedExceptionally();
         assertThat(Failures.causeOf(put.exceptionNow()))
                 .isInstanceOfSatisfying(ReplicationException.class, e -> assertThat(e.reason()).isEqualTo(Reason.QUOTA_EXCEEDED))
-                .hasMessageStartingWith("On this node the disk of ");
+                .hasMessageStartingWith("On this node the disk that holds ");
         assertThat(raft.proposed()).isEmpty();
         raft.answers(applied(17));
         Command delete = Command.newBuilder().setDelete(Delete.getDefaultInstance()).build();

@@ -50,7 +50,8 @@ class IdleConnectionsTest {
         for (int i = 0; i < MANY; i++) {
             Socket socket = http.connect();
             idle.add(socket);
-            // Half of them stop in the headers, half in the body, where a thread waits for the rest.
+            // Half of the clients stop sending in the headers. The others stop in the body, where a server thread waits for
+            // the rest.
             String sent = i % 2 == 0 ? head : head + "\r\nabc";
             socket.getOutputStream().write(sent.getBytes(StandardCharsets.US_ASCII));
         }

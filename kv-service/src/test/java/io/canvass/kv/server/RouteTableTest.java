@@ -45,6 +45,6 @@ class RouteTableTest {
         assertThat(table.find("/v1/kv/a")).map(Endpoint::handlers).hasValueSatisfying(
                 handlers -> assertThat(handlers).containsOnlyKeys("GET", "PUT"));
         Endpoint again = Endpoint.of("/v1/kv", "GET", Access.KNOWN, NONE);
-        assertThatThrownBy(() -> new RouteTable(List.of(again, again))).hasMessage("Two handlers of GET /v1/kv");
+        assertThatThrownBy(() -> new RouteTable(List.of(again, again))).hasMessage("Duplicate handler for GET /v1/kv");
     }
 }

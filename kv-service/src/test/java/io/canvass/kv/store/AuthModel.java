@@ -91,7 +91,7 @@ final class AuthModel {
                 .anyMatch(grant -> grant.getRight() == right && key.startsWith(grant.getPrefix()));
     }
 
-    /** A prefix covers a range if the range is a longer prefix, or ends within the prefix. */
+    /** A prefix covers a range if every key in the range starts with that prefix. */
     private boolean onRange(String who, KeyRange range) {
         return grants(who).stream()
                 .filter(grant -> grant.getRight() == Right.RIGHT_WRITE)

@@ -20,7 +20,7 @@ final class FeedReader {
     private final SplittableRandom random;
     private final TreeMap<Long, List<String>> seen = new TreeMap<>();
     private FeedPosition position = FeedPosition.at(1);
-    /** The revision from which it has seen every change. */
+    /** The revision from which this reader has seen every change. */
     private long since = 1;
     private long through;
 
@@ -37,7 +37,7 @@ final class FeedReader {
                 take(replica, machine.queries().changes(position, PAGE, Long.MAX_VALUE, Previous.WITHOUT));
             }
         } catch (RevisionCompactedException e) {
-            // Its position was compacted, so it starts over from the current state.
+            // The reader's position was compacted, so it starts over from the current state.
             since = machine.store().revision() + 1;
             position = FeedPosition.at(since);
             through = since - 1;

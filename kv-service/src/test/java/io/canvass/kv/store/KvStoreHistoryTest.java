@@ -170,7 +170,7 @@ class KvStoreHistoryTest extends StoreTest {
                 .hasSize(11);
     }
 
-    /** Removal deletes the same versions that concurrent readers are looking for. */
+    /** Removing compacted history deletes the same versions that concurrent readers are looking for. */
     @Test
     void readersNeverMissAKeyWhileItsHistoryIsRemoved() throws InterruptedException {
         applyAll(store, LongStream.range(0, 100).mapToObj(i -> put("a", "v" + i)).toList());

@@ -107,7 +107,7 @@ class KvStoreRangeTest {
 
     @Test
     void aPageRespectsTheByteLimitButHasAtLeastOneItem() {
-        // The first keys count 1 + 2, 2 + 3 and 2 + 3 bytes.
+        // The first three entries (key + value) take 1 + 2, 2 + 3 and 2 + 3 bytes.
         assertThat(store.range(Bytes.EMPTY, 100, 0).items()).hasSize(1);
         assertThat(store.range(Bytes.EMPTY, 100, 7).items()).hasSize(1);
         assertThat(store.range(Bytes.EMPTY, 100, 7).more()).isTrue();

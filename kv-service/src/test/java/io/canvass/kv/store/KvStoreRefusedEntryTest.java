@@ -21,7 +21,7 @@ import org.rocksdb.WriteBatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An entry that fails on every replica because of inconsistent rows does not halt them. */
+/** Replicas keep running when inconsistent rows make an entry fail on all of them. */
 class KvStoreRefusedEntryTest {
     private static final int FAULTY_INDEX = 4;
 

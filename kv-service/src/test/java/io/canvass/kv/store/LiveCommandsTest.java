@@ -8,8 +8,8 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * No command makes apply throw, and the store does what its model does. {@code -Dlive.commands=10000000} runs that many commands,
- * {@code -Dlive.seed=7} begins at that seed.
+ * Checks that applying a command never throws, and that the store agrees with its model. {@code -Dlive.commands=N} sets the
+ * number of commands, and {@code -Dlive.seed=S} the first seed.
  */
 class LiveCommandsTest {
     private static final int COMMANDS_A_RUN = 100_000;

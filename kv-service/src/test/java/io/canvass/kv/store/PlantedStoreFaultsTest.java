@@ -28,7 +28,7 @@ class PlantedStoreFaultsTest {
     void eachFaultIsCaughtByTheRunsThatItNames(Fault fault) {
         assertThat(fault.found()).isNotEmpty().allSatisfy((check, finding) -> {
             assertThat(finding).as(check + " on " + fault).isPresent();
-            // It must be an invariant violation, not a compile error or a harness failure.
+            // The failure must be an invariant violation, not a compile error or a harness failure.
             assertThat(finding.orElseThrow()).as(check).containsPattern("seeds, [A-Z][A-Za-z]+: ");
         });
     }

@@ -42,7 +42,7 @@ class HealCommandTest {
         Files.writeString(node.state().resolve("DAMAGED"), "It is wrong.");
         assertThat(heal(node)).as("%s", err).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains(
-                "The log of kv-2 is intact: after index 20 up to 40, epoch 4.",
+                "The log of kv-2 is intact: it begins after index 20 and ends at index 40. The node is in epoch 4.",
                 node.state() + " was moved to " + aside(node),
                 "it fetches the state from a peer");
         assertThat(aside(node).resolve("DAMAGED")).hasContent("It is wrong.");
@@ -58,7 +58,7 @@ class HealCommandTest {
         long hash = hash(node);
         Files.writeString(node.state().resolve("DAMAGED"), "It is wrong.");
         assertThat(heal(node)).as("%s", err).isEqualTo(ExitStatus.DONE);
-        assertThat(out.toString()).contains("after index 0 up to 40", "it builds the state from its log");
+        assertThat(out.toString()).contains("after index 0 and ends at index 40", "it builds the state from its log");
         assertThat(node.names()).doesNotContain("HEAL", "state");
         try (RaftStore log = node.open();
                 KvStore store = KvStore.open(node.state())) {

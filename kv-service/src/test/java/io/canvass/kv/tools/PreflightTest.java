@@ -176,7 +176,7 @@ class PreflightTest {
         assertThat(snapshot(file, "24")).matches("WARNING   snapshot   \\d+ hours old; the limit is 24");
         assertThat(snapshot(folder.resolve("none"), "24")).isEqualTo("WARNING   snapshot   there is no file " + folder.resolve("none"));
         assertThat(snapshot(Files.write(folder.resolve("cut"), Copies.announcing(10)), "87600"))
-                .matches("WARNING   snapshot   it is broken: it has \\d+ bytes, but its header declares \\d+");
+                .matches("WARNING   snapshot   it is broken: it is \\d+ bytes long, but its header declares \\d+");
         assertThat(snapshot(Files.writeString(folder.resolve("text"), "text"), "24"))
                 .startsWith("WARNING   snapshot   it is broken: it is not a Canvass snapshot");
         answers.replaceAll((_, answer) -> answer.replace("-000000000007", "-000000000008"));

@@ -99,7 +99,7 @@ class StateHealingTest {
         images.add(node.image(folder.resolve("image-0")));
         int[] parts = new int[1];
         healing(node, peer.asConfigured(), step -> {
-            // Crash at one part in the middle, when only some files have arrived.
+            // Crash in the middle of the transfer, when only some files have arrived.
             if (step == StateHealing.Trace.Step.PART_RECEIVED && ++parts[0] != IN_THE_MIDDLE) {
                 return;
             }
@@ -179,7 +179,8 @@ class StateHealingTest {
         assertThatThrownBy(() -> healing(node, behind.asConfigured(), StateHealing.Trace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
                 .hasMessageContainingAll(
-                        "kv-1 at 127.0.0.1:1: ", "Connection refused", "kv-1 at " + behind.address(), "up to 19 only, but the request needs 20",
+                        "kv-1 at 127.0.0.1:1: ", "Connection refused", "kv-1 at " + behind.address(),
+                        "only up to index 19, but the request needs index 20",
                         "Nothing was changed", "Start this node when its peers are running");
         assertThat(node.names()).contains("HEAL").doesNotContain("state");
         assertThatThrownBy(node::start).hasMessageContaining("kvctl heal --data-dir " + node.data() + " ");
@@ -195,7 +196,7 @@ class StateHealingTest {
         peers.add(lies);
         NodeOnDisk node = setAside(BEGIN, MEMBERS);
         assertThatThrownBy(() -> healing(node, lies.asConfigured(), StateHealing.Trace.NONE).runIfAsked())
-                .hasMessageContainingAll("ends at index 19", "begins after 20");
+                .hasMessageContainingAll("ends at index 19", "begins after index 20");
         assertThat(node.names()).contains("HEAL").doesNotContain("state");
     }
 
@@ -253,7 +254,8 @@ class StateHealingTest {
         Path away = Files.move(node.state(), folder.resolve("away"));
         assertThatThrownBy(() -> healing(node, peer.asConfigured(), StateHealing.Trace.NONE).runIfAsked())
                 .isInstanceOf(StorageException.class)
-                .hasMessageContainingAll("needs a state up to " + new LogPosition(NodeOnDisk.EPOCH, 30), "put it back");
+                .hasMessageContainingAll(
+                        "needs a state up to log position " + new LogPosition(NodeOnDisk.EPOCH, 30), "put it back");
         Files.move(away, node.state());
         healing(node, peer.asConfigured(), StateHealing.Trace.NONE).runIfAsked();
         assertHealed(Copy.WITHIN, node);

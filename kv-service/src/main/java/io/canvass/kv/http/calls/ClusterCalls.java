@@ -317,7 +317,7 @@ public final class ClusterCalls {
             try {
                 reached.get(wait.step(Long.MAX_VALUE), TimeUnit.NANOSECONDS);
             } catch (TimeoutException | ExecutionException _) {
-                // After a timeout the loop checks again. After a failure, join() throws it.
+                // After a timeout the loop checks again. After a failure, join() throws the exception.
             }
         }
         return join(reached);

@@ -9,7 +9,7 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 
-/** The one table from a replication failure to its problem. Only {@code outcome-unknown} means that a change may have happened. */
+/** Maps replication failures to HTTP problems. Only {@code outcome-unknown} means that a change may have happened. */
 public final class ClusterProblems {
     private static final String OTHER_NODE = "Send the request to another node.";
     private static final String FREE_SPACE = "Reads and deletes still work. Writes resume when disk space is available.";
@@ -41,7 +41,7 @@ public final class ClusterProblems {
 
     /** @param message details from the component that failed; may be empty or lack its full stop */
     public static Problem of(Attempt attempt, Reason reason, String message) {
-        // A read has no outcome. All that matters is that no leader confirmed it.
+        // A read changes nothing, so report only that no leader confirmed it.
         boolean unconfirmed = attempt == Attempt.READ && (reason == Reason.OUTCOME_UNKNOWN || reason == Reason.UNSUPPORTED);
         Row row = row(attempt, unconfirmed ? Reason.NO_QUORUM : reason);
         if (row.type != ProblemType.OUTCOME_UNKNOWN) {

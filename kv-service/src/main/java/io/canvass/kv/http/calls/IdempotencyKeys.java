@@ -53,8 +53,8 @@ public final class IdempotencyKeys {
         }
         int length = key.get().length();
         if (length == 0 || length > ApplyLimits.MAX_IDEMPOTENCY_KEY_BYTES) {
-            throw QueryParameters.invalid("The key in the header " + HEADER + " has " + length + " bytes; it must have 1 to "
-                    + ApplyLimits.MAX_IDEMPOTENCY_KEY_BYTES + ".");
+            throw QueryParameters.invalid("The key in the header " + HEADER + " is " + length
+                    + " bytes long. Its length must be from 1 to " + ApplyLimits.MAX_IDEMPOTENCY_KEY_BYTES + ".");
         }
         return Optional.of(ByteString.copyFrom(key.get(), StandardCharsets.US_ASCII));
     }

@@ -26,7 +26,7 @@ public final class KeysInFlight {
     private final int bound;
     private final Semaphore room;
 
-    /** Two callers may use the same key. */
+    /** Includes the caller, because two callers may use the same idempotency key. */
     private record Held(String caller, ByteString key) {}
 
     KeysInFlight(KvProperties settings, Security security) {

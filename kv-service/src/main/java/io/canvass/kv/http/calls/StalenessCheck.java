@@ -64,7 +64,7 @@ final class StalenessCheck {
     private static String missing(OptionalLong lag) {
         return lag.isEmpty()
                 ? "does not know yet how far it is behind"
-                : "lacks " + lag.getAsLong() + " entries";
+                : "is behind by " + lag.getAsLong() + " entries";
     }
 
     private static String contact(Staleness staleness) {

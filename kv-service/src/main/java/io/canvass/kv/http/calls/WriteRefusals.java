@@ -58,7 +58,7 @@ public final class WriteRefusals {
             case TOO_MANY_ROLES, TOO_MANY_PRINCIPALS -> Problem.of(ProblemType.TOO_MANY_PRINCIPALS, detail)
                     .withMembers(json -> bound(json, refused));
             case LOCK_HELD, QUEUE_FULL, NOT_HOLDER, FORBIDDEN, UNKNOWN, UNRECOGNIZED ->
-                throw new IllegalStateException("The store refused a write with " + refused.getReason());
+                throw new IllegalStateException("The store refused a write for an unexpected reason: " + refused.getReason());
         };
     }
 

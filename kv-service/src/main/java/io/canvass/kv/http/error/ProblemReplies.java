@@ -158,7 +158,7 @@ public final class ProblemReplies {
             return new Occurrence(text(request.getMethod()), text(request.getRequestURI()));
         }
 
-        /** Reads have no outcome. A request that could not be parsed may have been a write. */
+        /** Only writes report an outcome. A request that could not be parsed may have been a write. */
         boolean mayWrite() {
             return switch (method) {
                 case "GET", "HEAD", "OPTIONS", "TRACE" -> false;

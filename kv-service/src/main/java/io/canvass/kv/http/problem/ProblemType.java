@@ -6,7 +6,7 @@ import java.util.Optional;
 /** All error types of the API (RFC 9457). Each node explains them at {@code /problems/{name}}. */
 public enum ProblemType {
     INVALID_KEY("invalid-key", 400, "The key is not valid", Outcome.NOT_APPLIED, false,
-            "The path does not name a key. In /v1/kv/{key} a key is 1 to 1024 bytes of UTF-8, without control"
+            "The path does not name a key. In /v1/kv/{key} a key must be 1 to 1024 bytes of UTF-8, without control"
                     + " characters, without '\\', and without empty, '.' or '..' segments; ';' is written %3B, '%' is"
                     + " written %25.",
             "Correct the key, or use /v1/kv64/{base64url of the key}, which accepts any bytes."),

@@ -26,11 +26,14 @@ public record Endpoint(String template, Kind kind, Map<String, Access> access, M
     }
 
     public enum Kind {
-        /** Works on the store. It is rate limited and obeys {@code Kv-Routing}. Its placeholder may contain slashes. */
+        /**
+         * An endpoint that reads or writes the store. It is rate limited and obeys {@code Kv-Routing}. Its placeholder may
+         * contain slashes.
+         */
         DATA,
         /**
-         * Operates or describes the cluster. It has no rate limit, so that operators can always reach it, and it ignores
-         * {@code Kv-Routing}. Its placeholder matches one segment.
+         * An endpoint that manages or describes the cluster. It has no rate limit, so that operators can always reach it,
+         * and it ignores {@code Kv-Routing}. Its placeholder matches one segment.
          */
         CONTROL
     }
@@ -63,7 +66,7 @@ public record Endpoint(String template, Kind kind, Map<String, Access> access, M
     public Endpoint and(String method, Access allowed, Handler handler) {
         Map<String, Handler> more = new LinkedHashMap<>(handlers);
         if (more.put(method, handler) != null) {
-            throw new IllegalArgumentException("Two handlers of " + method + " " + template);
+            throw new IllegalArgumentException("Duplicate handler for " + method + " " + template);
         }
         Map<String, Access> moreAccess = new LinkedHashMap<>(access);
         moreAccess.put(method, allowed);

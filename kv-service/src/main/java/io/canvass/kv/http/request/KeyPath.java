@@ -45,7 +45,7 @@ public final class KeyPath {
             return base64(rawPath.substring(BASE64_ROOT.length()));
         }
         if (rawPath.equals("/v1/kv64")) {
-            throw invalid("The key is empty; a key has at least one byte.");
+            throw invalid("The key is empty; it must be at least one byte long.");
         }
         // For example /v1/%6Bv/a, which Tomcat decodes before it picks a servlet.
         throw Problem.of(ProblemType.NOT_FOUND, "The path must begin with " + TEXT_ROOT + " or " + BASE64_ROOT
@@ -111,7 +111,7 @@ public final class KeyPath {
 
     private static void requireLength(byte[] key, int maxKeyBytes) {
         if (key.length == 0) {
-            throw invalid("The key is empty; a key has at least one byte.");
+            throw invalid("The key is empty; it must be at least one byte long.");
         }
         if (key.length > maxKeyBytes) {
             throw Problem.of(ProblemType.INVALID_KEY, "The key is " + key.length + " bytes long, but at most " + maxKeyBytes

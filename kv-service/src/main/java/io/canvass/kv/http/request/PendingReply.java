@@ -12,7 +12,7 @@ import jakarta.servlet.http.HttpServletResponse;
  * {@code ready} first, so that it does not block.
  *
  * @param ready completes when the cluster has answered or failed
- * @param inMemory asked once {@code ready} is done: whether {@code finish} needs no disk
+ * @param inMemory whether {@code finish} can run without disk access; evaluated after {@code ready} completes
  * @param finish writes the response; must run exactly once
  */
 public record PendingReply(CompletableFuture<?> ready, BooleanSupplier inMemory, Step finish) {
@@ -36,12 +36,12 @@ public record PendingReply(CompletableFuture<?> ready, BooleanSupplier inMemory,
         }
     }
 
-    /** A reply that needs only the cluster's answer. */
+    /** Creates a reply that can be written without disk access once the cluster has answered. */
     public static PendingReply after(CompletableFuture<?> ready, Step finish) {
         return new PendingReply(ready, () -> true, finish);
     }
 
-    /** A reply that needs a thread of its own. */
+    /** Creates a reply that may block, and so must not be written on an event loop. */
     public static PendingReply blocking(Step finish) {
         return new PendingReply(NOW, () -> false, finish);
     }

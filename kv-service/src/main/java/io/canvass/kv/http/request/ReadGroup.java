@@ -17,12 +17,13 @@ public final class ReadGroup {
 
     public void add(HttpServletRequest request) {
         if (confirmation != null) {
-            throw new IllegalStateException("A read cannot share a confirmation that has already started");
+            throw new IllegalStateException("Cannot add a read to this group: the leader has already been asked to confirm"
+                    + " the group");
         }
         request.setAttribute(ATTRIBUTE, this);
     }
 
-    /** Starts a confirmation, unless the request's group already has one. */
+    /** Asks the leader to confirm a read, unless another read in the request's group has already done so. */
     public static CompletableFuture<Void> confirm(HttpServletRequest request, Supplier<CompletableFuture<Void>> start) {
         if (!(request.getAttribute(ATTRIBUTE) instanceof ReadGroup group)) {
             return start.get();

@@ -37,7 +37,7 @@ public final class RequestIds {
         return id;
     }
 
-    /** Returns the effective ID in {@value #HEADER} if the request had that header, valid or not. */
+    /** Sets the {@value #HEADER} response header to the request ID if the request had that header, valid or not. */
     public static void echo(HttpServletRequest request, HttpServletResponse response) {
         if (request.getHeader(HEADER) != null) {
             response.setHeader(HEADER, of(request));
@@ -56,7 +56,7 @@ public final class RequestIds {
         return format(System.currentTimeMillis(), random.nextLong(), random.nextLong());
     }
 
-    /** The low 48 bits of the time, then the low 40 bits of each random number. */
+    /** Encodes the low 48 bits of the time, then the low 40 bits of each random number. */
     static String format(long epochMillis, long randomHigh, long randomLow) {
         char[] text = new char[LENGTH];
         encode(epochMillis & 0xFFFF_FFFF_FFFFL, text, 0, TIME_LENGTH);

@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Errors that no handler raised are problems too. */
+/** Errors raised outside the handlers are also returned as problem responses. */
 class ProblemsTest extends ApiTest {
     @ParameterizedTest
     @EnumSource(ProblemType.class)
