@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Token removal, reads without a majority, enabling TLS in one step, and spreading nodes across hosts. */
+/** Tests token removal, reads without a majority, enabling TLS in one step, and spreading nodes across hosts. */
 class AvailabilityTest {
     /** docs/security.md advises removing the initial admin token once the cluster has its own. */
     @Test

@@ -266,7 +266,7 @@ class ManifestsTest {
         }
     }
 
-    /** A pager needs a URL. It cannot open a path in this repository. */
+    /** The runbook link in an alert must be a URL, because alerting tools cannot open a path in this repository. */
     @Test
     void alertsLinkToRunbooksOnlyIfAUrlIsConfigured() {
         assertThat(Chart.manifests("monitoring"))

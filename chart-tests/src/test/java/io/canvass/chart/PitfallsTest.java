@@ -126,8 +126,8 @@ class PitfallsTest {
     }
 
     /**
-     * The lame duck period, a leadership transfer (one election timeout), request draining, and the drain time again
-     * for closing.
+     * Returns the longest time that a node needs to stop. It is the sum of the lame duck period, one election timeout for the
+     * leadership transfer, and two shutdown timeouts: one to drain requests and one to close.
      */
     private static long longestStopSeconds() {
         String settings = Chart.text(Chart.repository().resolve("kv-service/src/main/resources/application.yaml"));
@@ -180,7 +180,7 @@ class PitfallsTest {
         assertThat(told).containsEntry("KV_MEMORY_TOTAL", "80%").containsEntry("JAVA_TOOL_OPTIONS", "-XX:MaxRAMPercentage=50");
     }
 
-    /** Such a Service would set KV_PEER_PORT to tcp://… in every pod of the namespace. */
+    /** With service links enabled, a Service named kv-peer would set KV_PEER_PORT to tcp://… in every pod of the namespace. */
     @Test
     void aServiceNamedKvPeerChangesNoSetting() {
         assertThat(Manifests.of("three-nodes").nodePod().getEnableServiceLinks()).isFalse();

@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Invalid values are rejected by name, and valid values reach the manifests. */
+/** Invalid values are rejected with an error that names them, and valid values reach the manifests. */
 class ValuesTest {
     static Stream<Arguments> wrong() {
         return Stream.of(

@@ -53,7 +53,7 @@ final class Acquisition {
         if (result.isDone()) {
             sent.cancel(true);
         }
-        // The TTL starts at an unknown time during the wait. A second claim renews it at a known time.
+        // The client cannot tell when during the wait the TTL started, so it renews the lock to get a known start time.
         then(sent, reply -> claim(claimant), failure -> claimFailed(claimant, failure));
     }
 
@@ -81,8 +81,9 @@ final class Acquisition {
     }
 
     /**
-     * Leaves the queue after a broken wait, and starts again. The node that had the request may be paused. When it resumes, it may release
-     * the waiter's token, even if that token holds the lock by then. So the token must never be used.
+     * Leaves the lock's queue after a waiting request failed, and queues again with a new token. The old token is unsafe: the
+     * node that received the request may only be paused, and may release that token when it resumes, even if the lock has been
+     * granted by then.
      */
     private void leaveQueue(Optional<Long> token) {
         if (token.isEmpty() || result.isDone()) {
@@ -91,7 +92,7 @@ final class Acquisition {
         }
         then(calls.send(lock.release(token.get())), reply -> attempt(), failure -> {
             if (failure instanceof PreconditionFailedException) {
-                // The node released it first.
+                // The node has already released the token.
                 attempt();
             } else {
                 result.completeExceptionally(failure);

@@ -26,10 +26,10 @@ import org.jspecify.annotations.Nullable;
 // Callbacks complete the result, so their own futures are not needed.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Call {
-    /** Interval of the liveness checks during a waiting request. */
+    /** How often to check that a node is alive while a request waits there. */
     private static final Duration CHECK = Duration.ofSeconds(3);
 
-    /** The failure type of a waiting request that may still be queued at a node. */
+    /** The error type used when a waiting request fails but may still be queued at a node. */
     static final String WAIT_BROKEN = "wait-broken";
 
     private static final long FIRST_PAUSE_MILLIS = 50;
@@ -108,7 +108,7 @@ final class Call {
         }
     }
 
-    /** Checks that the node of a waiting request is alive. If it does not answer, the attempt fails. */
+    /** Checks that the node where a request is waiting is still alive. If it does not answer, the attempt fails. */
     private void check(URI node, CompletableFuture<?> exchange) {
         if (exchange.isDone()) {
             return;
@@ -159,7 +159,7 @@ final class Call {
             lastFailure = node + ": " + refusal.getMessage();
             next(node, reply.retryAfter());
         } else if (refusal instanceof DeniedException || status >= 500) {
-            // These are not results stored under the idempotency key, so they say nothing about earlier attempts.
+            // These errors are not stored under the idempotency key, so an earlier attempt may still have been applied.
             giveUp(withOutcome(refusal));
         } else {
             giveUp(refusal);
@@ -201,7 +201,7 @@ final class Call {
     private synchronized void timedOut() {
         giveUp(new UnavailableException(
                 "unavailable",
-                "No node of " + calls.nodes() + " served the request in time. The last failure: " + lastFailure,
+                "None of the nodes " + calls.nodes() + " served the request in time. The last failure: " + lastFailure,
                 outcome(),
                 cause));
     }
@@ -214,7 +214,7 @@ final class Call {
         giveUp(CanvassException.closed(outcome()));
     }
 
-    /** The caller's callbacks must not run on the timer, which renews locks. */
+    /** The caller's callbacks must not run on the timer thread, which renews locks. */
     private void giveUp(CanvassException reason) {
         if (!givenUp) {
             givenUp = true;

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests with failover, and owns the client's threads. Thread-safe. */
 final class Calls implements AutoCloseable {
-    /** Limits how long closing waits for releases, in case no node is reachable. */
+    /** How long closing the client waits for locks and leases to be released, in case no node is reachable. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
     private static final Pattern TOKEN = Pattern.compile("[ -~]*");
 
-    /** Null once closed: Java 17 ends the selector thread of an HTTP client only when the client is unreachable. */
+    /** Set to null on close, because Java 17 stops an HTTP client's selector thread only after garbage collection. */
     private volatile @Nullable HttpClient http;
     private final CallObserver observer;
     private final ExecutorService workers = Executors.newCachedThreadPool(task -> daemon("canvass-client-worker", task));
@@ -121,7 +121,7 @@ final class Calls implements AutoCloseable {
             throw new CanvassException("invalid-token", "The token could not be read." + Hints.TOKEN, CanvassException.Outcome.NOT_APPLIED, e);
         }
         if (!TOKEN.matcher(secret).matches()) {
-            // The JDK's own message would contain the secret.
+            // Checked here, because the JDK's error for an invalid header would reveal the token.
             throw new DeniedException("invalid-token", "The token has characters that are not printable ASCII." + Hints.TOKEN);
         }
         return secret;
@@ -187,7 +187,7 @@ final class Calls implements AutoCloseable {
         try {
             HttpClient.class.getMethod("shutdownNow").invoke(closing);
         } catch (ReflectiveOperationException e) {
-            // The method requires Java 21 or later.
+            // HttpClient.shutdownNow does not exist before Java 21.
         }
         workers.shutdown();
     }

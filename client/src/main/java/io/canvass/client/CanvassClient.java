@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A connection to a Canvass cluster. One object serves a whole application. Thread-safe.
  *
- * <p>Each call tries several nodes within its timeout, and repeats a write only in a way that applies it once. It throws a
+ * <p>Each call tries several nodes within its timeout, and a retried write is applied only once. A call throws a
  * {@link CanvassException} if it fails.
  *
  * <pre>{@code
@@ -78,7 +78,8 @@ public final class CanvassClient implements AutoCloseable {
         public Builder timeout(Duration value) {
             if (value.compareTo(Duration.ofMillis(1)) < 0 || value.compareTo(Duration.ofDays(1)) > 0) {
                 throw new IllegalArgumentException(
-                        "CanvassClient.Builder.timeout (canvass.timeout in Spring Boot) must be 1 ms to 1 day, but is " + value);
+                        "CanvassClient.Builder.timeout (canvass.timeout in Spring Boot) must be between 1 ms and 1 day, but is "
+                                + value);
             }
             timeout = value;
             return this;
@@ -169,7 +170,7 @@ public final class CanvassClient implements AutoCloseable {
         return CanvassLock.of(calls, CanvassLock.Kind.LOCK, name);
     }
 
-    /** An election. The client that holds it is the leader. */
+    /** Returns an election, which works like a lock: the client that holds it is the leader. */
     public CanvassLock election(String name) {
         return CanvassLock.of(calls, CanvassLock.Kind.ELECTION, name);
     }

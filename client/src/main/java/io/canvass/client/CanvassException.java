@@ -48,7 +48,9 @@ public class CanvassException extends RuntimeException {
         };
     }
 
-    /** The last part of the problem's URL, such as {@code lock-held}. Each node describes it under {@code /problems/lock-held}. */
+    /**
+     * The error type, such as {@code lock-held}. Every node serves a description at a path such as {@code /problems/lock-held}.
+     */
     public final String type() {
         return type;
     }

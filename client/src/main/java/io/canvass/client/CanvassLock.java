@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock, or an election, that one client at a time holds. Waiters acquire it in order of arrival. Immutable and
+ * A lock or election that only one client can hold at a time. Waiters acquire it in order of arrival. Immutable and
  * thread-safe. It is not reentrant: each acquisition is a new owner, unless {@link #owner} is set.
  */
 public final class CanvassLock {
@@ -99,7 +99,7 @@ public final class CanvassLock {
         return new Acquisition(calls, this, wait).start();
     }
 
-    /** This lock with its configured owner, or else with a new random one. */
+    /** Returns this lock if it has an owner name, or else a copy with a random owner name. */
     CanvassLock withOwner() {
         return owner == null ? owner(UUID.randomUUID().toString()) : this;
     }
@@ -109,7 +109,7 @@ public final class CanvassLock {
         if (owner == null) {
             CompletableFuture<?> unused = held.closeAsync();
         } else {
-            // The owner may have acquired it again, with the same token. A release would end that acquisition too.
+            // Let the lock expire instead of releasing it: the same owner may have acquired it again with the same token.
             held.stopRenewing();
         }
     }

@@ -38,7 +38,10 @@ public final class HeldLock implements AutoCloseable, Open {
         });
     }
 
-    /** Renewing a lost lock acquires it with a new token. That acquisition is released again. */
+    /**
+     * Checks that a renewal returned the same token. A new token means that the lock was lost and the renewal acquired it
+     * again. In that case the lock is released.
+     */
     private CompletableFuture<Boolean> isSame(Reply reply) {
         long renewed = reply.json().number("token");
         return renewed == token
@@ -64,7 +67,7 @@ public final class HeldLock implements AutoCloseable, Open {
         renewal.onLost(listener);
     }
 
-    /** Returns whether the lock was still open. */
+    /** Stops renewing the lock. Returns false if it was already closed. */
     boolean stopRenewing() {
         renewal.stop();
         return calls.ended(this);

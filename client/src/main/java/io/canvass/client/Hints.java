@@ -7,7 +7,7 @@ import javax.net.ssl.SSLException;
 
 import org.jspecify.annotations.Nullable;
 
-/** Sentences for error messages that name the setting to check. */
+/** Hints that are appended to error messages to tell the user which setting to check. */
 final class Hints {
     static final String NODES = " Check CanvassClient.Builder.nodes (canvass.nodes in Spring Boot).";
     static final String TOKEN = " Check CanvassClient.Builder.token (canvass.token in Spring Boot).";

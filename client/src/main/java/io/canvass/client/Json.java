@@ -161,7 +161,7 @@ final class Json {
 
     private char peek() {
         if (at >= text.length()) {
-            throw new IllegalArgumentException("JSON ends too early");
+            throw new IllegalArgumentException("Unexpected end of JSON input");
         }
         return text.charAt(at);
     }
@@ -182,7 +182,7 @@ final class Json {
     }
 
     private IllegalArgumentException unexpected() {
-        return new IllegalArgumentException("Not JSON at character " + at);
+        return new IllegalArgumentException("Invalid JSON at character " + at);
     }
 
     /** @param value a map, list, string, number or boolean */

@@ -5,8 +5,8 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * A time to live that this client renews until it is closed. Keys that are attached to it are deleted when it ends, for example when this
- * process crashes. Thread-safe.
+ * A lease, which this client renews until it is closed. Keys that are attached to it are deleted when it ends, for example when
+ * this process crashes. Thread-safe.
  */
 public final class Lease implements AutoCloseable, Open {
     private final Calls calls;

@@ -47,7 +47,7 @@ final class Nodes {
     }
 
     private static String refusal(String url) {
-        return "\"" + url + "\" is not the URL of a node. Write it as http://kv-1:8080." + Hints.NODES;
+        return "\"" + url + "\" is not a valid node URL. Use a URL such as http://kv-1:8080." + Hints.NODES;
     }
 
     int size() {

@@ -95,7 +95,7 @@ final class Renewal {
     private void extend(long sentNanos) {
         synchronized (this) {
             if (!isValid()) {
-                // The holder may already have seen it expire, so it must not become valid again.
+                // The application may already have seen the lock or lease expire, so a late renewal must not revive it.
                 return;
             }
             validUntilNanos = sentNanos + ttlNanos;

@@ -32,7 +32,7 @@ final class Reply {
         return Json.readObject(body);
     }
 
-    /** The problem details of an error response; empty if a proxy sent it. */
+    /** The problem details in an error response. Empty if the response came from a proxy. */
     JsonObject problem() {
         try {
             return json();

@@ -87,7 +87,7 @@ final class Request {
         if (wait.isZero()) {
             return path + query;
         }
-        // A later attempt waits only for the rest of the time.
+        // A retry waits only for the time that remains of the original wait.
         long leftMillis = Math.max(1, TimeUnit.NANOSECONDS.toMillis(waitEndNanos - System.nanoTime() + 999_999));
         return path + query + (query.length() == 0 ? '?' : '&') + "wait=" + leftMillis + "ms";
     }

@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Reports every change of some keys until it is closed. If its node stops, hangs or disconnects, it resumes at another one, at the same
- * revision: nothing is missed and nothing is reported twice. If that is impossible, it notifies the {@link WatchListener}.
+ * Reports every change to the watched keys until it is closed. If its node stops, hangs or disconnects, it resumes at another
+ * one, at the same revision: nothing is missed and nothing is reported twice. If that is impossible, it notifies the
+ * {@link WatchListener}.
  */
 public final class Watch implements AutoCloseable, Open {
     private static final Duration PROGRESS = Duration.ofSeconds(2);
@@ -70,7 +71,7 @@ public final class Watch implements AutoCloseable, Open {
             close();
             throw new UnavailableException(
                     "unavailable",
-                    "No node of " + calls.nodes() + " began the watch in time. The last failure: " + lastFailure,
+                    "None of the nodes " + calls.nodes() + " started the watch in time. The last failure: " + lastFailure,
                     CanvassException.Outcome.NOT_APPLIED,
                     e);
         }
@@ -222,7 +223,7 @@ public final class Watch implements AutoCloseable, Open {
             for (String line = lines.readLine(); line != null && !closed.isDone(); line = lines.readLine()) {
                 JsonObject event = parse(line);
                 take(event.string("event").orElse(""), event);
-                // Done after the listener returns, because it may be slow.
+                // Set after the listener returns, so that a slow listener is not mistaken for a dead connection.
                 lastEventNanos = System.nanoTime();
             }
             throw new IOException("The stream ended");
@@ -233,7 +234,7 @@ public final class Watch implements AutoCloseable, Open {
             try {
                 return JsonObject.of(Json.read(line));
             } catch (IllegalArgumentException e) {
-                throw new IOException("The connection broke within an event", e);
+                throw new IOException("The connection was lost in the middle of an event", e);
             }
         }
 
@@ -252,7 +253,7 @@ public final class Watch implements AutoCloseable, Open {
                 case "progress" -> revision = at;
                 case "compacted" -> throw new RevisionCompactedException(
                         "revision-compacted",
-                        "The changes after revision " + revision + " are not kept any more",
+                        "The changes after revision " + revision + " have been compacted and are no longer available",
                         event.number("compactRevision"));
                 case "lagging", "goodbye" -> throw new IOException(kind);
                 default -> {

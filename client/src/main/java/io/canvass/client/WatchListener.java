@@ -15,6 +15,7 @@ public interface WatchListener {
 
     /** Called when the watch fails permanently. No further changes are reported. Logs an error by default. */
     default void ended(CanvassException reason) {
-        System.getLogger(Watch.class.getName()).log(System.Logger.Level.ERROR, "A watch ended and reports no more changes", reason);
+        System.getLogger(Watch.class.getName()).log(System.Logger.Level.ERROR, "A watch failed and will report no more changes",
+                reason);
     }
 }

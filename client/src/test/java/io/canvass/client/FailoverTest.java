@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
-/** Nodes that hang, refuse and disappear. */
+/** Tests failover when nodes hang, reject requests or disappear. */
 @Timeout(60)
 class FailoverTest {
     private static final String WRITTEN = "{\"revision\":7,\"createRevision\":7,\"version\":1,\"lease\":null}";

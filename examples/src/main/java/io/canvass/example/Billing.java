@@ -10,7 +10,7 @@ import io.canvass.spring.lock.CanvassLockRegistry;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** A locked job: one instance at a time turns orders into invoices. */
+/** A job guarded by a lock: one instance at a time turns orders into invoices. */
 @Component
 class Billing {
     private static final String FENCE = "billing/token";

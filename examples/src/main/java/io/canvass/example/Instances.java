@@ -11,7 +11,7 @@ import org.apache.commons.logging.LogFactory;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 
-/** A registry and a leader: each instance has a key while it runs, and the leader reports how many there are. */
+/** Shows a service registry and leader election. Each running instance has a key, and the leader reports their number. */
 @Component
 class Instances {
     private static final Log LOG = LogFactory.getLog(Instances.class);

@@ -1,4 +1,7 @@
-/** A shop of several instances: live configuration, leader election, a locked job, a registry and a rate limit. */
+/**
+ * An example shop that runs as several instances. It shows live configuration, leader election, a job guarded by a lock, a
+ * registry and a rate limit.
+ */
 @NullMarked
 package io.canvass.example;
 

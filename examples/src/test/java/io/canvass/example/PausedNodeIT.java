@@ -19,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A resumed node withdraws the waits of disconnected clients. This must not release locks that they acquired through other nodes. */
+/**
+ * When a paused node resumes, it cancels the lock requests of clients that have disconnected. This must not release locks that
+ * those clients have since acquired through other nodes.
+ */
 @Tag("long")
 class PausedNodeIT {
     /** Each client prefers a random node, so about a third wait at the paused one. */

@@ -51,7 +51,7 @@ class Probe {
         print("leader", leadership::token);
     }
 
-    /** Competes with the job for its lock, and keeps it long enough for faults to hit a holder. */
+    /** Competes for the billing job's lock, and holds it long enough that some faults occur while it is held. */
     @Scheduled(fixedDelay = 200)
     void lock() throws InterruptedException {
         locks.executeLocked("billing", () -> {

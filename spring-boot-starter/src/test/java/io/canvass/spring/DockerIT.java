@@ -64,7 +64,7 @@ class DockerIT {
                 "spring.docker.compose.lifecycle-management=start-only")) {
             writeAndAwaitProperty(app);
         } finally {
-            // Spring Boot would stop it only at JVM exit, after the file is deleted.
+            // Spring Boot would stop the container only at JVM exit, after the Compose file is deleted.
             new ProcessBuilder("docker", "compose", "-f", file.toString(), "down", "--volumes").start().waitFor();
         }
     }

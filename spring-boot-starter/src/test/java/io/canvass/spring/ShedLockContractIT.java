@@ -14,7 +14,10 @@ import org.junit.jupiter.api.Tag;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** ShedLock's own tests of a provider. They sleep and depend on the machine's speed, so the everyday build leaves them out. */
+/**
+ * Runs ShedLock's standard tests for lock providers. They sleep and depend on the machine's speed, so the everyday build leaves
+ * them out.
+ */
 @Tag("long")
 class ShedLockContractIT extends AbstractExtensibleLockProviderIntegrationTest {
     private final CanvassClient client = CanvassServer.shared().client();

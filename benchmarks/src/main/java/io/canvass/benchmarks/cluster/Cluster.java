@@ -50,7 +50,7 @@ public abstract class Cluster {
 
     abstract boolean leads(int node) throws IOException, InterruptedException;
 
-    /** The options of {@code load} that select this cluster's protocol and credentials. */
+    /** Returns the {@code load} command options that select this cluster's protocol and credentials. */
     abstract List<String> clientArguments();
 
     abstract int importBatchSize();
@@ -103,7 +103,7 @@ public abstract class Cluster {
 
     public int leader() throws IOException, InterruptedException {
         AtomicInteger leader = new AtomicInteger();
-        Processes.await("a leader of " + name(), () -> {
+        Processes.await("a leader in " + name(), () -> {
             for (int node : NODES) {
                 if (leads(node)) {
                     leader.set(node);
@@ -115,7 +115,7 @@ public abstract class Cluster {
         return leader.get();
     }
 
-    /** Imports keys until the cluster has {@code total}. Each value is different, so that the data does not compress away. */
+    /** Imports keys until the cluster has {@code total} keys. The values differ, so that compression cannot shrink them much. */
     public void fill(int total) throws IOException, InterruptedException {
         int leader = leader();
         SplittableRandom random = new SplittableRandom(keys);
@@ -132,7 +132,7 @@ public abstract class Cluster {
         }
     }
 
-    /** The load generator's options for this cluster, followed by more options separated by spaces. */
+    /** Returns the load generator's options for this cluster, combined with the given space-separated options. */
     public LoadOptions loadOptions(String more) throws IOException, InterruptedException {
         List<String> args = new ArrayList<>(clientArguments());
         args.addAll(List.of("--pids", pids().stream().map(String::valueOf).collect(Collectors.joining(","))));
@@ -152,7 +152,7 @@ public abstract class Cluster {
         return report;
     }
 
-    /** Sends writes for the first half of the time and reads for the second half. Fails if either has no success. */
+    /** Sends writes for the first half of the time and reads for the second half. Fails if no write or no read succeeds. */
     public void mixedLoad(int seconds) throws IOException, InterruptedException {
         for (String op : List.of("put", "get")) {
             int half = op.equals("put") ? seconds - seconds / 2 : seconds / 2;
@@ -182,7 +182,7 @@ public abstract class Cluster {
         return response.body();
     }
 
-    /** The first string or number with this name in a JSON text. */
+    /** Returns the value of the first string or number field with this name in the JSON text. */
     static String field(String json, String name) throws IOException {
         Matcher matcher = Pattern.compile("\"" + name + "\":\"?([^\",}]*)").matcher(json);
         if (!matcher.find()) {

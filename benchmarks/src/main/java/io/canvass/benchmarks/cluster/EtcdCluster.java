@@ -60,7 +60,8 @@ public final class EtcdCluster extends Cluster {
                 "--auto-compaction-retention=1000000",
                 "--quota-backend-bytes=8000000000",
                 "--logger=zap");
-        // bin/cluster gives each node its own session. Linux can divide CPU time by session, so etcd gets the same.
+        // bin/cluster gives each node its own session. Linux can divide CPU time by session, so each etcd node gets its own
+        // session too.
         if (Files.isExecutable(SETSID)) {
             command.command().addFirst(SETSID.toString());
         }

@@ -13,7 +13,7 @@ import io.canvass.benchmarks.load.ServerUsage;
 /** Runs commands and waits for processes, always with a time limit. */
 public final class Processes {
     private static final Duration WAIT_LIMIT = Duration.ofSeconds(90);
-    /** A command may include a Maven build. */
+    /** Long enough for a command that runs a Maven build. */
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(15);
 
     private Processes() {}

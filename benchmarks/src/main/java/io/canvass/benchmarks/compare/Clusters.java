@@ -11,7 +11,10 @@ import io.canvass.benchmarks.cluster.Cluster;
 import io.canvass.benchmarks.cluster.EtcdCluster;
 import io.canvass.benchmarks.cluster.Processes;
 
-/** Starts clusters on first use, and keeps them running for later rows. The names are canvass, canvass-auth, baseline and etcd. */
+/**
+ * Starts clusters on first use, and keeps them running for later benchmarks. The clusters are named canvass, canvass-auth,
+ * baseline and etcd.
+ */
 final class Clusters {
     private final Options options;
     private final Path directory;
@@ -55,7 +58,7 @@ final class Clusters {
         return cluster;
     }
 
-    /** Returns Canvass and etcd with the election timeout from the command line. */
+    /** Returns a Canvass and an etcd cluster that use the election timeout from the command line. */
     List<Cluster> forElections() throws IOException, InterruptedException {
         if (electionMillis != options.get(Setting.ELECTION_MS)) {
             destroyAll();

@@ -9,13 +9,16 @@ import java.util.Map;
 import io.canvass.benchmarks.cluster.Cluster;
 import io.canvass.benchmarks.load.Sample;
 
-/** Throughput of new clusters. Every run starts its own cluster, and the two rows share the runs of Canvass without authentication. */
+/**
+ * Measures the throughput of newly started clusters. Every run starts its own cluster. Canvass without authentication is
+ * measured only once, and the result is used in both rows of the report.
+ */
 final class ColdRows {
     private final Options options;
     private final Clusters clusters;
     private final Results results;
     private final Map<String, Series> runs = new HashMap<>();
-    /** A system that fails is not started again, and fails only the rows that need it. */
+    /** A system that fails is not started again. Only the benchmarks that need that system fail. */
     private final Map<String, IOException> failures = new HashMap<>();
     private boolean measured;
 

@@ -74,7 +74,7 @@ public final class Comparison {
         };
     }
 
-    /** Runs a row. A failure is recorded, and does not end the comparison. */
+    /** Runs one benchmark. A failure is recorded, and does not end the comparison. */
     private void attempt(String name, Step step) throws IOException, InterruptedException {
         System.err.println("\n== " + name);
         long start = System.nanoTime();

@@ -30,7 +30,7 @@ record HotRows(Options options, Clusters clusters, Results results) {
         }
     }
 
-    /** etcd's own client multiplexes its calls on one connection, so both layouts are measured. */
+    /** etcd's own client multiplexes its calls on one connection, so etcd is measured with one connection and with many. */
     void grpc() throws IOException, InterruptedException {
         Cluster canvass = clusters.hot("canvass");
         Cluster etcd = clusters.hot("etcd");
@@ -118,7 +118,7 @@ record HotRows(Options options, Clusters clusters, Results results) {
         return new Series.Contender(name, () -> {
             Report report = cluster.load("--op " + op + " " + loadOptions, options.get(Setting.WARMUP), options.get(Setting.SECONDS));
             if (!report.tally().errors().isEmpty()) {
-                results.note("Errors of " + name + " in " + op + " " + loadOptions + ": " + report.tally().errors());
+                results.note("Errors from " + name + " in " + op + " " + loadOptions + ": " + report.tally().errors());
             }
             Processes.awaitQuiet(cluster.pids());
             return Sample.of(report);

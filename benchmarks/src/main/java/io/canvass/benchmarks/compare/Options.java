@@ -59,18 +59,19 @@ final class Options {
     }
 
     static String help() {
-        return "Rows of compare:\n" + Stream.of(Row.values()).map(Row::help).collect(Collectors.joining()) + """
+        return "Benchmarks (rows) that compare can run:\n"
+                + Stream.of(Row.values()).map(Row::help).collect(Collectors.joining()) + """
 
                 Options:
                   --rows LIST          rows to run (all; only put and get with --only, --connections or --systems)
                   --baseline DIR       another built checkout; adds the baseline row
                   --only put|get       measure one operation
-                  --connections LIST   for the put and get rows (1,16,64,256)
-                  --systems LIST       for the put, get and sync rows (canvass,etcd)
+                  --connections LIST   connection counts for the put and get rows (1,16,64,256)
+                  --systems LIST       systems to measure in the put, get and sync rows (canvass,etcd)
                   --in-flight LIST     concurrent proposals, for raft (1,64,1024)
                   --spread             connect to all nodes instead of the leader
                   --markdown           print Markdown tables
-                  --dir DIR            data, logs and results, on the disk to measure (.bench in the repository)
+                  --dir DIR            directory for data, logs and results; its disk is measured (.bench in the repository)
                 """ + Stream.of(Setting.values()).map(Setting::help).collect(Collectors.joining());
     }
 
@@ -78,12 +79,12 @@ final class Options {
         return numbers.getOrDefault(setting, setting.standard);
     }
 
-    /** Records the size that a row reached, so that its verdict reports it. */
+    /** Replaces a requested size with the size that the benchmark actually reached, so that the report shows it. */
     void reached(Setting setting, int size) {
         numbers.put(setting, size);
     }
 
-    /** The note that a verdict carries if any of these settings differs from its default. */
+    /** Returns a note for the report that lists which of these settings differ from their defaults. */
     String deviations(Setting... settings) {
         StringJoiner below = new StringJoiner(", ", "; below full size: ", "").setEmptyValue("");
         StringJoiner above = new StringJoiner(", ", "; with ", "").setEmptyValue("");

@@ -40,7 +40,8 @@ final class RaftRows {
                 .toList());
         String job = "Raft proposals, " + inFlight + " in flight";
         results.details(job, series);
-        // A peer with errors might have been the faster one. Choosing it marks the verdict as invalid.
+        // Compare with the fastest other library. If a library had errors, its true speed is unknown, so choose that one
+        // instead, which marks the result as invalid.
         Series better = Collections.max(
                 series.subList(1, series.size()), Comparator.comparingLong(Series::errors).thenComparingDouble(peer -> peer.median(Sample::rate)));
         results.add(Target.rate(2).judge(job, series.getFirst(), better, options.hotDeviations()));

@@ -2,7 +2,7 @@ package io.canvass.benchmarks.compare;
 
 import java.util.Locale;
 
-/** The rows of {@code compare}, in the order in which they run. The order lets neighbouring rows share clusters. */
+/** The benchmarks (rows) that {@code compare} runs, in order. The order lets consecutive benchmarks share clusters. */
 enum Row {
     IDLE("CPU and memory of an idle node"),
     SYNC("check with strace that every write is synced"),
@@ -13,7 +13,7 @@ enum Row {
     MEMORY("memory of three nodes after sustained load"),
     SCALE("latency and restart time with many keys"),
     COLD("PUT and GET on nodes that have just started"),
-    AUTH("the same with authentication on, against authentication off"),
+    AUTH("PUT and GET on newly started nodes, with and without authentication"),
     STOP("graceful stop of the leader under load"),
     FAILOVER("time from a leader kill to the first acknowledged write");
 

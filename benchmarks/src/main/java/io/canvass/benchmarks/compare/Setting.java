@@ -2,19 +2,19 @@ package io.canvass.benchmarks.compare;
 
 import java.util.Locale;
 
-/** The numeric options. The defaults are the sizes for which the targets are defined. */
+/** The numeric options. The performance targets assume the default values. */
 enum Setting {
     PAIRS(5, 1, 100, "runs of each system per measurement"),
     SECONDS(10, 1, 86_400, "measured seconds per run"),
     WARMUP(5, 0, 86_400, "unmeasured seconds before each run"),
-    SETTLE(20, 0, 43_200, "seconds of writes, and again of reads, before the first hot run"),
+    SETTLE(20, 0, 43_200, "seconds to warm up a cluster with writes, and then as long with reads"),
     COLD_WARMUP(16, 0, 3_600, "seconds of load before a cold run"),
     SOAK(600, 0, 86_400, "seconds of load before memory is measured, including earlier rows"),
     KILLS(50, 1, 10_000, "leader kills per system"),
     ELECTION_MS(1_000, 100, 10_000, "election timeout in the stop and failover rows"),
     KEYS(10_000, 1, 99_999_999, "number of keys"),
     LARGE_KEYS(5_000_000, 1, 99_999_999, "number of keys in the scale row"),
-    IMPORT_SECONDS(3_600, 1, 86_400, "time limit for importing them; the row then uses fewer keys"),
+    IMPORT_SECONDS(3_600, 1, 86_400, "time limit for the scale row's import; remaining keys are skipped"),
     PAYLOAD(256, 0, 64 << 20, "bytes per value"),
     HTTP_PORT(18_081, 1, 65_527, "first of nine client ports"),
     PEER_PORT(19_081, 1, 65_527, "first of nine peer ports");

@@ -86,7 +86,7 @@ record StopRow(Options options, Clusters clusters, Results results) implements S
         }
     }
 
-    /** The observations of all clients, over all stops of one system. */
+    /** The errors and pauses that the clients saw during all leader stops in one system. */
     private static final class Stops {
         final List<Double> pauses = new ArrayList<>();
         final Map<String, Integer> errors = new TreeMap<>();

@@ -1,4 +1,4 @@
-/** The rows of the comparison, their targets and the report. */
+/** The comparison benchmarks, their performance targets and the report. */
 @NullMarked
 package io.canvass.benchmarks.compare;
 

@@ -99,7 +99,7 @@ final class EventLoop implements Callable<Tally> {
         boolean success = status >= 200 && status < 300;
         // etcd returns 200 for a missing key, which must not count as a fast read.
         boolean whole = options.op() != LoadOptions.Op.GET || response.bodyBytes() >= options.payloadBytes();
-        // A batch returns 200, and each of its lines has a status.
+        // A batch returns 200 even if some writes fail, so check the status of each line.
         boolean allDone = options.batch() == 1 || response.linesDone() == options.batch();
         connection.finishRequest();
         if (success && whole && allDone) {

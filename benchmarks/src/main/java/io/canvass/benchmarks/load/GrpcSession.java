@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * The client side of one HTTP/2 connection (RFC 9113) that repeats one etcd call. It does no I/O.
- * A gRPC library would take CPU time from etcd that the HTTP generator does not take from Canvass.
+ * A gRPC library would use more CPU time than the HTTP generator, which would be unfair to etcd on a shared machine.
  *
  * <p>Response headers are not decoded. etcd sends a response message only if a unary call succeeds.
  */

@@ -71,7 +71,8 @@ public record LoadOptions(
             throw new UsageException("--streams requires --kind grpc");
         }
         if (kind == Kind.GRPC && (op == Op.FILL || payloadBytes > GrpcSession.MAX_PAYLOAD_BYTES)) {
-            throw new UsageException("--kind grpc supports put and get, with up to " + GrpcSession.MAX_PAYLOAD_BYTES + " bytes");
+            throw new UsageException("--kind grpc supports only put and get, with values of up to "
+                    + GrpcSession.MAX_PAYLOAD_BYTES + " bytes");
         }
         if (batch > 1 && (kind != Kind.CANVASS || op != Op.PUT)) {
             throw new UsageException("--batch requires --kind canvass and --op put");
@@ -216,7 +217,7 @@ public record LoadOptions(
                 }
                 names.add(name);
             }
-            throw new UsageException(flag + " is one of " + String.join(", ", names) + ", not '" + text + "'");
+            throw new UsageException(flag + " must be one of " + String.join(", ", names) + ", not '" + text + "'");
         }
 
         private static URI target(String text) {

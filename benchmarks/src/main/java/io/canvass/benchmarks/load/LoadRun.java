@@ -68,7 +68,7 @@ public final class LoadRun {
         return new EventLoop(options, schedule, connections, keys);
     }
 
-    /** The target of each connection of one loop. */
+    /** Returns the server URL for each connection in one event loop. */
     private List<URI> targets(int loop, int loops) {
         List<URI> targets = new ArrayList<>();
         for (int i = loop; i < options.connections(); i += loops) {

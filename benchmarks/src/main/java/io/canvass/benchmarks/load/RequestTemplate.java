@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 final class RequestTemplate {
     static final String KEY_PREFIX = "bench/";
     static final int DIGITS = 9;
-    /** Base64 of the digits: nine bytes make twelve characters, and the prefix of six ends on a boundary too. */
+    /**
+     * Placeholder for the key's nine digits, which take twelve characters in Base64. They can be encoded separately, because
+     * the prefix length is a multiple of three bytes.
+     */
     private static final String ETCD_PLACE = "AAAAAAAAAAAA";
     private static final String CANVASS_PLACE = "000000000";
     private static final byte[] BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
@@ -56,10 +59,10 @@ final class RequestTemplate {
     }
 
     /**
-     * Makes the buffer a request for these keys, ready to be written from its first byte.
+     * Writes these keys into the request in the buffer, and rewinds the buffer for sending.
      *
      * @param first the first key
-     * @param others gives the others, if a request names more than one
+     * @param others supplies the remaining keys of a batch
      */
     void prepare(ByteBuffer buffer, int first, IntSupplier others) {
         buffer.clear();

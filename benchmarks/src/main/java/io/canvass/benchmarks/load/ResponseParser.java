@@ -4,7 +4,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Finds the end of HTTP/1.1 responses (RFC 9112, section 6) in whatever pieces they arrive, and counts the bytes of the
+ * Finds the end of HTTP/1.1 responses (RFC 9112, section 6) even if they arrive in fragments, and counts the bytes of the
  * body and the successful lines of a batch. It discards the body and usually allocates nothing.
  * It does not support responses to HEAD, and is not thread-safe.
  */
@@ -60,7 +60,7 @@ final class ResponseParser {
                         lineLength = 0;
                     }
                 }
-                case COMPLETE -> throw new IllegalStateException("The loop ends when a response is complete");
+                case COMPLETE -> throw new IllegalStateException("Cannot parse more bytes: the response is already complete");
             }
         }
         return state == State.COMPLETE;
@@ -136,7 +136,7 @@ final class ResponseParser {
                 return true;
             }
             if (lineLength == line.length) {
-                throw new MalformedResponseException("A line of more than " + MAX_LINE_BYTES + " bytes");
+                throw new MalformedResponseException("A response line is longer than " + MAX_LINE_BYTES + " bytes");
             }
             line[lineLength++] = b;
         }
@@ -165,7 +165,7 @@ final class ResponseParser {
             }
             case TRAILER -> state = lineLength == 0 ? State.COMPLETE : State.TRAILER;
             case FIXED_BODY, CHUNK_DATA, BODY_UNTIL_CLOSE, COMPLETE ->
-                throw new IllegalStateException("No lines in state " + state);
+                throw new IllegalStateException("The parser did not expect a line in state " + state);
         }
     }
 
@@ -180,12 +180,12 @@ final class ResponseParser {
                 && line[6] == '.'
                 && line[8] == ' ';
         if (!shaped) {
-            throw new MalformedResponseException("Not a status line: " + text());
+            throw new MalformedResponseException("Invalid HTTP status line: " + text());
         }
         status = 0;
         for (int i = 9; i < 12; i++) {
             if (line[i] < '0' || line[i] > '9') {
-                throw new MalformedResponseException("Not a status line: " + text());
+                throw new MalformedResponseException("Invalid HTTP status line: " + text());
             }
             status = status * 10 + line[i] - '0';
         }
@@ -237,13 +237,13 @@ final class ResponseParser {
         while (i < lineLength && line[i] != ' ' && line[i] != ';') {
             int digit = Character.digit(line[i], radix);
             if (digit < 0 || value > Long.MAX_VALUE / radix - 1) {
-                throw new MalformedResponseException("Not a length: " + text());
+                throw new MalformedResponseException("Invalid content length or chunk size: " + text());
             }
             value = value * radix + digit;
             i++;
         }
         if (i == first) {
-            throw new MalformedResponseException("A length is missing: " + text());
+            throw new MalformedResponseException("Missing content length or chunk size: " + text());
         }
         return value;
     }

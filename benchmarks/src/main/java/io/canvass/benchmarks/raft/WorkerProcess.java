@@ -31,7 +31,7 @@ public final class WorkerProcess {
         this.directory = directory;
         Processes.requireFreePorts(firstPort, RaftGroup.REPLICAS);
         Path data = Files.createDirectories(directory.resolve("data"));
-        // The first entry lets a library override shared dependencies with the versions that it was released with.
+        // The library's own directory comes first on the class path, so that its dependency versions override the shared ones.
         String classPath = Stream.of(BUILD + name + "/*", BUILD + "classes", BUILD + "lib/*",
                         "benchmarks/target/classes", "raft-module/target/classes", "proto/target/classes")
                 .map(entry -> root + "/" + entry)

@@ -127,7 +127,7 @@ class LoadRunTest {
                 exchange -> {
                     exchange.getRequestBody().readAllBytes();
                     if (requests.incrementAndGet() % 2 == 0) {
-                        // Half a body, and then the end of the connection.
+                        // Sends half of the body, then closes the connection.
                         exchange.sendResponseHeaders(200, 100);
                         exchange.getResponseBody().write(new byte[10]);
                         exchange.getResponseBody().flush();

@@ -159,7 +159,7 @@ class ResponseParserTest {
                 .isInstanceOf(MalformedResponseException.class);
     }
 
-    /** A tilde is the end of a line. */
+    /** In the test data, a tilde stands for a line ending. */
     private static byte[] wire(String pattern) {
         return pattern.replace("~", "\r\n").getBytes(StandardCharsets.ISO_8859_1);
     }

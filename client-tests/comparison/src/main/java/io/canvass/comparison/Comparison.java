@@ -52,7 +52,10 @@ record Comparison(Load client, Load curl, Load jetcd, Duration time) {
         }
     }
 
-    /** Uses few callers, which leaves processor time for the JIT compilers. The Java client's turn also warms up the Canvass node. */
+    /**
+     * Uses few callers, which leaves processor time for the JIT compilers. Running the Java client also warms up the Canvass
+     * node.
+     */
     private void warmUp() throws Exception {
         for (int round = 0; round < 2; round++) {
             for (Operation operation : Operation.values()) {

@@ -15,7 +15,7 @@ record CurlLoad(String url) implements Load {
 
     @Override
     public Result run(Operation operation, int callers, Duration time) throws IOException {
-        // Reports share standard output with the bodies. On standard error, curl would write them byte by byte.
+        // Timings go to standard output, along with the response bodies. On standard error, curl would write them byte by byte.
         List<String> command = new ArrayList<>(List.of("curl", "-q", "-m", "10", "-w", "\\n" + REPORT + "%{http_code} %{time_total}\\n"));
         if (callers > 1) {
             command.addAll(List.of("--parallel", "--parallel-immediate", "--parallel-max", Integer.toString(callers)));

@@ -10,7 +10,10 @@ import java.util.stream.Stream;
 
 import org.springframework.core.env.MapPropertySource;
 
-/** The keys of a prefix at one revision. Under {@code app/}, the key {@code app/shop/color} is the property {@code shop.color}. */
+/**
+ * The keys under a prefix, read at one revision. Under {@code app/}, the key {@code app/shop/color} is the property
+ * {@code shop.color}.
+ */
 final class CanvassPropertySource extends MapPropertySource {
     private final String prefix;
 

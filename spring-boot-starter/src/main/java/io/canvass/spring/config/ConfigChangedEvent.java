@@ -3,7 +3,7 @@ package io.canvass.spring.config;
 import java.util.Set;
 
 /**
- * Published after a change was applied to the environment and to the properties beans. The events of a prefix come in order.
+ * Published after a change was applied to the environment and to the properties beans. Events for one prefix arrive in order.
  *
  * @param prefix the imported prefix, such as {@code app/}
  * @param revision the store revision

@@ -49,7 +49,8 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Pref
         String prefix = location.getNonPrefixedValue(SCHEME);
         if (!prefix.endsWith("/")) {
             throw new IllegalArgumentException(
-                    "spring.config.import has \"" + location + "\". Write a key prefix that ends with a slash, such as canvass:app/");
+                    "spring.config.import contains the invalid location \"" + location
+                            + "\". The key prefix must end with a slash, as in canvass:app/");
         }
         return List.of(new Prefix(prefix, location.isOptional(), context.getBinder()));
     }

@@ -45,7 +45,7 @@ final class Fallback {
         }
         Properties saved = new Properties();
         saved.putAll(keys);
-        // Only its owner can read a temporary file. Configuration may contain secrets.
+        // The configuration may contain secrets. createTempFile makes the file readable only by its owner.
         Path partial = Files.createTempFile(Files.createDirectories(folder), "canvass", ".tmp");
         try {
             try (FileOutputStream out = new FileOutputStream(partial.toFile())) {

@@ -64,7 +64,7 @@ public final class LiveProperties {
             }
             before.forEach((bean, values) -> {
                 if (!isImmutable(bean)) {
-                    // Bound once more, so that the bean shares no mutable parts with the snapshot.
+                    // Bind a second copy, so that the bean shares no mutable objects with the snapshot.
                     BeanUpdate.copyChanges(values, bind(bean), Objects.requireNonNull(beans.get(bean)));
                 }
             });

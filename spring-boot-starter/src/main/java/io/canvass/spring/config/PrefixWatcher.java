@@ -47,7 +47,7 @@ final class PrefixWatcher implements Runnable {
             while (true) {
                 CanvassException reason = follow();
                 Thread.sleep(RETRY_MILLIS);
-                LOG.warn("Changes of canvass:" + prefix + " are not being received, trying again. " + reason.getMessage());
+                LOG.warn("Cannot watch canvass:" + prefix + " for changes, trying again. " + reason.getMessage());
             }
         } catch (InterruptedException e) {
             // The application is stopping.

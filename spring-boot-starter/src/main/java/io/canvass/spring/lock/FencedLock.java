@@ -34,7 +34,7 @@ public final class FencedLock implements Lock {
     }
 
     /**
-     * The current thread's acquisition, which has the fencing token and reports a loss.
+     * Returns the current thread's handle for this lock, which provides the fencing token and reports if the lock is lost.
      *
      * @throws IllegalMonitorStateException if this thread has not locked it
      */
@@ -116,7 +116,7 @@ public final class FencedLock implements Lock {
 
     @Override
     public Condition newCondition() {
-        throw new UnsupportedOperationException("A Canvass lock has no conditions");
+        throw new UnsupportedOperationException("Canvass locks do not support newCondition()");
     }
 
     private void requireHeld(boolean held) {

@@ -32,7 +32,7 @@ public final class Leadership implements Context {
         this.events = events;
     }
 
-    /** False as soon as leadership is uncertain, even before the event. */
+    /** Returns false as soon as leadership may have been lost, even before {@link OnRevokedEvent} is published. */
     @Override
     public boolean isLeader() {
         return token().isPresent();

@@ -15,7 +15,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
 public record LockProperties(@DefaultValue("") String prefix, @DefaultValue("10s") Duration ttl) {
     public LockProperties {
         if (ttl.compareTo(Duration.ofSeconds(1)) < 0 || ttl.compareTo(Duration.ofDays(1)) > 0) {
-            throw new IllegalArgumentException("canvass.lock.ttl must be 1s to 1d, but is " + ttl);
+            throw new IllegalArgumentException("canvass.lock.ttl must be between 1s and 1d, but is " + ttl);
         }
     }
 }

@@ -15,7 +15,7 @@ final class Releases {
         try {
             release.run();
         } catch (CanvassException e) {
-            LOG.warn("Could not release \"" + name + "\", which is left to expire. " + e.getMessage());
+            LOG.warn("Could not release the lock \"" + name + "\". It will expire by itself. " + e.getMessage());
         } finally {
             if (interrupted) {
                 Thread.currentThread().interrupt();

@@ -82,7 +82,8 @@ public final class RatisGroup implements RaftGroup {
                 .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(command)))
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
-        // The server's own method blocks on a thread handoff, which would limit the number of proposals in flight.
+        // Calls the division directly. The server's method blocks on a thread handoff, which would limit the number of
+        // proposals in flight.
         RaftClientAsynchronousProtocol division = (RaftClientAsynchronousProtocol) server.getDivision(groupId);
         return division.submitClientRequestAsync(request).thenAccept(reply -> {
             if (!reply.isSuccess()) {
