@@ -60,6 +60,8 @@ final class TwoNodes implements AutoCloseable {
     private void start(Stream<String> arguments, CountDownLatch logging) {
         try {
             SpringApplication application = new SpringApplication(CanvassApplication.class);
+            // Spring looks for a main method on the stack, and this thread has none.
+            application.setMainApplicationClass(CanvassApplication.class);
             application.addInitializers(_ -> logging.countDown());
             ConfigurableApplicationContext context = application.run(arguments.toArray(String[]::new));
             synchronized (contexts) {
