@@ -56,7 +56,8 @@ public final class Bootstrap {
 
     /**
      * Records another initial voter's latest report. A report stays valid if that node becomes unreachable, because a
-     * new node cannot have known an earlier disk of this one. The nodes therefore need not all be up at once.
+     * node that is itself new cannot have known an earlier disk of this node. The nodes therefore need not all be up at
+     * once.
      */
     public void heard(String nodeId, NodeReport report) {
         if (report instanceof NodeReport.Silent && hasSpoken(reports.get(nodeId))) {
@@ -148,7 +149,7 @@ public final class Bootstrap {
         if (settings.clusterId().filter(configured -> !configured.equals(cluster)).isPresent()) {
             return new Refuse(new BootstrapRefusal.OtherCluster(first.key().nodeId(), cluster));
         }
-        // Wait until every node was asked. After a forced recovery, some may belong to a different cluster.
+        // Wait until every node has been asked. After a forced recovery, some nodes may belong to a different cluster.
         if (settings.others().stream().anyMatch(other -> report(other) instanceof NodeReport.Unknown)) {
             return waitFor(settings.others(), 0);
         }
@@ -173,8 +174,9 @@ public final class Bootstrap {
 
     /**
      * If another initial voter has already formatted its data directory, this node must use the same cluster. Returns
-     * empty if no voter has done so. If that cluster lists a different directory for this node, this node has lost its
-     * disk. It then waits, and joins after the others have elected a leader.
+     * empty if no voter has done so with a configuration that contains directory IDs. If that cluster lists a different
+     * directory for this node, this node has lost its disk. It then waits, and joins after the others have elected a
+     * leader.
      */
     private Optional<BootstrapDecision> formedByOthers() {
         List<Member> decided = othersThat(NodeReport.Formatted.class).stream()

@@ -7,13 +7,13 @@ import java.util.UUID;
 
 import io.canvass.raft.core.Configuration;
 
-/** What a node with an empty data directory does. All but {@link Wait} are final. */
+/** What a node with an empty data directory does. Every decision except {@link Wait} is final. */
 public sealed interface BootstrapDecision {
     /**
      * Format the data directory as an initial voter of a new cluster.
      *
      * @param first the first log entry, identical on all initial voters. It contains directory IDs if all of them run a
-     *     release that announces one
+     *     release that announces its directory ID
      */
     record Form(UUID clusterId, Configuration first) implements BootstrapDecision {}
 

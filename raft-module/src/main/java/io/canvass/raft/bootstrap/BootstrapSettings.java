@@ -13,7 +13,7 @@ import io.canvass.raft.core.ReplicaKey;
  *
  * @param initialVoters node IDs and addresses, without directory IDs. A node that is not listed never forms a cluster
  * @param clusterId the configured cluster ID; empty to generate one
- * @param reach from where this node's peer port can be reached
+ * @param reach which machines can reach this node's peer port
  * @param newCluster whether the operator confirmed that this node has no earlier cluster
  * @param listenNanos how long to listen for members of an earlier cluster before forming a new one
  */

@@ -5,8 +5,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * An immutable byte sequence that compares by content. The backing array is shared and must never be modified. This
- * lets an entry be serialised once for the disk, all peers and the state machine.
+ * An immutable byte sequence that compares by content. The backing array is shared and must never be modified. Sharing
+ * it lets an entry be serialised once for the disk, all peers and the state machine.
  */
 public final class Bytes {
     public static final Bytes EMPTY = new Bytes(new byte[0]);

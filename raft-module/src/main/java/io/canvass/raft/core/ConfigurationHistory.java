@@ -9,8 +9,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The configurations in the log. A configuration takes effect when it is appended, so truncating it must restore the
- * previous one.
+ * The configurations in the log. A configuration takes effect when it is appended, so truncating its entry must restore
+ * the previous configuration.
  */
 final class ConfigurationHistory {
     private record At(long index, Configuration configuration) {}

@@ -6,9 +6,11 @@ import java.util.List;
  * A point-in-time view of a replica, for health checks and metrics. Times use the same clock as the inputs.
  *
  * @param leader the leader to send clients to, or {@link ReplicaKey#NONE}
- * @param leaderContactNanos when a follower last heard from its leader, or a leader from a majority; -1 if never
- * @param catchUpTarget the index to apply before the replica has caught up after startup; -1 if not known yet. It is
- *     the commit index in the first message from a leader or, if this replica leads first, the first entry of its epoch
+ * @param leaderContactNanos when this replica last heard from its leader or, if it is the leader, from a majority; -1
+ *     if never
+ * @param catchUpTarget the index that the replica must apply to count as caught up after startup; -1 if not known yet.
+ *     It is the commit index in the first message from a leader or, if this replica becomes leader before any such
+ *     message, the index of its epoch's first entry
  * @param configurationIndex the log index of the current configuration; 0 if it was received when joining
  * @param removed whether a committed configuration has removed this replica
  * @param peers empty unless this replica is the leader

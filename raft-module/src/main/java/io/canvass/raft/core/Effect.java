@@ -15,7 +15,7 @@ public sealed interface Effect {
     /**
      * A change to the log, in three steps: delete from {@code truncateFrom} onwards (unless 0), append the entries, and
      * delete up to and including {@code base} (unless null). When a snapshot replaces the log, {@code truncateFrom} is
-     * 1 and the log restarts after the base.
+     * 1 and the log begins after the base.
      */
     record LogWrite(long truncateFrom, List<Entry> entries, @Nullable LogBase base) {
         public static final LogWrite NONE = new LogWrite(0, List.of());

@@ -169,7 +169,7 @@ final class Elections {
 
     /**
      * Counts only a voter's first response to the request of the open round, so that a delayed grant from an earlier
-     * round cannot win this one. The caller has already handled responses with a higher epoch.
+     * round cannot win the current round. The caller has already handled responses with a higher epoch.
      */
     void onVoteResponse(ReplicaKey from, long correlation, Message.VoteResponse response) {
         Round round = ReplicaState.roundOf(state.role());
@@ -257,7 +257,7 @@ final class Elections {
     private void onWon(Round round) {
         if (round.phase() == RoundSummary.Phase.VOTE) {
             if (state.hardState().leader().isKnown()) {
-                // This epoch already had a leader. It resigned, but an epoch must never have a second one.
+                // This epoch already had a leader. That leader resigned, but an epoch must never have a second leader.
                 close(round, RoundSummary.Ending.GUARD_REFUSED);
             } else {
                 lead();
@@ -270,9 +270,9 @@ final class Elections {
     }
 
     /**
-     * Checks, at the moment of promotion, that the grants are still valid. A replica that was paused finds old grants
-     * queued before the heartbeats that would have ended the round. Its timer has expired by then, so comparing the
-     * timer with the current time rejects those grants.
+     * Checks, just before this replica becomes Candidate, that the pre-vote grants are still valid. A replica that was
+     * paused finds old grants queued before the heartbeats that would have ended the round. Its timer has expired by
+     * then, so comparing the timer with the current time rejects those grants.
      */
     private boolean mayPromote(Round round) {
         return state.role() instanceof Role.Prospective prospective

@@ -3,7 +3,8 @@ package io.canvass.raft.core;
 /** The type of a log entry. The codes are stored on disk and sent to peers, so they must never change. */
 public enum EntryKind {
     /**
-     * The first entry of each epoch. A leader can commit entries of earlier epochs only by committing one of its own.
+     * The first entry of each epoch. A leader can commit entries of earlier epochs only by committing an entry of its
+     * own epoch.
      */
     LEADER_CHANGE(1),
     /** A {@link Configuration}. It takes effect when it is appended, before it is committed. */

@@ -6,7 +6,7 @@ package io.canvass.raft.core;
  * @param epoch never decreases
  * @param vote the replica voted for in this epoch, or {@link ReplicaKey#NONE}; pre-votes are not recorded
  * @param leader the known leader of this epoch, or {@link ReplicaKey#NONE}. After a restart it is only a hint, except
- *     that a replica that finds itself here starts as Resigned
+ *     that a replica that is itself the stored leader starts as Resigned
  */
 public record HardState(long epoch, ReplicaKey vote, ReplicaKey leader) {
     public static final HardState INITIAL = new HardState(0, ReplicaKey.NONE, ReplicaKey.NONE);

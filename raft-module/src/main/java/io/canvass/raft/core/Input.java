@@ -33,7 +33,7 @@ public sealed interface Input {
 
     /**
      * Requests a read index for linearizable reads. The time must be read after the last of the reads arrived, or an
-     * expired lease could serve one.
+     * expired lease could serve a read.
      *
      * @param byLease whether a valid leader lease may confirm the reads instead of a heartbeat round
      */
@@ -73,8 +73,8 @@ public sealed interface Input {
     record Persisted(long nowNanos, Token token) implements Input {}
 
     /**
-     * The result of {@link Effect.ReadLog}: as many entries as fit, in order. Empty if the first one has been
-     * compacted.
+     * The result of {@link Effect.ReadLog}: as many entries as fit, in order. Empty if the first requested entry has
+     * been compacted.
      */
     record LogRead(long nowNanos, ReplicaKey peer, long session, List<Entry> entries) implements Input {}
 

@@ -112,7 +112,7 @@ final class LeaderReads {
         return !pending.isEmpty() && pending.getLast().sequence() > leader.readSequence();
     }
 
-    /** Advances the sequence number, so that the next requests cover the waiting reads. */
+    /** Advances the read sequence number, so that the next append requests can confirm the waiting reads. */
     void announce() {
         if (hasUnannounced()) {
             leader.advanceReadSequence();

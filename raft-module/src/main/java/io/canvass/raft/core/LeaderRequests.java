@@ -118,8 +118,8 @@ final class LeaderRequests {
     }
 
     /**
-     * A message from the leader ends any open round, even if the logs do not match, so a late grant cannot start an
-     * election. Messages from a leader that has resigned do not count.
+     * A message from the leader ends any open voting round, even if the logs do not match, so a late grant cannot start
+     * an election. Messages from a leader that has resigned do not count.
      */
     private void contact(ReplicaKey from, long epoch, long commitIndex) {
         if (epoch > state.epoch()) {
@@ -149,7 +149,10 @@ final class LeaderRequests {
         return known;
     }
 
-    /** Every later leader has all committed entries. A sender that contradicts one is faulty and is not followed. */
+    /**
+     * Every later leader has all committed entries. A sender that contradicts a committed entry is faulty and is not
+     * followed.
+     */
     private boolean contradictsCommitted(ReplicaKey from, Message.AppendRequest request, int known) {
         long firstUnknown = request.prev().index() + known + 1;
         if (known == request.entries().size() || firstUnknown > state.log.commitIndex()) {

@@ -116,9 +116,9 @@ final class LeaderState {
     }
 
     /**
-     * The other voters, best successor first. Reachable voters come first, because one that has just died may have the
-     * longest log. Within each group, a longer log ranks higher, and ties go to the earlier member. A voter is
-     * reachable if it answered a request sent within the last election timeout and has not disconnected since.
+     * The other voters, best successor first. Reachable voters come first, because a voter that has just died may have
+     * the longest log. Within each group, a longer log ranks higher, and ties go to the member that is listed first. A
+     * voter is reachable if it answered a request sent within the last election timeout and has not disconnected since.
      */
     List<Progress> successors() {
         long since = state.now() - state.config.electionTimeoutNanos();

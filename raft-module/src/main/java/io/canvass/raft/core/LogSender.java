@@ -177,14 +177,14 @@ final class LogSender {
     }
 
     /**
-     * Probes again, but not before the start of the log. Only a mismatch may trigger a snapshot: sending one to a
-     * silent peer could be wasted work.
+     * Probes again, but not before the start of the log. Only a mismatch may trigger a snapshot: sending a snapshot to
+     * a silent peer could be wasted work.
      */
     void restartProbing(Progress peer) {
         peer.probe(Math.max(peer.match(), log.base().index()) + 1, state.nextSession());
     }
 
-    /** Sends a heartbeat to every peer. The responses confirm the reads announced so far. */
+    /** Sends a heartbeat to every peer. The responses confirm the reads that the current read sequence number covers. */
     void heartbeatAll() {
         leader.peers().forEach(this::heartbeat);
     }
@@ -231,7 +231,7 @@ final class LogSender {
         }
     }
 
-    /** Whether compacting up to this index would delete entries that a peer needs after its snapshot. */
+    /** Whether compacting up to this index would delete entries that a peer will need after installing its snapshot. */
     boolean isNeededAfterSnapshot(long upTo) {
         long then = state.now() - config.electionTimeoutNanos();
         return leader.peers().stream().anyMatch(peer -> peer.needsAfterSnapshot(upTo, then));

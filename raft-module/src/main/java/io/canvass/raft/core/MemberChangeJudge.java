@@ -40,8 +40,9 @@ final class MemberChangeJudge {
     }
 
     /**
-     * If the log is short, even an unreachable peer lags by only a few entries. The peer must therefore also have
-     * received the current configuration.
+     * Returns the observer's lag in entries. Unless the change is forced, the lag counts as infinite until the observer
+     * has received the current configuration: if the log is short, even an unreachable observer lags by only a few
+     * entries.
      */
     private long lagOf(MemberChange.Promote promote, boolean force) {
         Progress peer = leader.peer(promote.member());

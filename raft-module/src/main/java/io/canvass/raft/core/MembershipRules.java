@@ -30,7 +30,10 @@ final class MembershipRules {
         };
     }
 
-    /** An update without a directory ID keeps the known one. Otherwise an empty disk could pass for the member. */
+    /**
+     * An update without a directory ID keeps the member's known directory ID. Otherwise a node with an empty disk could
+     * be mistaken for the member.
+     */
     private static Changed update(Configuration before, Configuration.Member told) {
         List<Configuration.Member> members = before.members();
         int at = find(members, told.key());

@@ -5,7 +5,7 @@ import java.util.UUID;
 
 /**
  * A message between replicas. Every request names the cluster and the recipient. Every response carries the responder's
- * epoch and the leader it knows in that epoch.
+ * epoch and the leader of that epoch, if the responder knows it.
  */
 public sealed interface Message {
     /** The sender's epoch. */

@@ -7,7 +7,7 @@ import java.util.Deque;
  * The leader's view of one peer's log. Invariant: {@code match < next}. Owned by {@link LeaderState}.
  *
  * <p>Retransmission is bounded. Only the first probe of a session carries entries, at most {@code max-append-bytes}. If
- * it is unanswered at the next heartbeat, it is repeated without them.
+ * that probe is still unanswered at the next heartbeat, it is repeated without the entries.
  *
  * <p>A new session starts after a mismatch, a broken stream, or an election timeout of silence with an append in
  * flight. A mismatch wastes only the probe's entries. The other two cases resend at most {@code max-inflight-bytes}
@@ -91,8 +91,8 @@ final class Progress {
     }
 
     /**
-     * Updates the peer after a membership change. A new voter counts as just heard from, so that adding it does not
-     * make the leader resign.
+     * Updates the peer after a membership change. A new voter is treated as if it had just responded, so that adding it
+     * does not make the leader resign.
      *
      * @param other a member whose key {@link ReplicaKey#matches} this peer's key
      */
@@ -228,8 +228,8 @@ final class Progress {
     }
 
     /**
-     * Whether compacting up to this index would delete entries that the peer needs after its snapshot. This applies
-     * during the transfer, and afterwards until the peer catches up or stops responding.
+     * Whether compacting up to this index would delete entries that the peer will need after installing its snapshot.
+     * The peer needs them during the transfer, and afterwards until the peer catches up or stops responding.
      *
      * @param then the peer counts as unresponsive if it has been silent since this time
      */
@@ -291,7 +291,7 @@ final class Progress {
         }
     }
 
-    /** Only the first probe of a session carries entries, so that a slow peer is not sent them repeatedly. */
+    /** Only the first probe of a session carries entries, so that a slow peer is not sent the same entries repeatedly. */
     boolean mayProbeWithEntries() {
         return !probed;
     }

@@ -198,7 +198,7 @@ public final class RaftCore {
         }
     }
 
-    /** Keeps the entries that a peer needs after its snapshot, unless the retention limit forces them out. */
+    /** Keeps the entries that a peer will need after installing its snapshot, unless the retention limit forces them out. */
     private void onCompact(Input.Compact compact) {
         boolean wanted = state.role() instanceof Role.Leader leader
                 && leader.replication().sender().isNeededAfterSnapshot(compact.upTo());
@@ -321,7 +321,10 @@ public final class RaftCore {
         }
     }
 
-    /** Adopts a higher epoch from any response, even one from an old round, and follows the leader it names. */
+    /**
+     * Adopts a higher epoch from any response, even a response from an old round, and follows the leader that it names.
+     * With lease reads on, a follower that has heard from its leader within the election timeout ignores the response.
+     */
     private void onHigherEpoch(Message.Response response) {
         if (state.config.leaseReads() && state.heardWithinTimeout()) {
             return;

@@ -64,8 +64,8 @@ final class ReplicaLog {
     }
 
     /**
-     * Whether the log on disk reaches this index. Just after a snapshot, an index may be durable only in the state
-     * machine.
+     * Whether the log on disk reaches this index. Just after a snapshot is installed, an index may be durable only in
+     * the state machine.
      */
     boolean isOnDisk(long index) {
         return index == 0 || (index <= durableIndex && isDurable(installedToken));
@@ -88,12 +88,12 @@ final class ReplicaLog {
         return installing;
     }
 
-    /** The index of the current configuration, or of the log base that supplied it. */
+    /** The index of the current configuration's entry, or of the log base if the configuration comes from there. */
     long configurationIndex() {
         return configurations.latestIndex();
     }
 
-    /** The configuration that takes effect again if the latest one is truncated. */
+    /** The configuration that takes effect again if the latest configuration entry is truncated. */
     Configuration configurationBefore() {
         return configurations.beforeLatest();
     }

@@ -131,7 +131,8 @@ final class ReplicaState {
 
     /**
      * Whether the key refers to this replica. If the replica joined after bootstrap, the directory ID must match too. A
-     * node ID alone may refer to a predecessor that lost its disk, and taking its place could mean voting twice.
+     * node ID alone may refer to a predecessor that lost its disk, and acting in that predecessor's place could mean
+     * voting twice.
      */
     boolean isMeantBy(ReplicaKey key) {
         return joined ? key.equals(self()) : key.matches(self());
@@ -267,8 +268,8 @@ final class ReplicaState {
     // ---- changes
 
     /**
-     * Adopts a higher epoch and clears the vote and leader. The election timer keeps running; a leader starts a new
-     * one.
+     * Adopts a higher epoch and clears the vote and leader. A running election timer is not reset. A leader has no
+     * running timer, so it starts one.
      */
     void adopt(long epoch) {
         ElectionTimer timer = role instanceof Role.Leader ? freshTimer() : role.electionTimer();

@@ -71,7 +71,7 @@ public final class Replication {
     void propose(Input.Propose propose) {
         for (Input.Proposal proposal : propose.proposals()) {
             if (handover.isUnderWay()) {
-                // NotLeader rather than Overloaded: a prompt retry will find the new leader, or this one again.
+                // NotLeader rather than Overloaded: a prompt retry will find the new leader, or this one if the transfer fails.
                 state.emit(new Effect.Complete(
                         proposal.requestId(), new Effect.Result.NotLeader(ReplicaKey.NONE, state.epoch())));
                 continue;
@@ -190,7 +190,10 @@ public final class Replication {
         }
     }
 
-    /** Handles a response from an unexpected directory. If the configuration allows it, replication starts over. */
+    /**
+     * Handles a response from a replica with an unexpected directory ID. If that replica still matches the member in
+     * the configuration, replication to it starts over. Otherwise the response is refused.
+     */
     private void onOtherDisk(Progress peer, ReplicaKey from) {
         if (peer.member().key().matches(from)) {
             peer.replacedBy(from, log.lastIndex() + 1, state.nextSession());
@@ -250,8 +253,8 @@ public final class Replication {
     }
 
     /**
-     * Commits the entries that are durable on a majority. The last of them must be from this epoch, because an older
-     * entry on a majority can still be overwritten (Raft dissertation, section 3.6.2).
+     * Commits the entries that are durable on a majority. The last of them must be from this epoch, because an entry of
+     * an earlier epoch can still be overwritten even if a majority has it (Raft dissertation, section 3.6.2).
      */
     void advanceCommit() {
         long reached = leader.reachedByMajority(Progress::match, log.durableIndex());

@@ -15,7 +15,7 @@ final class Resignation {
         this.state = state;
     }
 
-    /** After this, the replica sends nothing that would reset a follower's election timer. */
+    /** After resigning, the replica sends nothing that would reset a follower's election timer. */
     void resign(Replication replication, ResignReason why) {
         reason = why;
         List<ReplicaKey> successors = replication.leaderState().successors().stream().map(Progress::key).toList();

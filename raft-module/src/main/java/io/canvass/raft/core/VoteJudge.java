@@ -34,9 +34,9 @@ final class VoteJudge {
     }
 
     /**
-     * A voter stops following a silent leader when its timer expires. An observer has no timer, so the time is checked
-     * here. The observer may have been promoted without knowing it, and would otherwise refuse pre-votes permanently
-     * after the leader dies.
+     * Whether the follower considers its leader alive. A voter stops following a silent leader when its election timer
+     * expires. An observer has no timer, so this method checks the time of its last contact instead. Without that
+     * check, an observer that was promoted without knowing it would refuse pre-votes permanently after the leader dies.
      */
     private static boolean hearsLeader(ReplicaState state, Role.Follower follower) {
         return follower.heardFromLeader() && (state.mayCampaign() || state.heardWithinTimeout());

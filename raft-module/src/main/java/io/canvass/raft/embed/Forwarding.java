@@ -23,7 +23,10 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 
-/** Forwards proposals from a follower to the leader, and receives them there. A proposal is never forwarded a second time. */
+/**
+ * Forwards proposals from a follower to the leader, and receives them on the leader. A proposal is never forwarded a
+ * second time.
+ */
 final class Forwarding extends ProposalsGrpc.ProposalsImplBase {
     private final String clusterId;
     private final CompletableFuture<RaftNode<Bytes>> node;

@@ -32,7 +32,10 @@ import io.canvass.raft.transport.TransportConfig;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-/** The settings of a {@link Replica}. A wrong value throws an {@link IllegalArgumentException}. Timeouts range from 10 ms to one day. */
+/**
+ * The settings of a {@link Replica}. An invalid value causes an {@link IllegalArgumentException}. Timeouts range from
+ * 10 ms to one day.
+ */
 public final class ReplicaBuilder {
     private final String nodeId;
     private final Path directory;
@@ -52,8 +55,8 @@ public final class ReplicaBuilder {
     }
 
     /**
-     * Adds a voter. List every member, this replica too, and keep the list current when members change: if all listed replicas have
-     * empty directories, they form a new cluster.
+     * Adds a voter. List every member, including this replica, and keep the list current when members change: if all
+     * listed replicas have empty directories, they form a new cluster.
      *
      * @param address {@code host:port}; an IPv6 address in brackets
      */

@@ -15,7 +15,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.transport.ServedToStrangers;
 import io.grpc.stub.StreamObserver;
 
-/** Tells a replica with an empty data directory whether this one belongs to a cluster. */
+/** Tells a replica with an empty data directory whether this replica belongs to a cluster. */
 final class ReportService extends ReportsGrpc.ReportsImplBase implements ServedToStrangers {
     private final String nodeId;
     private final Supplier<NodeReport> report;

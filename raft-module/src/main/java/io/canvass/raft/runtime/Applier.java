@@ -40,7 +40,10 @@ final class Applier<R> implements Runnable {
     }
 
     private record Range(long from, long to, List<Entry> entries, long bytes) implements Work {
-        /** Whether the ranges are adjacent and both on disk. Merging them keeps a lagging replica's queue short. */
+        /**
+         * Whether this range directly follows the other, and both must be read from the store. Merging such ranges
+         * keeps a lagging replica's queue short.
+         */
         boolean continues(Range before) {
             return entries.isEmpty() && before.entries.isEmpty() && from == before.to + 1;
         }
@@ -100,7 +103,7 @@ final class Applier<R> implements Runnable {
         this.logTime = new EntryClock.Seen(machine.timeMillis(), host.nanoTime());
     }
 
-    /** The time of the last command that was applied. */
+    /** The timestamp of the last command that was applied. */
     EntryClock.Seen logTime() {
         return logTime;
     }
@@ -178,7 +181,7 @@ final class Applier<R> implements Runnable {
         return copied;
     }
 
-    /** Runs on the caller's thread. */
+    /** Verifies a checkpoint. Runs on the caller's thread. */
     void verify(Path copy) {
         machine.verify(copy);
     }
@@ -329,14 +332,17 @@ final class Applier<R> implements Runnable {
         }
     }
 
-    /** Only client commands have a timestamp. */
+    /** Advances the log time to this entry's timestamp, if it has one. Only client commands have a timestamp. */
     private void see(Entry last) {
         if (last.timestampMillis() > 0) {
             logTime = new EntryClock.Seen(last.timestampMillis(), host.nanoTime());
         }
     }
 
-    /** A waiter is registered when its entry is appended, so none can be added for these entries later. */
+    /**
+     * Returns which of these entries have a waiter. A waiter is registered when its entry is appended, so no waiter can
+     * be added for these entries later.
+     */
     private LongPredicate awaitedIn(List<Entry> chunk) {
         Set<Long> awaited = new HashSet<>();
         synchronized (lock) {

@@ -96,7 +96,8 @@ final class Checkpoints implements AutoCloseable {
     /**
      * Returns the newest checkpoint, or creates one if there is none or it is too old.
      *
-     * @param leastIndex the log base; an older checkpoint would leave a gap before the log
+     * @param leastIndex the log base; an older checkpoint would leave a gap between its last index and the log's first
+     *     entry
      * @param stopped polled periodically; returning true cancels the work
      * @throws IOException if the checkpoint cannot be created
      * @throws java.util.concurrent.CancellationException if the work was cancelled

@@ -92,7 +92,10 @@ final class ClientRequests {
         return openReads;
     }
 
-    /** Reads the clock after the last read arrived. An earlier time could make an expired lease look valid. */
+    /**
+     * Batches the waiting reads. The clock is read here, after the last of them arrived, because an earlier time could
+     * make an expired lease look valid.
+     */
     Input.@Nullable Read takeReads(LongSupplier now, boolean byLease) {
         List<Event.ReadAsked> asked = byLease ? leaseReaders : readers;
         if (asked.isEmpty()) {

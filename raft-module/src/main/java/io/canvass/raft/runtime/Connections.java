@@ -68,8 +68,8 @@ final class Connections {
     }
 
     /**
-     * The highest configuration format that all remaining members can read. A member that the change adds is not
-     * checked.
+     * The highest configuration format that all members that remain after the change can read. A member that the change
+     * adds is not checked.
      */
     int readableFormat(MemberChange change, Configuration current, RaftConfig self) {
         if (self.protocolVersion() < RaftConfig.MEMBERS_VERSION) {

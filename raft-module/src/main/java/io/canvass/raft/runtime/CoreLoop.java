@@ -169,7 +169,7 @@ final class CoreLoop implements Runnable {
         if (!closing) {
             read();
         }
-        // Queued messages go before an expired timer, but a flood of them must not starve it.
+        // Queued messages are handled before an expired timer, but a flood of messages must not starve the timer.
         fullDrains = taken < MAX_DRAIN ? 0 : fullDrains + 1;
         if (!closing && now() >= nextDeadline && (fullDrains == 0 || fullDrains >= MAX_FULL_DRAINS)) {
             step(new Input.TimeReached(now()));
@@ -449,7 +449,7 @@ final class CoreLoop implements Runnable {
         }
         stallReported = stalled;
         if (operators.awaitLeader()) {
-            // Publish first: a caller whose transfer completes will immediately ask who the leader is.
+            // Publish the status first: a caller whose transfer completes will immediately ask who the leader is.
             board.publish(core, now);
             operators.review(core.status().leader(), core.role() instanceof Role.Leader, now);
         }

@@ -17,8 +17,8 @@ import io.canvass.raft.core.RoundSummary;
  * @param by the node whose message caused it; empty if none
  * @param formerLeader the previous leader; empty if none was known
  * @param formerEpoch the epoch before the election
- * @param contactAgeMillis how long the previous leader (on that leader, a majority) had been silent when the election
- *     began; -1 if it was never heard from
+ * @param contactAgeMillis how long the previous leader had been silent when the election began or, if this replica was
+ *     that leader, how long it had not heard from a majority; -1 if there was never any contact
  * @param steps the first few and the last few events, in order
  * @param omittedSteps the number of events omitted between them
  * @param leader the new leader; empty while the election is in progress

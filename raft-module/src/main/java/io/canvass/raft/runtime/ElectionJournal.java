@@ -124,7 +124,8 @@ final class ElectionJournal {
      * Records one step of the core.
      *
      * @param input null for the startup step
-     * @param lastContactNanos when a follower last heard from its leader, or a leader from a majority; -1 if never
+     * @param lastContactNanos when this replica last heard from its leader or, if it is the leader, from a majority; -1
+     *     if never
      */
     void stepped(@Nullable Input input, List<Effect> effects, long nowNanos, long lastContactNanos) {
         if (input instanceof Input.Received received && received.message() instanceof Message.VoteResponse response) {
@@ -196,7 +197,8 @@ final class ElectionJournal {
         return switch (input) {
             case null -> Election.Cause.STARTED;
             case Input.Received received -> causeOf(received.message());
-            // A resigning leader always has a reason. So this was a follower, and its timer must have expired.
+            // A leader that resigns always gives a reason. No reason was given, so this replica was a follower, and its
+            // timer must have expired.
             case Input.TimeReached _,
                     Input.Propose _,
                     Input.Read _,

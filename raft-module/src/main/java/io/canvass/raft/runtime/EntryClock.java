@@ -8,12 +8,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The clock for the timestamps of log entries. State machines use these to measure ages, so a leader with a wrong wall
- * clock must not make the time jump. The clock continues from the last entry at the rate of the monotonic clock. It
- * moves towards the wall clock by at most an eighth of the elapsed time.
+ * The clock for the timestamps of log entries. State machines use the timestamps to measure ages, so a leader with a
+ * wrong wall clock must not make the time jump. The clock continues from the last entry at the rate of the monotonic
+ * clock. It moves towards the wall clock by at most an eighth of the elapsed time.
  *
- * <p>A period measured in log time therefore ends at most a ninth early, and log time never stops. After the whole
- * cluster was down, log time lags by the downtime and catches up slowly. Not thread-safe.
+ * <p>A period measured in log time therefore ends early by at most a ninth of its length, and log time never stops.
+ * After the whole cluster was down, log time lags by the downtime and catches up slowly. Not thread-safe.
  */
 final class EntryClock {
     /**

@@ -11,8 +11,8 @@ import java.nio.file.Path;
  * @param everyEntries number of new entries that triggers compaction; positive
  * @param keptBytes size of the entries kept for lagging peers; a peer that lags further is sent a snapshot
  * @param keptEntries like {@code keptBytes}, as a number of entries
- * @param heldBytes maximum size of the entries kept while a peer receives a snapshot. If more is written during the
- *     transfer, the peer needs another snapshot and may never catch up
+ * @param heldBytes maximum size of the entries kept while a peer receives a snapshot. If more than that is written
+ *     during the transfer, the peer needs another snapshot and may never catch up
  * @param heldEntries like {@code heldBytes}, as a number of entries
  * @param snapshotBytesPerSecond the rate limit per peer; 0 for no limit
  */

@@ -21,8 +21,8 @@ public interface RaftListener {
 
     /**
      * The role, epoch or leader changed. Each change is reported once, in order, and epochs never decrease. An epoch
-     * has at most one leader, which the replica may lose and find again. A new leader is reported before it has
-     * committed anything.
+     * has at most one leader, but the replica may lose contact with that leader and report it again later. A new leader
+     * is reported before it has committed anything.
      *
      * @param leader the leader to send requests to, or {@link ReplicaKey#NONE}
      */
@@ -76,8 +76,8 @@ public interface RaftListener {
     /**
      * A peer refused this replica because another process is running on a copy of its data directory. The replica
      * halts. The application must record this durably, and must not use the directory again until an operator has
-     * chosen which copy to keep. After a restart, the peers could otherwise accept this copy in place of the other.
-     * This method may block.
+     * chosen which copy to keep. After a restart, the peers could otherwise accept this copy of the directory in place
+     * of the other copy. This method may block.
      *
      * @param why a sentence for the operator, without a full stop
      */

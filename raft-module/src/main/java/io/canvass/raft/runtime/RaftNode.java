@@ -227,8 +227,8 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Frees a slot when the answer completes. Returns a copy of the future, so that the slot is still freed if the
-     * caller cancels the future or lets it time out.
+     * Frees a pending-request slot when the {@code answer} future completes. Returns a copy of the future, so that the
+     * slot is still freed if the caller cancels the future or lets it time out.
      */
     private static <T> CompletableFuture<T> releasing(AtomicInteger slots, CompletableFuture<T> answer) {
         return answer.whenComplete((_, _) -> slots.decrementAndGet()).copy();
@@ -419,7 +419,7 @@ public final class RaftNode<R> implements AutoCloseable {
     }
 
     /**
-     * Stops the replica. Pending commands fail with {@link RaftException.OutcomeUnknown}. This does not give up
+     * Stops the replica. Pending commands fail with {@link RaftException.OutcomeUnknown}. Closing does not give up
      * leadership, so call {@link #transfer} or {@link #resign} first.
      *
      * <p>Waits at most ten seconds for each of the node's threads. If one is stuck on the disk, the store and the state

@@ -13,9 +13,11 @@ import io.canvass.raft.core.RoundSummary;
  * A replica's local status, collected without I/O. Ages are in milliseconds at the time of the call.
  *
  * @param voter whether the replica is a voter in its latest configuration
- * @param hasVoted whether it has voted in this epoch; operators see UNATTACHED with a vote as VOTED
+ * @param hasVoted whether it has voted in this epoch; an UNATTACHED replica that has voted is shown to operators as
+ *     VOTED
  * @param leader the known leader, or {@link ReplicaKey#NONE} if there is none or it has resigned
- * @param leaderContactAgeMillis time since a follower heard from its leader, or a leader from a majority; -1 if never
+ * @param leaderContactAgeMillis time since this replica heard from its leader or, if it is the leader, from a majority;
+ *     -1 if never
  * @param caughtUp whether it has applied everything that was committed when it first heard from a leader after startup
  * @param loopAgeMillis time since the core thread's last pass, which normally happens at least every 100 ms
  * @param stalledWriteMillis how long the oldest unfinished write has waited for the disk; 0 if there is none
@@ -73,8 +75,8 @@ public record RaftStatus(
      * @param contactAgeMillis time since the peer's last message; -1 if there was none
      * @param stableMillis time since the connection state last changed
      * @param detail why the peer is not connected; empty if it is
-     * @param seen the replica that last responded at this address; its directory ID is unassigned until one does. If
-     *     the ID differs from the member's, nothing is sent to it
+     * @param seen the replica that last responded at this address; its directory ID is unassigned until a replica
+     *     responds. If that directory ID differs from the member's, nothing is sent to that replica
      * @param minVersion the lowest protocol version that {@code seen} supports
      * @param maxVersion the highest protocol version that it supports; both versions are 0 if unknown
      */

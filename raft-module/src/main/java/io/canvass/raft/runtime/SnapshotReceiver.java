@@ -43,7 +43,7 @@ final class SnapshotReceiver implements AutoCloseable {
     private final Object disk = new Object();
     private @Nullable Transfer transfer;
     private @Nullable LogBase complete;
-    /** Whether a part of the newest session was refused. */
+    /** Whether a chunk of the newest session was refused. */
     private boolean broken;
 
     private volatile Standing standing = new Standing(0, 0, 0, 0);

@@ -106,7 +106,7 @@ final class SnapshotSender {
         BUSY,
         /** The peer knows a later epoch. */
         FENCED,
-        /** The peer refuses the leader. */
+        /** The peer rejected the snapshot request as invalid or meant for another replica or cluster. */
         REFUSED,
         /** The stream did not become ready in time. */
         UNREACHABLE,
@@ -289,7 +289,7 @@ final class SnapshotSender {
         }
         awaitAnswers(1, limits.answerTimeout());
         submit(checkpoint, SnapshotPart.encodeEnd(), true);
-        // The peer responds after the installation, which makes this throw EndedException.
+        // The peer responds after the installation, which makes this call throw EndedException.
         awaitAnswers(1, limits.installTimeout());
         return new Ended(Ending.SILENT, "The peer received the last chunk but did not install the snapshot");
     }

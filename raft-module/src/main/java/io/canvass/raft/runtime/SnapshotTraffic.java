@@ -36,7 +36,10 @@ final class SnapshotTraffic {
 
     // ---- sending
 
-    /** Fails if a compaction or an installed snapshot has moved the log base past the checkpoint. */
+    /**
+     * Replies with the checkpoint's log position and configuration. The request fails if a compaction or an installed
+     * snapshot has moved the log base past the checkpoint.
+     */
     void tellBase(Event.BaseAsked asked) {
         if (asked.index() < Math.max(1, core.logBase())) {
             asked.base().completeExceptionally(new IllegalStateException("The log was compacted up to index "

@@ -81,7 +81,7 @@ final class Snapshots implements AutoCloseable {
         receiver.start();
     }
 
-    /** Creates and verifies a checkpoint, and asks the core for its epoch and configuration. Blocks the caller. */
+    /** Creates and verifies a checkpoint, and asks the core for the checkpoint's epoch and configuration. Blocks the caller. */
     static LogBase copy(Applier<?> applier, Inbox inbox, Path empty) throws IOException, InterruptedException {
         try {
             // Flush first, so that the checkpoint pauses the apply thread only briefly.
@@ -176,7 +176,8 @@ final class Snapshots implements AutoCloseable {
     }
 
     /**
-     * Cleans up after a sender. Its checkpoint uses disk space, so it is kept only if a retry is likely soon.
+     * Cleans up after a sender. The sender's checkpoint uses disk space, so the checkpoint is kept only if a retry is
+     * likely soon.
      *
      * @return whether to report a lost stream to the core
      */

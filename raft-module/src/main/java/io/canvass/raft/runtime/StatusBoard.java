@@ -75,7 +75,10 @@ final class StatusBoard {
         snapshot = new Snapshot(status, core.configurations(), leadership, now);
     }
 
-    /** The last published time at which a follower heard from its leader, or a leader from a majority; -1 if never. */
+    /**
+     * The last published time at which this replica heard from its leader or, if it is the leader, from a majority; -1
+     * if never.
+     */
     long lastContactNanos() {
         return lastContactNanos;
     }
@@ -214,7 +217,7 @@ final class StatusBoard {
     private static long matchIndex(CoreStatus core, String nodeId) {
         for (CoreStatus.Peer peer : core.peers()) {
             if (peer.key().nodeId().equals(nodeId)) {
-                // A new leader starts every peer at 0, so 0 means that the peer has acknowledged nothing yet.
+                // A new leader starts every peer's match index at 0, so 0 means that the peer has acknowledged nothing yet.
                 return peer.matchIndex() == 0 ? -1 : peer.matchIndex();
             }
         }

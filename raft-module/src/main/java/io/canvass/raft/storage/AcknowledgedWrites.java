@@ -13,8 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A small file that holds the sequence number of the last synced write. It distinguishes a lost final record from one
- * that was never acknowledged, which look the same in the write-ahead log.
+ * A small file that holds the sequence number of the last synced write. It distinguishes a final record that was
+ * acknowledged and then lost from a record that was never acknowledged. The two cases look the same in the write-ahead
+ * log.
  *
  * <p>The file is written after each sync but is synced only by {@link #close}, which keeps it cheap. It is exact after
  * a process crash and may be a few seconds old after a power failure. It is never ahead of the log. A missing or

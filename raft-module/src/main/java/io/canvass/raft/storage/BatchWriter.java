@@ -18,8 +18,8 @@ import org.rocksdb.WriteBatch;
  * Writes synced batches to the database. After one failure it refuses all writes, because the disk's contents are
  * unknown. Not thread-safe.
  *
- * <p>The batch with the first base or installation marker also raises the directory's format. This keeps an older
- * release from misreading a compacted log.
+ * <p>The first batch that writes a log base or a snapshot installation marker also raises the directory's format
+ * version. The higher version keeps an older release from misreading a compacted log.
  */
 final class BatchWriter implements AutoCloseable {
     /** Entries up to this size are encoded in a reused off-heap buffer, which RocksDB reads directly. */
@@ -161,7 +161,10 @@ final class BatchWriter implements AutoCloseable {
         installing = null;
     }
 
-    /** The new format requires both base records, so both are written empty. The caller then overwrites one. */
+    /**
+     * Raises the format version if necessary. The new format requires both the log base record and the installation
+     * marker record, so both are written empty. The caller then overwrites one of them.
+     */
     private void raiseFormat() throws RocksDBException {
         if (formatKnowsBases) {
             return;

@@ -74,7 +74,10 @@ final class DirectoryCheck {
         requireNoteOfLaterSnapshot(meta);
     }
 
-    /** The installation marker is cleared in the same batch that moves the base, so it must be ahead of the base. */
+    /**
+     * The installation marker is cleared in the same batch that moves the log base, so a marker that is still present
+     * must be ahead of the base.
+     */
     private static void requireNoteOfLaterSnapshot(StoredMeta meta) throws UnreadableException {
         LogBase noted = meta.installing();
         if (noted != null && noted.position().index() <= meta.logBegin().index()) {

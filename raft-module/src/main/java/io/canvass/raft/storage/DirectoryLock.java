@@ -17,7 +17,7 @@ final class DirectoryLock implements AutoCloseable {
 
     /**
      * The directories locked by this JVM. Operating system locks are per process, so they do not exclude a second store
-     * in the same JVM. That store would also release the first one's lock by closing the file.
+     * in the same JVM. The second store would also release the first store's lock when it closed the lock file.
      */
     private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 

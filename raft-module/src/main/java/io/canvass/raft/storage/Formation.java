@@ -10,8 +10,8 @@ import java.util.UUID;
 import io.canvass.raft.core.Configuration;
 
 /**
- * The identity that a node expects of its directory. It is used to format an empty directory, and to refuse one that
- * belongs to another node or cluster. Once the directory is formatted, the members come from the log.
+ * The identity that a node expects of its directory. It is used to format an empty directory, and to refuse a directory
+ * that belongs to another node or cluster. Once the directory is formatted, the members come from the log.
  */
 public sealed interface Formation {
     /** The configured name of this node. */
@@ -26,8 +26,8 @@ public sealed interface Formation {
      * @param clusterId the cluster ID for a new directory
      * @param clusterIdIsExplicit whether an operator chose {@code clusterId}. If so, a directory of another cluster is
      *     refused; otherwise the ID in the directory is used
-     * @param bootstrap the initial members, including this node; must be identical on every node. If it has a directory
-     *     ID for this node, a new directory gets that ID, which must never have been used before
+     * @param bootstrap the initial members, including this node; must be identical on every node. If this list has a
+     *     directory ID for this node, a new directory gets that ID, which must never have been used before
      */
     record Founding(String nodeId, UUID clusterId, boolean clusterIdIsExplicit, Configuration bootstrap)
             implements Formation {

@@ -105,8 +105,8 @@ final class LogDatabase implements AutoCloseable {
     }
 
     /**
-     * RocksDB creates the next WAL file before it deletes the last, so one must exist. If all are missing, RocksDB
-     * would open anyway and silently lose everything since the last flush.
+     * RocksDB creates the next WAL file before it deletes the previous one, so at least one WAL file must exist. If all
+     * are missing, RocksDB would open anyway and silently lose everything since the last flush.
      */
     private static void requireWriteAheadLog(Path path) throws UnreadableException {
         String[] logs = path.toFile().list((directory, name) -> name.endsWith(".log"));

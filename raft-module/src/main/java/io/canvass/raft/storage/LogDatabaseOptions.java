@@ -22,7 +22,10 @@ final class LogDatabaseOptions {
 
     /** Small, because the core already keeps the recent entries in memory. */
     static final long LOG_MEMTABLE_BYTES = 8 * MIB;
-    /** Every append rewrites the log-end record here, and a full memtable also flushes the log's memtable. */
+    /**
+     * Every append rewrites the log-end record in the {@code meta} memtable, and when that memtable is full, the log's
+     * memtable is flushed with it.
+     */
     static final long META_MEMTABLE_BYTES = 2 * MIB;
     /** One active memtable and two being flushed, so that a slow flush does not stall writes immediately. */
     static final int MEMTABLES_AT_MOST = 3;

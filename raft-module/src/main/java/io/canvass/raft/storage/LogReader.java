@@ -86,8 +86,8 @@ final class LogReader {
     }
 
     /**
-     * Whether the entry is missing because of a concurrent compaction. The base is written in the same batch as the
-     * deletion, so it is always visible by then.
+     * Whether the entry is missing because of a concurrent compaction. The log base is written in the same batch as the
+     * deletion, so the new base is always visible once the entry is missing.
      */
     private boolean wasDropped(long index) throws RocksDBException, UnreadableException {
         byte[] stored = database.db().get(database.meta(), MetaKey.LOG_BASE.bytes());

@@ -55,7 +55,7 @@ record LogScan(LogShape shape, List<Entry> configurations, long entries) {
         return new LogScan(shape, List.copyOf(configurations), read);
     }
 
-    /** The base and the deletion of earlier entries are written in one batch, so no such entry can remain. */
+    /** The base and the deletion of earlier entries are written in one batch, so no entry at or below the base can remain. */
     private static void requireAbove(LogPosition base, long index) throws UnreadableException {
         if (index <= base.index()) {
             throw UnreadableException.damaged("log entry " + index + " in a log that begins after index "

@@ -30,7 +30,7 @@ final class MetaCodec {
 
     private MetaCodec() {}
 
-    /** This record's layout never changes, so that any release can report which release wrote an unreadable format. */
+    /** The format record's layout never changes, so that any release can report which release wrote an unreadable format. */
     static byte[] format(StoreFormat format) {
         byte[] writtenBy = utf8(format.writtenBy());
         return seal(MetaKey.FORMAT, Integer.BYTES + textSize(writtenBy), out -> {

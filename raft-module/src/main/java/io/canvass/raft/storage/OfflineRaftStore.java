@@ -63,7 +63,7 @@ public final class OfflineRaftStore {
         }
     }
 
-    /** The result may be uncommitted. */
+    /** The returned configuration may be uncommitted. */
     static Configuration latestConfiguration(StoredMeta meta, LogScan log) {
         if (!log.configurations().isEmpty()) {
             return Configuration.decode(log.configurations().getLast().data());

@@ -102,8 +102,8 @@ final class Recovery {
     }
 
     /**
-     * The log is intact, so rebuilding the state is enough, unless an interrupted installation makes the base
-     * uncertain.
+     * Returns the advice for the operator. The log is intact, so rebuilding the state machine is enough, unless an
+     * interrupted snapshot installation makes the log base uncertain.
      */
     private String remedy() {
         return interrupted == null

@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * Checks a RocksDB manifest (its list of database files) before RocksDB reads it. A manifest uses the WAL format, so a
- * corrupt length looks like an incomplete last record. A corrupt type makes RocksDB loop forever.
+ * corrupt record length looks like an incomplete last record. A corrupt record type makes RocksDB loop forever.
  */
 public final class RocksManifest {
     private static final String CURRENT = "CURRENT";

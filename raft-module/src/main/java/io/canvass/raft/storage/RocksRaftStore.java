@@ -176,7 +176,7 @@ public final class RocksRaftStore implements RaftStore {
         }
     }
 
-    /** The counter must be durable before any round ID uses it. This first write also checks that RocksDB syncs. */
+    /** The boot counter must be durable before any round ID uses it. This first write also checks that RocksDB syncs. */
     private static void countBoot(Path directory, LogDatabase database, long boot) throws RocksDBException {
         long syncsBefore = database.walSyncs();
         try (WriteBatch batch = new WriteBatch()) {

@@ -11,7 +11,7 @@ record StoreFormat(int number, String writtenBy) {
     static final int WHOLE_LOG = 1;
     /**
      * Adds {@link MetaKey#LOG_BASE} and {@link MetaKey#INSTALLING}, so that the log can be compacted. The first write
-     * of either upgrades the directory permanently.
+     * of either record upgrades the directory permanently.
      */
     static final int LOG_WITH_BASE = 2;
     /**

@@ -8,8 +8,9 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * A block of a RocksDB write-ahead log file, or of a manifest, which has the same format. A block holds fragments of records; a fragment never crosses its end. Each has a header:
- * masked CRC32C (4), length (2), type (1), little-endian. The checksum covers type and content, but not the length. See <a
+ * A block of a RocksDB write-ahead log file, or of a manifest, which has the same format. A block holds fragments of
+ * records; a fragment never crosses the end of a block. Each fragment has a header: masked CRC32C (4), length (2), type
+ * (1), little-endian. The checksum covers type and content, but not the length. See <a
  * href="https://github.com/facebook/rocksdb/wiki/Write-Ahead-Log-File-Format">Write Ahead Log File Format</a>.
  */
 final class WalBlock {

@@ -55,7 +55,8 @@ record WalFile(Path path, long first, long next, long end, long unreadable) {
                     }
                     at = block.end(at);
                 }
-                // A full block may end in up to six bytes of padding. In a partial block, they are a truncated header.
+                // A full block may end in up to six bytes of padding. In a partial block, such leftover bytes are a
+                // truncated header.
                 if (at < block.size() && block.size() < WalBlock.MAX_BYTES) {
                     return result(begin + at);
                 }
@@ -80,7 +81,7 @@ record WalFile(Path path, long first, long next, long end, long unreadable) {
 
         private boolean endBatch(ByteBuffer batch, long endsAt) {
             long sequence = batch.getLong(0);
-            // After a crash, an incomplete write may read as stale disk blocks.
+            // After a crash, an incomplete write may contain stale data from reused disk blocks.
             if (batch.hasRemaining() || sequence < next) {
                 return false;
             }

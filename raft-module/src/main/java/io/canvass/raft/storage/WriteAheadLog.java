@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Checks the write-ahead log before RocksDB opens it. RocksDB drops a record that extends past the end of the file,
- * assuming a crash. But the checksum does not cover the length, so one flipped bit there would silently drop all later
- * records. This class truncates an unreadable tail only if there is no evidence that it was written completely.
+ * assuming a crash. But the checksum does not cover the record's length, so one flipped bit in the length would
+ * silently drop all later records. This class truncates an unreadable tail only if there is no evidence that it was
+ * written completely.
  */
 final class WriteAheadLog {
     private static final String SUFFIX = ".log";
@@ -54,7 +55,8 @@ final class WriteAheadLog {
         requireUnproven(file, file.proofOfDamage(acknowledged));
         boolean hasRecords = file.next() != WalFile.NONE;
         if (next != WalFile.NONE) {
-            // Valid only if an earlier startup skipped this incomplete write and reused its sequence number.
+            // An unreadable tail before a later file is valid only if an earlier startup skipped this incomplete write
+            // and reused its sequence number.
             requireUnproven(file, hasRecords && next > file.next() ? "later writes follow it" : "");
             return;
         }

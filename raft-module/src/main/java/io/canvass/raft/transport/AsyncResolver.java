@@ -20,7 +20,7 @@ final class AsyncResolver {
     /** Larger than the maximum number of members. */
     private static final int MAX_THREADS = 128;
 
-    /** Maximum callbacks per name. Callers time out and retry, so they can pile up behind a hung lookup. */
+    /** Maximum callbacks per name. Callers time out and retry, so callbacks can pile up behind a hung lookup. */
     private static final int MAX_WAITING = 64;
 
     private static final long THREAD_IDLE_SECONDS = 5;

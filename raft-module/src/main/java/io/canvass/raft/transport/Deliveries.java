@@ -43,8 +43,8 @@ final class Deliveries {
         int size = frame.getSerializedSize();
         boolean more = credit.hold(size);
         listener.received(new Delivery(correlation, message, size));
-        // Request the next message here, on the stream's thread. Doing so when a message is released would wake that
-        // thread for every message.
+        // Request the next message here, on the stream's thread. Requesting it when a message is released would wake
+        // that thread for every message.
         if (more) {
             requestOne.run();
         }

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /** Records replicas that had two processes running at once, until an operator clears the record. Thread-safe. */
 final class DuplicateReplicas {
-    /** Far more than are expected in practice. */
+    /** Maximum number of replicas to record, which is far more than are expected in practice. */
     private static final int MAX = 64;
 
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateReplicas.class);

@@ -12,7 +12,7 @@ import io.canvass.raft.core.ReplicaKey;
  * @param minVersion the lowest protocol version that the sender supports
  * @param maxVersion the highest protocol version that the sender supports
  * @param incarnation the sender's process; {@link Incarnation#UNKNOWN} from an older release
- * @param rival another process of the same replica that a peer preferred to the sender (see
+ * @param rival another process of the sender's replica, in whose favour a peer refused the sender (see
  *     {@link StreamTable#disputed}); 0 if none
  */
 public record Greeting(

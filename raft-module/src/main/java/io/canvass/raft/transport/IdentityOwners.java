@@ -13,7 +13,8 @@ import io.canvass.raft.core.ReplicaKey;
  * replica can therefore overlap only if the directory was copied. The connected process is preferred, because a copy
  * may lack entries and votes that the original acknowledged.
  *
- * <p>Handshakes can be delayed or reordered, so one from an older process proves nothing. Each of these proves a copy:
+ * <p>Handshakes can be delayed or reordered, so a handshake from an older process proves nothing. Each of the following
+ * proves that the directory was copied:
  *
  * <ul>
  *   <li>two processes have the same start count;
@@ -35,9 +36,10 @@ final class IdentityOwners {
     }
 
     /**
-     * @param outlived a competing process, if this process still responded after that one's handshake; otherwise 0
-     * @param refused a claimant that was refused in favour of this or an earlier holder, and not accepted since; 0 if
-     *     none
+     * @param outlived the number of a competing process, if this process still responded after the competitor's
+     *     handshake; otherwise 0
+     * @param refused the number of a process that was refused in favour of this or an earlier holder, and not accepted
+     *     since; 0 if none
      * @param settled whether an operator has resolved the dispute; this process is then preferred only while connected
      */
     private record Holder(Incarnation incarnation, long outlived, long refused, boolean settled) {

@@ -25,7 +25,8 @@ public final class NodeChannels {
         return towards(PeerAddress.parse(address), credentials, new AsyncResolver(resolver, "node-dns"));
     }
 
-    // gRPC's replacement is a JVM-wide registry, but this resolver is specific to one address.
+    // gRPC's replacement for the deprecated nameResolverFactory is a JVM-wide registry, but this resolver is specific
+    // to one address.
     @SuppressWarnings("deprecation")
     static NettyChannelBuilder towards(PeerAddress peer, ChannelCredentials credentials, AsyncResolver resolver) {
         return NettyChannelBuilder.forTarget(PeerNameResolver.SCHEME + ":///", credentials)

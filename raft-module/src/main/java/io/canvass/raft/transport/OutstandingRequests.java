@@ -3,8 +3,8 @@ package io.canvass.raft.transport;
 import java.util.Arrays;
 
 /**
- * The unanswered requests of one stream. It numbers them consecutively, to translate between the correlation IDs of the
- * core and those on the wire. Not thread-safe.
+ * The unanswered requests of one stream. This class numbers them consecutively, to translate between the correlation
+ * IDs of the core and those on the wire. Not thread-safe.
  *
  * <p>The buffer grows up to a limit and then forgets the oldest request, so unanswered requests cannot exhaust memory.
  */

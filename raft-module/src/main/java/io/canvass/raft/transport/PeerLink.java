@@ -167,7 +167,7 @@ final class PeerLink implements LaneLink.Watcher {
     }
 
     synchronized Transport.PeerConnection status() {
-        // Check the lanes too: the flag may be stale just after a loss was reported.
+        // Check the lanes too: the "connected" flag may be stale just after a loss was reported.
         boolean now = connected && control.isUp() && data.isUp();
         String detail = controlDetail.isEmpty() ? dataDetail : controlDetail;
         if (now) {

@@ -27,7 +27,7 @@ final class PeerServer {
     /** The idle timeout for connections without a call. */
     private static final Duration MAX_IDLE = Duration.ofMinutes(5);
 
-    /** Clients that ping more than twice as often as a peer would are disconnected. */
+    /** The server disconnects a client that pings more than twice as often as a peer would. */
     private static final long PERMITTED_PING_NANOS = TransportConfig.MIN_KEEP_ALIVE_INTERVAL.toNanos() / 2;
 
     /**

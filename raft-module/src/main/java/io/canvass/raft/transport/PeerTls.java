@@ -31,7 +31,7 @@ import io.grpc.netty.shaded.io.netty.handler.ssl.SslContext;
  * certificate that is no longer trusted cannot reconnect. Thread-safe.
  */
 public final class PeerTls implements PeerSecurity {
-    /** RFC 9113, section 3.2. */
+    /** The ALPN protocol ID of HTTP/2 (RFC 9113, section 3.2). */
     static final String HTTP2 = "h2";
 
     private static final List<String> DEFAULT_PROTOCOLS = List.of("TLSv1.3");

@@ -26,7 +26,7 @@ public enum RefusalReason {
     HELLO_REPEATED,
     /** The response to this replica's Hello was invalid. */
     HELLO_ACK_INVALID,
-    /** A response arrived on an incoming stream, or a request on an outgoing one. */
+    /** A response arrived on an incoming stream, or a request arrived on an outgoing stream. */
     WRONG_DIRECTION,
     /** The lane does not carry this type of message. */
     WRONG_LANE,

@@ -20,10 +20,10 @@ import io.canvass.raft.core.ReplicaKey;
  *
  * <ul>
  *   <li>One stream is active per replica, lane and direction, and a newer one replaces it. An incoming stream never
- *       replaces that of another replica, even one with the same node ID.
+ *       replaces the stream of another replica, even if that replica has the same node ID.
  *   <li>A response uses the stream of its request. It is dropped if that stream has ended or was replaced.
- *   <li>Each stream numbers its requests from a random start, so responses meant for another stream or an earlier
- *       process do not match.
+ *   <li>Each stream numbers its requests from a random first number, so responses meant for another stream or an
+ *       earlier process do not match.
  *   <li>The loss of an outgoing stream is reported to the core once, after the stream's last message.
  *   <li>If two processes claim to be one replica, the connected one is kept and the other is refused. See
  *       {@link IdentityOwners}.
@@ -52,8 +52,8 @@ import io.canvass.raft.core.ReplicaKey;
  * <p>When a stream ends, each end calls {@link #ended} and reports the result to its core. A restarted process uses a
  * new table.
  *
- * <p><b>Duplicate processes.</b> After refusing one process, ask the other whether it is alive on the streams in
- * {@link Welcome.Refused#ask}, and call {@link #confirmed} if it responds. A dialler refused with
+ * <p><b>Duplicate processes.</b> After refusing one process, use the streams in {@link Welcome.Refused#ask} to ask the
+ * other process whether it is alive, and call {@link #confirmed} if it responds. A dialler refused with
  * {@link RefusalReason#DIRECTORY_IN_USE} calls {@link #disputed} and retries later. A dialler refused with
  * {@link RefusalReason#DIRECTORY_COPIED} calls {@link #withdraw} and stops its core, and its peers then call
  * {@link #withdrawn}.
@@ -153,7 +153,8 @@ public final class StreamTable<S> {
     }
 
     /**
-     * A peer needs its own node ID and directory ID. One with this replica's directory ID is running on a copied disk.
+     * A peer needs its own node ID and directory ID. A peer with this replica's directory ID is running on a copied
+     * disk.
      */
     private boolean canBePeer(ReplicaKey from) {
         return from.isKnown()

@@ -106,7 +106,7 @@ final class TlsGate extends ChannelDuplexHandler {
         }
     }
 
-    /** Replaces this handler with those for the detected protocol, and sends the buffered writes through them. */
+    /** Replaces this handler with the handlers for the detected protocol, and sends the buffered writes through them. */
     private void letThrough(ChannelHandlerContext ctx, ByteBuf bytes, boolean secured) {
         ChannelPipeline pipeline = ctx.pipeline();
         pipeline.addAfter(ctx.name(), null, preface);

@@ -75,8 +75,8 @@ public interface Transport extends AutoCloseable {
         void peerLost(ReplicaKey peer, Lane lane);
 
         /**
-         * A peer refused this process because another one is running on a copy of its data directory. The transport no
-         * longer sends or delivers messages. The replica must halt and stop serving requests.
+         * A peer refused this process because another process is running on a copy of its data directory. The transport
+         * no longer sends or delivers messages. The replica must halt and stop serving requests.
          *
          * @param why a sentence for the operator, without a full stop
          */
@@ -109,7 +109,7 @@ public interface Transport extends AutoCloseable {
 
     /**
      * The replica that responded at a member's address. If its directory ID differs from the member's, nothing is sent
-     * to it.
+     * to that replica.
      *
      * @param minVersion the lowest protocol version that it supports
      * @param maxVersion the highest protocol version that it supports

@@ -7,7 +7,8 @@ import java.util.UUID;
 
 /**
  * One replica, n1, whose disk, clock and random source the test controls. The election timeout is 1000 time units.
- * Unless scripted, a timer lasts 1200, or 700 for a follower after a resignation.
+ * Unless a test scripts the random values, an election timer lasts 1200 units, or 700 on a follower whose leader has
+ * resigned.
  */
 final class CoreFixture {
     static final UUID CLUSTER = new UUID(0xCA, 1);

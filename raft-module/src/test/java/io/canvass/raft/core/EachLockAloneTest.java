@@ -25,8 +25,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Four safeguards ("locks") keep a stale pre-vote grant from starting an election. This test removes one at a time from
- * a copy of the core, and checks that the matching tests in {@link FourLocksTest} fail. See
+ * Four safeguards ("locks") keep a stale pre-vote grant from starting an election. This test removes one safeguard at a
+ * time from a copy of the core, and checks that the matching tests in {@link FourLocksTest} fail. See
  * {@code docs/design/elections.md}.
  */
 class EachLockAloneTest {

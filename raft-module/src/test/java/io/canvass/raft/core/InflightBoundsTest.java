@@ -25,7 +25,7 @@ class InflightBoundsTest {
         return new Entry(index, 5, EntryKind.COMMAND, 0, Bytes.ofUtf8("x"));
     }
 
-    /** The leader of three voters. Its first entry is on n2 and committed; n3 has not answered. */
+    /** The leader of three voters. Its first entry is stored on n2 and committed; n3 has not answered. */
     private static CoreFixture established(Configs configs) {
         CoreFixture replica = RoleFixtures.leader(voters(3).configured(configs));
         replica.response(N2, follows(1, ELECTED, 4));

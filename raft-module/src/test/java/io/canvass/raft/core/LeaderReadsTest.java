@@ -34,7 +34,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 class LeaderReadsTest {
     private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
 
-    /** Entry 4, the first of its own epoch, is committed; n2 has it. */
+    /** A leader that has committed entry 4, the first entry of its epoch. n2 has that entry. */
     private static CoreFixture established(Configs configs) {
         CoreFixture replica = RoleFixtures.leader(voters(3).configured(configs));
         replica.response(N2, follows(1, ELECTED, 4));

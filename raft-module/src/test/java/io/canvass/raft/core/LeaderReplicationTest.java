@@ -41,7 +41,7 @@ class LeaderReplicationTest {
         return complete(requestId, new Effect.Result.Appended(index, 5));
     }
 
-    /** The leader of three voters. Its first entry is on n2 and committed; n3 has not answered. */
+    /** The leader of three voters. Its first entry is stored on n2 and committed; n3 has not answered. */
     private static CoreFixture established(Configs configs) {
         CoreFixture replica = RoleFixtures.leader(voters(3).configured(configs));
         replica.response(N2, follows(1, ELECTED, 4));

@@ -26,7 +26,8 @@ import static io.canvass.raft.core.Messages.yes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * With lease reads on, some replicas refuse a higher epoch without adopting it. See {@code docs/design/elections.md}.
+ * With lease reads on, a replica refuses a vote in a higher epoch, without adopting that epoch, while a leader lease
+ * may still be valid. See {@code docs/design/elections.md}.
  */
 class LeaseVotesTest {
     private static final LogPosition LONG = at(99, 5);

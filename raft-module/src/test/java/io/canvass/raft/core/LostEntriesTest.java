@@ -21,7 +21,7 @@ class LostEntriesTest {
     private static final long ELECTED = RoleFixtures.FIRST_TIMEOUT;
     private static final long LATER = ELECTED + HEARTBEAT;
 
-    /** The leader of epoch 5 with entries up to 6. n2 has acknowledged all of them, and n3 none. */
+    /** The leader of epoch 5 with entries up to 6. n2 has acknowledged all of them, and n3 has acknowledged none. */
     private static CoreFixture leader() {
         CoreFixture replica = RoleFixtures.leader(voters(3));
         replica.propose(1, "x");

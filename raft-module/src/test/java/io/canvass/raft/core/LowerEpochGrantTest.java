@@ -10,8 +10,8 @@ import static io.canvass.raft.core.Messages.voteGranted;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * A pre-vote grant from a lower epoch counts. A standard vote does not, because a voter adopts the epoch before it
- * votes.
+ * A pre-vote grant from a lower epoch counts. A standard vote from a lower epoch does not count, because a voter adopts
+ * the epoch before it votes.
  */
 class LowerEpochGrantTest {
     @Test

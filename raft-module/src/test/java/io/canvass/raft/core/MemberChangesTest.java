@@ -215,7 +215,8 @@ class MemberChangesTest {
         replica.forceChange(1, new MemberChange.Demote(N3));
         replica.persisted();
         replica.response(N2, follows(1, ELECTED + 2 * T, 5));
-        // n4 never answered. Without its initial contact time, only n1 and n2 would count as heard within T.
+        // n4 has never answered. If the promotion below did not set its contact time, n1 would have no quorum and would
+        // resign immediately.
         replica.forceChange(2, new MemberChange.Demote(N2));
         replica.persisted();
         assertThat(replica.commitIndex()).as("n1 alone").isEqualTo(6);

@@ -168,7 +168,7 @@ final class Messages {
                 CLUSTER, to, 5, session, prev, entries, commit, readSequence, sentAt);
     }
 
-    /** Sets the leader's own commit index, which may be higher than the one the receiver may use. */
+    /** Sets the leader's own commit index, which may be higher than the commit index that the receiver may use. */
     static Message.AppendRequest knows(long committed, Message.AppendRequest word) {
         return new Message.AppendRequest(
                 word.clusterId(), word.to(), word.epoch(), word.session(), word.prev(), word.entries(), word.commitIndex(),

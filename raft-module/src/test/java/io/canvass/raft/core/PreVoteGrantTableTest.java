@@ -25,7 +25,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * How each role answers a pre-vote. The receiver is in epoch 5 and stays there. See {@code docs/design/elections.md}.
  */
 class PreVoteGrantTableTest {
-    /** The end of the receiver's log, unless it is a leader. */
+    /** The end of the receiver's log, unless the receiver is a leader. */
     private static final LogPosition SAME = at(3, 2);
 
     @Test

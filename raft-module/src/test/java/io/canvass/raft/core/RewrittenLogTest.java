@@ -27,7 +27,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 class RewrittenLogTest {
     @Test
     void entriesMayBeReplacedByThoseOfALowerEpoch() {
-        // n1 led a minority in epoch 4. At that index, the leader of epoch 6 has an entry from epoch 2.
+        // n1 led a minority in epoch 4. At index 4, the leader of epoch 6 has an entry from epoch 2.
         CoreFixture replica = RoleFixtures.followerThatHeard(voters(3).log(0, 1, 2, 4, 4));
 
         assertThat(replica.request(N3, append(6, at(3, 2), 0, command(4, 2), command(5, 6))))

@@ -29,7 +29,7 @@ class RoleTransitionsTest {
             LEADER, EnumSet.of(RESIGNED),
             RESIGNED, EnumSet.of(PROSPECTIVE));
 
-    /** Transitions that adopt or start the next epoch. A leader never starts one itself. */
+    /** Transitions that adopt or start the next epoch. A leader never starts a new epoch itself. */
     private static final Map<RoleName, Set<RoleName>> NEXT_EPOCH = Map.of(
             UNATTACHED, EnumSet.of(UNATTACHED, FOLLOWER, CANDIDATE),
             PROSPECTIVE, EnumSet.of(UNATTACHED, FOLLOWER, CANDIDATE),

@@ -52,7 +52,7 @@ class SlowDisksTest {
         assertThat(replica.request(N3, append(6, at(3, 6), 0))).containsExactly(reply(N3, matched(6, N3, 3), 2));
     }
 
-    /** A replica that forgot the epoch in a crash could vote in an older one. */
+    /** A replica that forgot the epoch in a crash could vote in an older epoch. */
     @Test
     void noResponseIsSentBeforeItsEpochIsDurable() {
         CoreFixture replica = syncing();

@@ -71,7 +71,7 @@ class VoteAnswerOrderTest {
         assertThat(replica.request(N3, request)).containsExactly(reply(N3, yes(request, 5, NONE), 0));
     }
 
-    /** An earlier disk of this node may have voted already, so this one could vote twice. */
+    /** This node may have voted already with an earlier disk, so it could vote twice. */
     @Test
     void joinedReplicaDoesNotMatchByNodeIdAlone() {
         for (boolean preVote : List.of(true, false)) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Deep copies of a core: exact copies for stepping, and canonical copies for comparing. */
 final class CoreCopy {
-    /** The number of ring buffer slots to copy. Explored logs are shorter, so entries keep their slots. */
+    /** The number of ring buffer slots to copy. Explored logs have fewer entries than this, so entries keep their slots. */
     static final int RING = 16;
 
     private final @Nullable Naming naming;

@@ -21,11 +21,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 /**
  * Removes the safeguards against stale pre-vote grants (see {@code docs/design/elections.md}) and checks that the
  * exploration finds the resulting violations. Each path is compared with a stored transcript;
- * {@code -Dexploration.update=true} regenerates these.
+ * {@code -Dexploration.update=true} regenerates the transcripts.
  */
 class ExplorationOfFaultsTest {
     private static final Path FOLDER = Path.of("src/test/resources/exploration");
-    /** Only guards against a search that never ends. */
+    /** This timeout only guards against a search that never ends. */
     private static final Duration AT_MOST = Duration.ofMinutes(8);
 
     private static List<String> explore(String fault, String world) throws TimeoutException {

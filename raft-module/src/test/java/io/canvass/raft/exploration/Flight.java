@@ -21,7 +21,7 @@ record Flight(
         long heldUntil,
         boolean unanswerable) {
 
-    /** The replica that made the request. The IDs and times in the message are its own. */
+    /** The replica that made the request. The IDs and times in the message are that replica's. */
     ReplicaKey owner() {
         return message instanceof Message.Request ? from : to;
     }

@@ -114,7 +114,7 @@ enum Merge {
         return name.startsWith(CORE) ? FIELDS.getOrDefault(name.substring(CORE.length()) + "." + field, KEEP) : KEEP;
     }
 
-    /** The canonical value of a number, a round's id or its correlations. */
+    /** The canonical value of a number, a round ID, or a round's correlation IDs. */
     Object apply(Object value, Naming naming, boolean leaseReads) {
         return switch (this) {
             case NOW -> Cluster.NOW;

@@ -115,7 +115,7 @@ record Naming(
                 : renamed;
     }
 
-    /** The session and send time of a fenced request are never read. */
+    /** Whether the response is fenced, in which case its session and send time are never read. */
     private static boolean isIndifferent(Message.AppendResponse answer) {
         return answer.result() instanceof Message.AppendResult.Fenced;
     }

@@ -165,7 +165,10 @@ final class Space {
         }
     }
 
-    /** A disk with pending writes is already slow, so it needs no extra choice. */
+    /**
+     * Adds the choice and, if the budget allows, a variant with a slow disk. A disk with pending writes is already
+     * slow, so it needs no such variant.
+     */
     private void addWithSlowDisk(List<Choice> choices, int[] state, Choice choice) {
         choices.add(choice);
         if (isLeft(state, Bound.SLOW_WRITES) && replica(state, choice.replica()).writes().isEmpty()) {

@@ -186,7 +186,7 @@ final class StepChecker {
         boolean hears = step.before() instanceof Role.Follower follower
                 && follower.heardFromLeader()
                 && !follower.leader().equals(received.from());
-        // A paused leader may resign in this same step, and can then grant.
+        // A paused leader may resign in this same step, and can then grant the pre-vote.
         if (hears || step.after() instanceof Role.Leader || step.justStarted()) {
             throw new Violation("NoGrantWhileALeaderIsHeard", step.node() + " grants " + TraceText.of(request));
         }
@@ -228,7 +228,7 @@ final class StepChecker {
                         && disk.log().get((int) offered.index() - 1).epoch() == offered.epoch());
     }
 
-    /** Entries that a leader has matched are never truncated within its epoch. */
+    /** Entries that a follower has acknowledged to a leader are never truncated within that leader's epoch. */
     private static boolean isMatched(Replica.Disk disk, Message.AppendResponse answer) {
         return !(answer.result() instanceof Message.AppendResult.Matched matched)
                 || disk.state().epoch() != answer.epoch()

@@ -45,7 +45,10 @@ final class Table<T> {
         return values.size() - 1;
     }
 
-    /** The number of this value after renaming the replicas. It may be the number of another known value. */
+    /**
+     * The number of the value that results from renaming the replicas in this value. The result may be another value
+     * that is already in the table.
+     */
     int image(int number, int renaming) {
         int[] image = images.get(number);
         if (image[renaming] == UNKNOWN) {

@@ -54,7 +54,7 @@ final class Walk {
         return lines;
     }
 
-    /** The names of all choices. */
+    /** The names of the choices taken so far, in order. */
     String path() {
         return String.join(" ", names);
     }

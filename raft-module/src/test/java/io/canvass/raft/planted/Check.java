@@ -55,7 +55,7 @@ record Check(
             "io.canvass.raft.exploration.FirstFindingOfSome",
             fault -> List.of());
 
-    /** Simulates the whole key-value store. The service keeps these faults in its own module. */
+    /** Simulates the whole key-value store. The service keeps the faults for this check in its own module. */
     static final Check RUNS = new Check(
             "runs of the store",
             "runs",
@@ -63,7 +63,7 @@ record Check(
             "io.canvass.kv.store.ServiceRuns",
             fault -> List.of("100"));
 
-    /** In column order. A new kind of check needs a runner class and an entry here. */
+    /** All checks, in the order of the table's columns. A new kind of check needs a runner class and an entry here. */
     static final List<Check> ALL = List.of(UNIT_TESTS, SCRIPTS, SIMULATOR, EXPLORATION);
 
     static Check named(String word) {

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The result of a check on a variant.
  *
- * @param words the first failure and the number of failures, or what was tried without success
+ * @param words the first failure and the number of failures, or, if the check caught nothing, what it tried
  */
 public record Finding(boolean caught, String words) {
     private static final String CAUGHT = "caught";

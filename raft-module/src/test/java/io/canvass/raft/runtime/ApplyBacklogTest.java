@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Committed entries that have to be read from the store again, because too many wait in memory. */
+/** Committed entries that have to be read from the store again, because too many entries are already queued in memory. */
 class ApplyBacklogTest {
     private static final int ENTRIES = 3000;
 

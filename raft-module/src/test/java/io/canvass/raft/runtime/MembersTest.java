@@ -72,7 +72,7 @@ class MembersTest {
         }
     }
 
-    /** Retries until the leader accepts the change. It may still lack its first commit or a live majority. */
+    /** Retries until the leader accepts the change. The leader may still lack its first commit or a live majority. */
     private long change(MemberChange change) {
         return await("that " + change + " is done")
                 .atMost(LocalGroup.PATIENCE)
@@ -310,7 +310,7 @@ class MembersTest {
         change(new MemberChange.Replace(old, joiner("n1")));
         await().atMost(LocalGroup.PATIENCE)
                 .until(() -> group.node("n1").status().log().lastIndex() > 1);
-        // The first log entry makes this node ID the sole voter, but it refers to the old disk.
+        // The first log entry makes this node ID the sole voter, but that entry refers to the old disk.
         RaftStatus status = group.node("n1").status();
         assertThat(status.voter()).isFalse();
         assertThat(group.node(group.awaitLeading()).status().self().nodeId()).isNotEqualTo("n1");

@@ -123,7 +123,7 @@ class RaftNodeFaultsTest {
             RaftNode<Integer> node = group.start("n1", store -> keep("n1", new FaultyRaftStore(store)), settings ->
                     new RaftNodeConfig(settings.raft(), Duration.ofMinutes(1), 2, settings.addresses(), null));
             group.awaitLeader();
-            // Once this is applied, the disk has nothing left to do: the next write is the one that hangs.
+            // Once this command is applied, the disk has nothing left to do: the next write is the one that hangs.
             group.propose("n1", "zero");
             FaultyRaftStore disk = disk("n1");
             disk.hangWrite(1);

@@ -10,7 +10,10 @@ import java.util.List;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 
-/** Remembers the commands it applied, in memory only: a restart replays the whole log. Answers with the number of commands. */
+/**
+ * Remembers the commands it applied, in memory only: a restart replays the whole log. The result of a command is the
+ * number of commands applied so far.
+ */
 final class RecordingMachine implements StateMachine<Integer> {
     private final List<String> commands = new ArrayList<>();
     private long appliedIndex;

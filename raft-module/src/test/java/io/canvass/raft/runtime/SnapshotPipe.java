@@ -112,7 +112,7 @@ final class SnapshotPipe implements SnapshotSender.Line {
         }
     }
 
-    /** A source with its own checkpoint. */
+    /** A source that takes its checkpoint from these {@link Checkpoints}. */
     static SnapshotSender.Source from(Checkpoints checkpoints) {
         return stopped -> checkpoints.take(1, stopped);
     }

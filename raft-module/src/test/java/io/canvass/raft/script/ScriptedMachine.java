@@ -22,7 +22,7 @@ final class ScriptedMachine implements StateMachine<Long> {
     private Gate switching = new Gate();
     private Gate switched = new Gate();
     private long applied;
-    /** Until the first flush a crash loses all of the state. */
+    /** Whether the state has been flushed. Until the first flush, a crash loses all of the state. */
     private boolean durable;
     private long compactTo;
 

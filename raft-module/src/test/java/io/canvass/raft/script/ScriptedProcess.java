@@ -99,7 +99,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
         requests.add(request);
     }
 
-    /** The node answered the last request without the core. */
+    /** Records that the node answered the last request itself, without passing it to the core. */
     void answers(Effect.Result result) {
         cluster.tell(replica.name() + " answers request " + requests.removeLast() + ": " + result);
     }

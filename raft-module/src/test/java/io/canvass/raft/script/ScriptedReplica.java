@@ -64,7 +64,7 @@ final class ScriptedReplica {
         return again;
     }
 
-    /** The configuration that a joining replica receives at its first start, without its own node. */
+    /** The configuration that a joining replica receives at its first start, with its own node ID left out of the voters. */
     private Configuration told() {
         Configuration first = store.bootstrap();
         List<Configuration.Member> voters = first.voters().stream()

@@ -30,7 +30,7 @@ final class ScriptedStore implements RaftStore {
         return disk;
     }
 
-    /** From now on it syncs only on command. */
+    /** From now on, the store syncs only on a script command. */
     void slow() {
         slow = true;
     }

@@ -18,7 +18,10 @@ final class StepLines {
     private record Line(String words) implements Item {}
 
     private record Sent(Effect.Send send) implements Item {
-        /** Ignores the message content, because the loop adds fields to some messages. */
+        /**
+         * Whether this is the same message. The comparison ignores the message content, because the loop adds fields to
+         * some messages.
+         */
         boolean is(Effect.Send other) {
             return send.to().equals(other.to())
                     && send.lane() == other.lane()

@@ -14,7 +14,7 @@ import io.canvass.raft.core.ReplicaKey;
  */
 final class AimedFaults {
     private static final long T = RunOptions.TIMEOUT_NANOS;
-    /** Each fault strikes in one of this many runs. */
+    /** Each fault is injected with a probability of one in this number, per run. */
     private static final int ONE_IN = 6;
     /** A directory number that no simulated server uses. */
     private static final int REPLACED_DIRECTORY = -1;

@@ -31,8 +31,8 @@ final class Churn {
     }
 
     /**
-     * A leader still counts a server whose disk was just lost as live. A change that relied on it would lose the
-     * majority permanently, so the simulator avoids such changes.
+     * If a server has just lost its disk, the leader still counts it as live. A membership change that relied on that
+     * server would lose the majority permanently, so the simulator avoids such changes.
      */
     private static boolean leavesEnough(
             Simulation simulation, Configuration before, SimulatedReplica about, MemberChange change) {

@@ -15,7 +15,7 @@ import io.canvass.raft.core.Role;
 
 /**
  * Checks election safety. Each epoch has at most one leader, elected by a majority. A replica votes once per epoch,
- * even across restarts, and never grants to an outdated log. Epochs never decrease.
+ * even across restarts, and never grants a vote to a candidate with an outdated log. Epochs never decrease.
  */
 final class ElectionSafety implements Observer {
     private record Ballot(ReplicaKey voter, long epoch) {}

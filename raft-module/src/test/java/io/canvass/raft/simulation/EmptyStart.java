@@ -99,7 +99,7 @@ final class EmptyStart {
         }
     }
 
-    /** Does what the error message asks of the operator: lists members that are running. */
+    /** Does what the error message asks of the operator: configures a voter list taken from a running member. */
     private void configureByHand() {
         simulation.replicas().stream()
                 .filter(SimulatedReplica::isUp)

@@ -46,7 +46,7 @@ final class Faults {
     private final Simulation simulation;
     private final SplittableRandom schedule;
     private final Set<Integer> leftOut;
-    /** Each kind appears as many times as its weight. */
+    /** Each kind of fault appears in this list as many times as its weight. */
     private final List<Kind> kinds = new ArrayList<>();
     /** Each fault has its own generator, so that omitting one does not change the others. */
     private RandomGenerator random;
@@ -231,7 +231,7 @@ final class Faults {
         }
     }
 
-    /** Loses a disk only if the remaining voters can still form a majority. */
+    /** Simulates the loss of the victim's disk, but only if the remaining voters can still form a majority. */
     private boolean loseDisk(SimulatedReplica victim) {
         if (victim.isForeign()
                 || !victim.isUp()

@@ -141,7 +141,7 @@ class LateMessagesTest {
                 .withMessageStartingWith("StableLeadership");
     }
 
-    /** One follower cannot hear the leader. Its pre-vote reaches the other follower just after that one restarts. */
+    /** One follower cannot hear the leader. Its pre-vote reaches the other follower just after that follower restarts. */
     private static Scenario askAfterRestart(PlantedFault planted) {
         Scenario script = new Scenario(RunOptions.calm(3).with(planted));
         SimulatedReplica leader = script.steadyLeader();

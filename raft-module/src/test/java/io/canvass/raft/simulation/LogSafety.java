@@ -15,8 +15,9 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
 
 /**
- * Checks log safety. Logs match. A committed entry is durable on a majority, never changes, and is in every later
- * leader's log. Commit and applied indexes never decrease, and only committed, durable entries are applied.
+ * Checks log safety. Logs that share an entry are identical up to that entry. A committed entry is durable on a
+ * majority, never changes, and is in every later leader's log. Commit and applied indexes never decrease, and only
+ * committed, durable entries are applied.
  */
 final class LogSafety implements Observer {
     /** Entries with the same index and epoch must have the same content and predecessor. */

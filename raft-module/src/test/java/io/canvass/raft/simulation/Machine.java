@@ -24,7 +24,7 @@ public interface Machine extends AutoCloseable {
     /** Called after replaying the entries that represent the stored state or an installed snapshot. */
     default void restored(long nowNanos) {}
 
-    /** This replica leads from now on. */
+    /** Called when this replica becomes the leader. */
     default void leads(long epoch, long nowNanos) {}
 
     /** Called when this replica is not, or is no longer, the leader. */

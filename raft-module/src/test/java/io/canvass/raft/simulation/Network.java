@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * An unreliable network. Messages can be delayed, reordered, lost or duplicated, and requests can survive restarts.
  * Links are cut per direction. As in the peer protocol, a response reaches only the process that sent the request,
- * except that a control lane response may also reach its successor after a restart.
+ * except that a control lane response may also reach the same server's next process after a restart.
  */
 final class Network {
     /**
@@ -256,7 +256,7 @@ final class Network {
         return to.isUp() && isLinked(from, to);
     }
 
-    /** Whether messages go both ways between them. */
+    /** Whether messages go both ways between these two servers. */
     boolean isLinked(SimulatedReplica one, SimulatedReplica other) {
         return !cut[one.number()][other.number()] && !cut[other.number()][one.number()];
     }

@@ -15,8 +15,9 @@ import io.canvass.raft.core.RoundId;
 import io.canvass.raft.core.VoteError;
 
 /**
- * Checks every promotion to Candidate, using only the messages. Apart from the listed exceptions, it requires an open
- * pre-vote round, a majority of grants from that round, and no leader contact since the round began.
+ * Checks every promotion to Candidate, using only the messages. Apart from the special cases in {@link Cause}, a
+ * promotion requires an open pre-vote round, a majority of grants from that round, and no leader contact since the
+ * round began.
  */
 final class Promotions implements Observer {
     static final String INVARIANT = "NoCandidateWithoutGrantsOfItsRound";
@@ -107,7 +108,7 @@ final class Promotions implements Observer {
         installing.remove(replica.number());
     }
 
-    /** Responses from non-voters and from unlisted disks do not count. */
+    /** Responses from non-voters and from replicas whose directory ID is not in the configuration do not count. */
     private boolean countsFor(SimulatedReplica from, ReplicaKey asker) {
         SimulatedReplica asking = simulation.replica(asker.nodeId());
         return asking.isUp() && asking.core().configuration().isVoter(from.key());

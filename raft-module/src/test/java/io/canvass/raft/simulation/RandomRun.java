@@ -84,7 +84,7 @@ final class RandomRun {
         }
     }
 
-    /** Every line of a run, and how it ended. */
+    /** Returns every line of a run's trace, followed by a line that says how the run ended. */
     static List<String> trace(RunPlan plan) {
         return trace(plan, Registers.KIND);
     }

@@ -26,7 +26,7 @@ final class RareEvents implements Observer {
     private final Tally tally;
     private final Map<Way, Long> sessions = new HashMap<>();
     private final Set<Notice> notices = new HashSet<>();
-    /** For each leadership, the peers with an unfinished snapshot and their latest sessions. */
+    /** For each leader and epoch, the peers with an unfinished snapshot and their latest sessions. */
     private final Map<Office, Map<String, Long>> sending = new HashMap<>();
     /** For each replica, the round that was open when it heard from a leader. */
     private final Map<Integer, RoundId> endedByContact = new HashMap<>();

@@ -53,7 +53,7 @@ final class SaidIsDurable implements Observer {
                 }
             }
             case Message.AppendResponse answer -> {
-                // Entries that a leader has matched are never truncated within its epoch.
+                // Entries that a follower has acknowledged to a leader are never truncated within that leader's epoch.
                 if (answer.result() instanceof Message.AppendResult.Matched matched
                         && durable.epoch() == answer.epoch()
                         && matched.index() > from.disk().log().size()) {

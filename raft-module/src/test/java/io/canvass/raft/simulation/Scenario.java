@@ -25,7 +25,7 @@ final class Scenario {
         return new Scenario(RunOptions.calm(voters));
     }
 
-    /** The leader that all have followed for a while. */
+    /** Returns the leader once all replicas have followed it for a while. */
     SimulatedReplica steadyLeader() {
         assertThat(simulation.runUntil(this::allFollowOne, 20 * T)).as("a leader whom all follow").isTrue();
         simulation.runFor(3 * T);

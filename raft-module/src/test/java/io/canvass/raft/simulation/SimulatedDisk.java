@@ -116,7 +116,7 @@ final class SimulatedDisk extends DiskModel {
         failed = false;
     }
 
-    /** A batch is atomic. */
+    /** Randomly keeps or discards the batch being synced. A batch is atomic, so it is never kept in part. */
     private void keepAllOrNothing() {
         if (syncing.isEmpty()) {
             return;

@@ -27,7 +27,7 @@ import io.canvass.raft.transport.Transport;
  * A pause defers their turns, and a crash drops them.
  */
 final class SimulatedProcess extends VirtualHost {
-    /** The prefix of its thread names. */
+    /** The name prefix of a simulated process's threads. */
     static final String THREADS = "simulated-";
 
     private static final long NOT_SET = Long.MAX_VALUE;

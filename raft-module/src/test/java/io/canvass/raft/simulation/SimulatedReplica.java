@@ -130,7 +130,7 @@ final class SimulatedReplica {
         return entry.index() <= log.size() && log.get((int) entry.index() - 1).equals(entry);
     }
 
-    /** Whether it lost the directory that the cluster knows, and has not become a member again. */
+    /** Whether this server has lost its original data directory. Stays true even after it becomes a member again. */
     boolean isForeign() {
         return directory > 0;
     }

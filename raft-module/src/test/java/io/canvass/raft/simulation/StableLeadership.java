@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Checks stable leadership (see {@code docs/design/elections.md}). Suppose that no higher epoch exists, and that a
- * fixed majority including the leader has been in contact for two election timeouts, with every gap shorter than one.
- * Then no replica may become Candidate, whatever happens in the rest of the network.
+ * fixed majority including the leader has been in contact for two election timeouts, with every gap in contact shorter
+ * than one timeout. Then no replica may become Candidate, whatever happens in the rest of the network.
  */
 final class StableLeadership implements Observer {
     /** A period in which a replica never went a full election timeout, on its own clock, without hearing from the leader. */

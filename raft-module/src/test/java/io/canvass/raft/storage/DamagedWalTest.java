@@ -23,8 +23,8 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /**
- * Damage at the end of the current write-ahead log. A record's checksum does not cover its length, so a flipped bit
- * there looks like a write torn by a crash.
+ * Damage at the end of the current write-ahead log. A record's checksum does not cover its length, so a flipped bit in
+ * the length looks like a write torn by a crash.
  */
 class DamagedWalTest {
     private static final long LAST = 60;

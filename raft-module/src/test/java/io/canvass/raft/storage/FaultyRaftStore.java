@@ -116,7 +116,10 @@ public final class FaultyRaftStore implements RaftStore {
         }
     }
 
-    /** Counts a write, waits if it hangs, and says how it ends: {@link Fault#HANGS} if it hung and was released. */
+    /**
+     * Counts a write, waits if it hangs, and returns its fault, which is {@link Fault#HANGS} if the write hung and was
+     * released.
+     */
     private synchronized Fault nextFault() {
         writes++;
         if (failure != null) {
@@ -133,7 +136,7 @@ public final class FaultyRaftStore implements RaftStore {
         return fault;
     }
 
-    /** A real sync cannot be interrupted either. */
+    /** Waits uninterruptibly, because a real sync cannot be interrupted. */
     private void awaitRelease() {
         boolean interrupted = false;
         while (hanging) {

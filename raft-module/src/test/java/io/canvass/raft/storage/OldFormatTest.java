@@ -94,7 +94,7 @@ class OldFormatTest {
         assertThat(meta().base()).isNull();
     }
 
-    /** This allows a downgrade until the first compaction. */
+    /** Using the old format allows a downgrade until the first compaction. */
     @Test
     void aNewDirectoryHasTheRecordsOfTheOldFormatAndNoMore() throws Exception {
         Path fresh = parent.resolve("fresh");

@@ -24,7 +24,7 @@ class ReclaimedSpaceTest {
     /** Enough entries for several memtables, so that most end up in table files. */
     private static final long LAST = 120;
     private static final LogBase NEAR_THE_END = Stores.base(LAST - 4, 1);
-    /** Allows for tables too small to compact, the memtables and the write-ahead log. */
+    /** Allows for the memtables, the write-ahead log, and table files that are too small to compact. */
     private static final long LEFT_BYTES_AT_MOST = LogReclaimer.WORTHWHILE_BYTES + 10 * MIB;
 
     /** More than the remaining log plus read-ahead, but far less than the compacted entries. */
@@ -94,7 +94,7 @@ class ReclaimedSpaceTest {
         }
     }
 
-    /** Excludes background compactions. Includes read-ahead, which RocksDB's own counters omit. */
+    /** The count excludes background compactions. It includes read-ahead, which RocksDB's own counters omit. */
     private static long bytesReadByThisThread() throws IOException {
         try (Stream<String> lines = Files.lines(IO_OF_THIS_THREAD)) {
             return lines.filter(line -> line.startsWith(READ))

@@ -22,7 +22,7 @@ final class StoreProcess implements AutoCloseable {
     static final long SNAPSHOT_EVERY = 20;
     static final long KEPT = 5;
 
-    /** Enough for RocksDB to open, but not for a write-ahead log with the large entry. */
+    /** Enough for RocksDB to open, but not for a write-ahead log that contains the large entry. */
     private static final long FILE_SIZE_LIMIT_BYTES = 1 << 20;
 
     enum Task {

@@ -75,12 +75,12 @@ final class Stores {
         return new LogBase(new LogPosition(epoch, index), voters(voters));
     }
 
-    /** Drops what is at or below {@code base}. */
+    /** A write that compacts the log up to and including {@code base}. */
     static Persist compact(HardState state, LogBase base) {
         return new Effect.Persist(Token.NOTHING, state, new LogWrite(0, List.of(), base));
     }
 
-    /** A snapshot replaces the log. */
+    /** A write that replaces the log with a snapshot. */
     static Persist replace(HardState state, LogBase base) {
         return new Effect.Persist(Token.NOTHING, state, new LogWrite(1, List.of(), base));
     }

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-/** Checks that a write is synced if it has only entries or only a vote, and what happens when RocksDB rejects a write. */
+/**
+ * Checks that a write is synced even if it has only entries or only a vote. Also checks what happens when RocksDB
+ * rejects a write.
+ */
 class SyncedWritesTest {
     private static final ReplicaKey PEER = new ReplicaKey("b", new UUID(1, 2));
 

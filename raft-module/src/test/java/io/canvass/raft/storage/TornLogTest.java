@@ -103,8 +103,8 @@ class TornLogTest {
     }
 
     /**
-     * Two WAL files exist only during a flush. The older one is complete, so a short tail there is damage. This test
-     * cuts off only a vote, which nothing but the recorded file size can reveal.
+     * Two WAL files exist only during a flush. The older file is complete, so a truncated tail in that file is damage.
+     * This test damages only a vote, whose loss can be detected only from the recorded file size.
      */
     @Test
     void aFinishedLogFileThatWasTruncatedStopsTheNode() throws Exception {
@@ -155,7 +155,7 @@ class TornLogTest {
         }
     }
 
-    /** Fills a memtable fast. */
+    /** A hard state with a very large vote, which fills a memtable quickly. */
     private static HardState longVote(long epoch) {
         return new HardState(epoch, ReplicaKey.ofNode("x".repeat(60_000)), ReplicaKey.NONE);
     }

@@ -39,7 +39,7 @@ class CallWatchTest {
         assertThat(counted()).isZero();
     }
 
-    /** This is normal while a new cluster starts. */
+    /** Such connections are normal while a new cluster starts. */
     @Test
     void connectionWithoutACallLogsNoWarning() {
         Logger logger = (Logger) LoggerFactory.getLogger(Refusals.class);

@@ -107,7 +107,7 @@ final class FakePeer extends PeerGrpc.PeerImplBase implements AutoCloseable {
         }
     }
 
-    /** One stream; after its greeting it reads nothing until told to. */
+    /** One incoming stream. After the handshake, it reads nothing until the test calls {@link #read}. */
     final class Stream implements StreamObserver<Frame> {
         final List<Frame> received = new CopyOnWriteArrayList<>();
         volatile boolean ended;

@@ -200,7 +200,7 @@ class MessageCodecTest {
         return Arbitraries.longs().between(0, Long.MAX_VALUE);
     }
 
-    /** Leaves enough index range for entries to follow. */
+    /** Generates positions whose index is low enough for further entries to follow without overflow. */
     private Arbitrary<LogPosition> positions() {
         return Combinators.combine(naturals(), Arbitraries.longs().between(0, Long.MAX_VALUE - 100))
                 .as(LogPosition::new);

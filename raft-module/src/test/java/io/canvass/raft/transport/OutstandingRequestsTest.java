@@ -64,7 +64,7 @@ class OutstandingRequestsTest {
         assertThatThrownBy(() -> outstanding.add(-1)).isInstanceOf(IllegalArgumentException.class);
     }
 
-    /** An even number n adds the value n / 2. An odd number n answers the request n places back. */
+    /** An even number n adds the value n / 2. An odd number n answers the request n / 2 places before the next request. */
     @Property(tries = 200)
     void behavesLikeAMapBelowItsLimit(@ForAll List<@IntRange(min = 0, max = 100) Integer> steps) {
         OutstandingRequests tested = new OutstandingRequests(FIRST, 1 << 16);

@@ -109,7 +109,7 @@ class PeerPortAbuseTest {
         try (Socket socket = connect()) {
             OutputStream out = socket.getOutputStream();
             out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
-            // RFC 9113, section 4.1: SETTINGS, empty; then the header of a DATA frame of 16 MiB - 1.
+            // RFC 9113, section 4.1: an empty SETTINGS frame, then the header of a DATA frame one byte short of 16 MiB.
             out.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
             out.write(new byte[] {-1, -1, -1, 0, 0, 0, 0, 0, 1});
             out.write(new byte[1024]);
@@ -245,7 +245,7 @@ class PeerPortAbuseTest {
         }
     }
 
-    /** Answers nothing. */
+    /** Expects only empty frames, and sends nothing in response. */
     private record Sink(CompletableFuture<Throwable> told) implements StreamObserver<Frame> {
         @Override
         public void onNext(Frame frame) {

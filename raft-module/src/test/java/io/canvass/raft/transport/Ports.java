@@ -24,7 +24,7 @@ public final class Ports {
 
     private Ports() {}
 
-    /** A port that is free now, and that this process gets only once. */
+    /** Returns a port that is free now. The same port is never returned twice in this process. */
     public static int next() {
         int first = FIRST + (PROCESS - 1) % PROCESSES * OF_A_PROCESS;
         for (int i = 0; i < ATTEMPTS; i++) {

@@ -42,7 +42,7 @@ class PreviousProcessResponseTest {
         }
     }
 
-    /** An older version sends each response on the newest stream of the node, with the number of its request. */
+    /** An older version sends each response on the requesting node's newest stream, with the number of the original request. */
     @Test
     void olderPeersResponseToThePreviousProcessDoesNotReachTheNewOne() {
         try (FakePeer leader = FakePeer.sound("n2")) {

@@ -118,7 +118,7 @@ public final class TestAuthority {
         }
     }
 
-    /** The TLS material of a node with this certificate that trusts these authorities. */
+    /** The TLS material of a node that has this certificate and trusts these authorities. */
     public static PeerTls.Material material(Issued own, TestAuthority... trusted) {
         return new PeerTls.Material(keyManagers(own), trustManagers(trusted), List.of(), List.of());
     }
