@@ -19,8 +19,8 @@ import io.canvass.proto.kv.v1.ClusterDescription;
 import org.springframework.stereotype.Component;
 
 /**
- * Sends admin requests to the leader, blocking the request's virtual thread. Failures become problems that state whether the
- * membership may have changed.
+ * Sends admin requests to the leader, blocking the request's virtual thread. A failure becomes an HTTP error response that
+ * states whether the membership may have changed.
  */
 @Component
 final class AdminCalls {

@@ -20,7 +20,8 @@ public interface ClusterAdmin {
     AdminReply ask(AdminRequest request, Duration timeout) throws InterruptedException;
 
     /**
-     * Returns the leader's view of the cluster or, if one attempt fails, this node's. The result says which it is.
+     * Asks the leader once for its view of the cluster. If that fails, returns this node's own view. The result says which
+     * node provided it.
      *
      * @param timeout how long to wait for the leader
      */

@@ -23,7 +23,7 @@ public interface ClusterAlarms {
      * @param alarms its current alarms
      * @param disarmed the alarms that this request cleared
      * @param notReady why it is not ready; empty if it is ready or its release does not report this
-     * @param silent why it did not respond; empty if it did. It may still have cleared its alarms
+     * @param silent why it did not respond; empty if it did. A member that did not respond may still have cleared its alarms
      */
     record Member(String id, List<Alarm> alarms, List<Alarm> disarmed, String notReady, String silent) {
         public Member {

@@ -17,11 +17,11 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
 /**
- * Serves a node's alarms on the peer port after its replica has halted. Halting closes the transport, so other members
- * could otherwise not fetch the alarm that explains it.
+ * Serves a node's alarms on the peer port after its replica has halted. Halting closes the transport, so without this class
+ * other members could not fetch the alarm that explains the halt.
  */
 final class HaltedPort implements RaftListener, AutoCloseable {
-    /** The transport takes a few seconds at most to close the port. */
+    /** The interval between attempts to bind the port. The transport releases the port within a few seconds. */
     private static final long RETRY_MILLIS = 500;
 
     private final String host;

@@ -95,7 +95,7 @@ final class LeaderAdmin {
 
     /**
      * A leader that is being removed or demoted first tries to transfer leadership. The caller then retries on the new
-     * one.
+     * leader.
      */
     private AdminReply leave(MemberChange change, Member member, AdminRequest request, Deadline deadline)
             throws InterruptedException {
@@ -130,8 +130,8 @@ final class LeaderAdmin {
     }
 
     /**
-     * Makes or checks a change. If voters are missing, it retries for one election timeout, because a new leader may
-     * not have heard from them yet.
+     * Makes a membership change, or only checks it. If too few voters are reachable, this method retries for one election
+     * timeout, because a new leader may not have heard from them yet.
      *
      * @return the log index of the change; 0 for a check
      * @throws RefusedException if the change was refused or its outcome is unknown
@@ -248,7 +248,7 @@ final class LeaderAdmin {
         }
     }
 
-    /** A point in {@code System.nanoTime} time. */
+    /** A deadline on the {@code System.nanoTime} clock. */
     private record Deadline(long atNanos) {
         long leftNanos() {
             return Math.max(1, atNanos - System.nanoTime());

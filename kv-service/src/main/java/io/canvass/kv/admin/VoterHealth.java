@@ -87,14 +87,14 @@ record VoterHealth(Duration electionTimeout, long maxLag) {
     }
 
     /**
-     * Whether a majority of these voters is reachable. Unlike the core's check, this also excludes disconnected voters,
-     * so that one that has just died is not counted.
+     * Whether a majority of these voters is reachable. Unlike the Raft core's check, this method also treats a disconnected
+     * voter as unreachable. A voter that has just crashed is therefore not counted, even if it was heard from recently.
      */
     boolean isMajorityReachable(RaftStatus status, List<String> voters) {
         return voters.size() - silent(status, voters).size() >= voters.size() / 2 + 1;
     }
 
-    /** Explains which of these voters are unreachable, for refusing a change that would lose the quorum. */
+    /** Explains which of these voters are unreachable. Used to refuse a membership change that would lose the quorum. */
     String missing(RaftStatus status, List<String> voters) {
         if (voters.isEmpty()) {
             return "It is the last voter, and a cluster needs at least one";

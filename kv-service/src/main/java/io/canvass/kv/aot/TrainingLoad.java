@@ -69,8 +69,9 @@ final class TrainingLoad {
     }
 
     /**
-     * Moves the leadership to the given node and sends it most requests. Some writes have a token or an idempotency key. The JVM
-     * would otherwise compile the write path without these cases, and compile it again when they occur.
+     * Moves the leadership to the given node and sends most of the requests to that node. Some writes have a token or an
+     * idempotency key. The JVM would otherwise compile the write path without these cases, and compile it again when they
+     * occur.
      */
     void run(Duration time, int leader, String token) throws IOException, InterruptedException {
         makeLeader(leader);

@@ -26,7 +26,7 @@ class AuthConfiguration {
         return new GuardedQueries(queries, security);
     }
 
-    /** Uses the unchecked view, because the data that it reads is never returned to a caller. */
+    /** Reads the store without permission checks, because the data that it reads is never returned to a caller. */
     @Bean
     ResultSizes resultSizes(ObjectProvider<KvQueries> queries) {
         return new ResultSizes(queries.stream()

@@ -40,7 +40,7 @@ public final class Backups {
 
     /**
      * @param bytesPerSecond the rate limit for reading and sending; 0 for no limit
-     * @param maxDuration the time limit for creating and sending a snapshot, during which its copy uses disk space
+     * @param maxDuration the time limit for creating and sending a snapshot, during which a copy of the state uses disk space
      * @param maxCheckedBytes maximum size of a snapshot to verify, which needs that much temporary disk space
      */
     public record Limits(long bytesPerSecond, Duration maxDuration, long maxCheckedBytes) {
@@ -163,7 +163,7 @@ public final class Backups {
             writer.write(out, this::close);
         }
 
-        /** Removes the copy. A second call does nothing. */
+        /** Removes the copy of the state. A second call does nothing. */
         @Override
         public synchronized void close() {
             if (!over) {

@@ -32,8 +32,8 @@ import org.springframework.util.FileSystemUtils;
  */
 public final class Restore {
     /**
-     * File names that a directory may contain and still count as empty. The first exists on a dedicated volume. The second
-     * is left by an unfinished bootstrap.
+     * File names that a directory may contain and still count as empty. {@code lost+found} exists on a dedicated volume, and
+     * {@code MEMBERSHIP} is left by an unfinished bootstrap.
      */
     private static final Set<String> NOT_FOREIGN = Set.of("lost+found", "MEMBERSHIP");
 
@@ -46,8 +46,8 @@ public final class Restore {
     /**
      * @param dataDir an empty directory, or a new path whose parent exists
      * @param voters the voters of the new cluster, including {@code nodeId}
-     * @param explicitId the new cluster's ID, identical on all nodes. If empty, a sole voter picks a random ID, and
-     *     several voters derive one from what they restore
+     * @param explicitId the new cluster's ID, identical on all nodes. If empty, a sole voter picks a random ID, and several
+     *     voters derive the ID from the snapshot, the voter list and {@code raise}
      * @param raise how far to raise the revision; see {@link Revisions}
      */
     public Restore(Path dataDir, String nodeId, Configuration voters, Optional<UUID> explicitId, long raise) {
@@ -66,8 +66,8 @@ public final class Restore {
     public record Restored(SnapshotHeader snapshot, StorageIdentity identity, long revision) {}
 
     /**
-     * Verifies the snapshot and builds the data directory. A failure leaves the directory unchanged. After a crash, the
-     * node refuses to start on it.
+     * Verifies the snapshot and builds the data directory. A failure leaves the directory unchanged, unless some files were
+     * already moved into place. If the restore crashes, the node refuses to start on the directory.
      *
      * @throws InvalidSnapshotException if the snapshot is corrupt
      * @throws IllegalArgumentException if the revision cannot be raised that far
@@ -92,7 +92,7 @@ public final class Restore {
                 if (!done) {
                     FileSystemUtils.deleteRecursively(restoring);
                     if (!existed) {
-                        // Fails if some files were already moved into place, which leaves them for the operator.
+                        // This delete fails if some files were already moved into place. They are left for the operator.
                         Files.deleteIfExists(dataDir);
                     }
                 }

@@ -24,7 +24,10 @@ import org.springframework.core.io.Resource;
  */
 public final class ConfigurationFiles {
     private static final Logger LOG = LoggerFactory.getLogger(ConfigurationFiles.class);
-    /** Imported by the application.yaml of the jar, so that files in the working directory take precedence. */
+    /**
+     * The property that lists the files next to the jar. The jar's own application.yaml imports them, so that files in the
+     * working directory take precedence.
+     */
     private static final String BESIDE_JAR = "canvass.beside-jar";
     private static final String IN_JAR = "class path resource [application.yaml]";
 

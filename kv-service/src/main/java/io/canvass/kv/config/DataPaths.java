@@ -35,13 +35,13 @@ public final class DataPaths {
         return dataDir.resolve("MESSAGE-LIMIT");
     }
 
-    /** Marks a running or interrupted restore. A node refuses to start while this file exists. */
+    /** Marks a running or interrupted restore. A node refuses to start while this directory exists. */
     public static Path restoring(Path dataDir) {
         return dataDir.resolve("restoring");
     }
 
     /**
-     * After a partial restore, the directory would look empty, and the node would form a new cluster.
+     * Without this check, a partly restored directory would look empty, and the node would form a new cluster.
      *
      * @throws InvalidSettingException if a restore into this directory was interrupted or is in progress
      */

@@ -9,7 +9,7 @@ public final class MemberSyntax {
 
     private MemberSyntax() {}
 
-    /** The rule of {@code kv.node.id}: 1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit. */
+    /** Applies the same rule as {@code kv.node.id}: 1 to 63 letters, digits, '.', '_' or '-', starting with a letter or digit. */
     public static boolean isNodeId(String text) {
         return ID.matcher(text).matches();
     }

@@ -88,7 +88,7 @@ record PeerAddresses(String bindHost, int bindPort, String address, String url) 
         return port;
     }
 
-    /** Empty if unset. */
+    /** Returns {@code kv.peer.advertise}, or an empty string if it is not set. */
     private static String advertised(KvProperties properties) {
         String advertised = properties.peer().advertise();
         if (!advertised.isEmpty() && !Voter.isAddress(advertised)) {

@@ -40,7 +40,8 @@ final class SettingConstraints {
 
     /** @param mode the configured text, or empty if unset */
     static void requireBundleForMode(KvProperties.Tls tls, String mode) {
-        // "accept" does not promise TLS, and is still set in the last step of disabling TLS.
+        // Allow "accept" without a bundle: that mode does not guarantee TLS, and it is still set during the last step of
+        // disabling TLS.
         if (!mode.isEmpty() && !tls.isOn() && tls.mode() != PeerTls.Mode.ACCEPT) {
             throw new InvalidSettingException(
                     "kv.peer.tls.mode",

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class FreeSpace implements AutoCloseable {
     /** The reserve is at most the disk size divided by this. Otherwise a small disk would always be low. */
     static final int MAX_SHARE = 10;
-    /** A low disk recovers when its free space exceeds the reserve by 1/HYSTERESIS. */
+    /** A low disk recovers when its free space exceeds the reserve by 1/HYSTERESIS of the reserve. */
     static final int HYSTERESIS = 4;
     /** An alarm is raised if no measurement finishes within this many intervals. */
     private static final int LATE_INTERVALS = 10;
@@ -69,7 +69,8 @@ public final class FreeSpace implements AutoCloseable {
     /**
      * Measures immediately, and then periodically until closed.
      *
-     * @param directories for one that does not exist yet, its nearest existing parent is measured
+     * @param directories the directories to monitor; if a directory does not exist yet, its nearest existing parent is
+     *     measured
      * @param reserveBytes the space to keep free on each disk, limited to a tenth of the disk
      */
     public static FreeSpace watch(List<Path> directories, long reserveBytes, Duration interval) {

@@ -17,7 +17,7 @@ final class AlarmList {
     private AlarmList() {}
 
     /**
-     * @param seenMessages how many refused messages an operator has seen
+     * @param seenMessages the number of rejected peer messages that an operator has acknowledged
      * @param others the alarms of other components
      */
     static List<Alarm> of(NodeStatus nodeStatus, long seenMessages, List<Alarm> others) {

@@ -11,9 +11,9 @@ import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.ApplicationEventPublisher;
 
 /**
- * The liveness indicator. A stuck loop or write can recover, and liveness then recovers too. A halted replica cannot,
- * so {@link LivenessState#BROKEN} is published once. A replica with damaged data stays live, because a restart would
- * not help.
+ * The liveness indicator. A stuck consensus loop or disk write can recover, and liveness then recovers too. A halted replica
+ * cannot recover, so {@link LivenessState#BROKEN} is published once. A replica with damaged data stays live, because a
+ * restart would not help.
  *
  * <p>A starting node is also live. By default, Spring Boot reports it as broken until startup completes.
  */

@@ -15,8 +15,8 @@ import io.micrometer.core.instrument.Tags;
 /** Metrics for each peer. A series exists as long as the peer is a member. */
 final class PeerMeters implements RaftListener {
     /**
-     * Keep the series of remaining members. If they were registered again, a concurrent scrape could see duplicates and
-     * fail.
+     * The {@code overwrite} argument that keeps the existing series of current members. If those series were registered
+     * again, a concurrent scrape could see duplicates and fail.
      */
     private static final boolean KEEP = false;
 

@@ -12,8 +12,8 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 
 /**
- * {@code /actuator/raft}: the health report, recent elections, and the status and replication views known from KRaft's
- * quorum tool.
+ * {@code /actuator/raft}: the health report, recent elections, and status and replication views like those of KRaft's quorum
+ * tool.
  */
 @Endpoint(id = "raft")
 public class RaftEndpoint {

@@ -88,8 +88,9 @@ final class BatchRun {
     }
 
     /**
-     * Sends results before a read blocks, because the client may be waiting for them. Flushing also commits the response.
-     * Otherwise, if the rest of the body is malformed, Tomcat would discard the results or report that nothing was done.
+     * Sends pending results before a read of the request body blocks, because the client may be waiting for them. Flushing
+     * also commits the response. If the response were uncommitted and the rest of the body were malformed, Tomcat would
+     * discard the results or report that nothing was done.
      */
     private void answerBeforeReading() throws IOException {
         if (lines.number() > 1) {
@@ -139,7 +140,7 @@ final class BatchRun {
         begunBytes += bytes;
     }
 
-    /** The size of a previous value is not known in advance, so such lines run one at a time. */
+    /** The size of a previous value is not known in advance, so lines that return a previous value run one at a time. */
     private static boolean returnsPrevious(Operation operation) {
         return operation.getPut().getReturnPrevious() || operation.getDelete().getReturnPrevious();
     }

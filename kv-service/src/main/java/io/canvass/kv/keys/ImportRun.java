@@ -163,7 +163,7 @@ final class ImportRun {
 
     private void add(Put put) {
         protection.require(Bytes.wrap(put.getKey().toByteArray()), "Write it in a transaction that compares the key.");
-        // Check now, so that the error can name the line. Later, the whole transaction would be rejected.
+        // Authorize each line now, so that the error can name it. A later check would reject the whole transaction.
         cluster.requireAllowed(Command.newBuilder().setPut(put).build());
         int bytes = put.getKey().size() + put.getValue().size();
         if (chunk.getThenCount() == settings.txn().maxOps()

@@ -45,8 +45,8 @@ import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /**
- * {@code GET} and {@code HEAD} for one key. The body is the raw value. {@code format=json} has a different URL, so both
- * representations may share a strong ETag.
+ * {@code GET} and {@code HEAD} for one key. The body is the raw value. The JSON representation ({@code format=json}) has a
+ * different URL, so the two representations may share a strong ETag.
  */
 @Component
 final class KvReads implements Endpoints {

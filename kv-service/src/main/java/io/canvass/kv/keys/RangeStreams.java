@@ -71,7 +71,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
         close();
     }
 
-    /** Rejects new streams. Open streams end with a problem after their current page. */
+    /** Rejects new streams. Open streams end with an error line after their current page. */
     void close() {
         closing = true;
     }

@@ -49,7 +49,7 @@ import tools.jackson.core.JsonGenerator;
 final class Txns implements Endpoints {
     private static final String ON_FAIL = "on-fail";
     private static final List<String> PARAMETERS = List.of(ON_FAIL);
-    /** A JSON escape takes six bytes for one byte of data. The rest is for names, brackets and whitespace. */
+    /** A JSON escape takes six bytes for one byte of data. The other two bytes allow for names, brackets and whitespace. */
     private static final long RAW_PER_BYTE = 8;
 
     private static final long RAW_OVERHEAD_BYTES = 1 << 20;

@@ -120,7 +120,10 @@ final class LeaseExpirer implements AutoCloseable {
         }
     }
 
-    /** A further pause does not extend the suspension, so leases expire even if the process pauses on every tick. */
+    /**
+     * Whether leases may expire now. A process pause suspends expiry, but a further pause does not extend the suspension.
+     * Leases therefore expire even if the process pauses on every tick.
+     */
     private boolean mayEnd(long now, boolean wasPaused) {
         if (wasPaused && !listening) {
             listening = true;

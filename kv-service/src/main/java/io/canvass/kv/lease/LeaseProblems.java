@@ -5,7 +5,7 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.proto.kv.v1.Refused;
 
-/** Converts refused lease commands to HTTP problems. */
+/** Converts refused lease commands to HTTP error responses. */
 final class LeaseProblems {
     private LeaseProblems() {}
 

@@ -120,7 +120,7 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
         try {
             return leaseOf(opened, ask);
         } catch (StoreException e) {
-            // Propose it anyway. Applying the command will report the error.
+            // Propose the command anyway. Applying it will report the error.
             LOG.debug("Cannot read the lease of the lock that is being renewed", e);
             return OptionalLong.empty();
         }

@@ -94,8 +94,8 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
 
     /**
      * @param longer added to the TTL of an anonymous lease
-     * @param claimId identifies the request in the log; 0 if it will never withdraw
-     * @param token restricts the command to this ticket; 0 if it may create one
+     * @param claimId identifies the request in the log; 0 if the request will never withdraw from the queue
+     * @param token restricts the command to this ticket; 0 if the command may create a ticket
      */
     Command acquire(Duration longer, long claimId, long token) {
         LockAcquire.Builder acquire = LockAcquire.newBuilder()

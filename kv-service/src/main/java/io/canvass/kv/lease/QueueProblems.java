@@ -11,7 +11,7 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Ticket;
 import org.jspecify.annotations.Nullable;
 
-/** The HTTP problems of locks and elections. */
+/** The HTTP error responses for locks and elections. */
 final class QueueProblems {
     /** Caps {@code Retry-After}, because the holder may release early. */
     private static final long MAX_RETRY_SECONDS = 30;

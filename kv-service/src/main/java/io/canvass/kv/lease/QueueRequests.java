@@ -114,7 +114,7 @@ final class QueueRequests implements Endpoints {
         Bytes name = QueueClaim.name(kind, request);
         QueryParameters.parse(request.getQueryString(), List.of());
         OptionalLong token = token(kind, request);
-        // No ticket has token 0, so it is treated like any unknown token.
+        // An entity tag that cannot be a token is sent as 0. No ticket has token 0, so it is treated as an unknown token.
         Command release = Command.newBuilder()
                 .setLockRelease(QueueClaim.release(kind, name, token.orElse(0)))
                 .build();

@@ -25,11 +25,11 @@ import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * Runs one request for a lock or election on the request's thread. The local queue may be stale, so a waiter acquires
- * again when it reaches the front, and trusts only that result.
+ * Runs one request for a lock or election on the request's thread. This node's view of the queue may be stale, so a waiter
+ * that reaches the front sends another acquire command, and trusts only the result of that command.
  *
- * <p>A waiter's anonymous lease is extended by up to {@link #PLACE_TIME} and renewed during the wait. If this node
- * crashes, its waiters therefore expire soon.
+ * <p>A waiter's anonymous lease is extended by at most {@link #PLACE_TIME}, and is renewed during the wait. If this node
+ * crashes, the renewals stop and its waiters soon expire.
  */
 final class QueueWait {
     /** Added to the TTL of a waiter's anonymous lease. */
@@ -300,9 +300,9 @@ final class QueueWait {
     }
 
     /**
-     * Withdraws this request's claim, even if the caller has lost its rights. The client may have retried at another
-     * node and hold the lock by now, so only the state machine can decide whether the queue entry is removed. Without a claim
-     * ID it cannot decide, and the entry stays.
+     * Withdraws this request's claim, even if the caller has lost its rights. The client may have retried at another node and
+     * hold the lock by now, so only the state machine can decide whether the queue entry is removed. Without a claim ID the
+     * state machine cannot decide, and the entry stays.
      */
     private LockReleased giveUp() {
         if (claimId == 0) {

@@ -12,8 +12,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A marker file for a data directory that peers refused because another process runs on a copy of it. Peers forget this
- * when they restart. Without the file, this copy could then replace the other and vote with a stale log.
+ * A marker file for a data directory that peers refused because another process runs on a copy of it. Peers forget the
+ * refusal when they restart. Without the file, this node could then take the other process's place and vote with a stale log.
  */
 final class CopiedMarker implements RaftListener {
     private static final Logger LOG = LoggerFactory.getLogger(CopiedMarker.class);

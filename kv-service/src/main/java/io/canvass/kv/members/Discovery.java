@@ -94,7 +94,10 @@ final class Discovery implements MembersService.Node, AutoCloseable {
         return self;
     }
 
-    /** A query also describes its sender. Both nodes therefore see a conflict, even if one of them exits first. */
+    /**
+     * A discovery query also describes its sender. If two nodes conflict, both therefore see the conflict, even if one of
+     * them exits first.
+     */
     @Override
     public void heard(NodeInfo other) {
         onThread(() -> {

@@ -91,8 +91,8 @@ final class ForeignClusters {
      * Handles the description sent by a calling node.
      *
      * @param formedAtMillis when this node formed its cluster on an empty data directory, if it did
-     * @return a sentence without a full stop if this node is proven to have formed its cluster by mistake; otherwise
-     *     empty
+     * @return an explanation (a sentence without a full stop) if the description proves that this node formed its cluster by
+     *     mistake; otherwise empty
      */
     Optional<String> heard(NodeInfo other, RaftStatus status, Optional<Long> formedAtMillis) {
         if (!(other.state() instanceof NodeInfo.Formed formed)) {

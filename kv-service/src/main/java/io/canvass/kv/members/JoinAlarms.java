@@ -13,7 +13,7 @@ import io.canvass.raft.core.ReplicaKey;
 
 /** Alarms about nodes that try to take an existing member's place. Thread-safe. */
 final class JoinAlarms {
-    /** An alarm expires after this time. A node that keeps asking renews it every second. */
+    /** An alarm expires after this time. A node that keeps asking to join renews the alarm every second. */
     static final Duration RENEWED_WITHIN = Duration.ofSeconds(10);
     /** A replacement alarm lasts longer, so that an operator sees it before discarding the old disk. */
     static final Duration REPLACEMENT = Duration.ofHours(1);

@@ -47,7 +47,7 @@ final class Joiner {
      * @param address this node's peer address
      * @param notes durably records a refusal caused by a connected member with the same node ID
      * @param autoJoin whether to send join requests at all
-     * @param founder whether this replica is an initial member, which a node ID alone can refer to
+     * @param founder whether this replica is an initial member, which the configuration may list by node ID alone
      */
     Joiner(
             RaftAccess raft,
@@ -66,7 +66,7 @@ final class Joiner {
         this.founder = founder;
     }
 
-    /** The last response, or the reason for not asking, in words for operators. */
+    /** A message for operators: the last response to a join request, or the reason why no request is sent. */
     String answer() {
         return answer;
     }

@@ -26,7 +26,7 @@ public sealed interface MemberState {
     record Member() implements MemberState {}
 
     /**
-     * The node formed a cluster by mistake while its real one kept running. It rejects requests.
+     * The node formed a separate cluster by mistake while its original cluster kept running. The node rejects requests.
      *
      * @param why a sentence without a full stop
      */

@@ -6,7 +6,7 @@ import java.util.Optional;
 public interface Members {
     MemberState state();
 
-    /** Present, permanently, once this node knows that a committed configuration has removed it. */
+    /** Empty until this node learns that a committed configuration has removed it. From then on, the result is always present. */
     default Optional<Removal> removed() {
         return state() instanceof MemberState.Removed(Removal removal) ? Optional.of(removal) : Optional.empty();
     }

@@ -112,7 +112,10 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         parts.calls().keepOnly(addresses);
     }
 
-    /** Takes effect in memory immediately. Each tick retries writing the marker file until it exists. */
+    /**
+     * Marks this node as removed, which takes effect in memory immediately. Each tick retries writing the marker file until
+     * it exists.
+     */
     private void removed(Removal removal) {
         if (parts.membership().removed().isEmpty()) {
             LOG.warn(
@@ -139,7 +142,10 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
         parts.gate().remove(why);
     }
 
-    /** Stops serving requests. A file keeps this state across restarts until an operator intervenes. */
+    /**
+     * Stops serving requests, because this node formed a separate cluster by mistake. A file keeps this state across restarts
+     * until an operator intervenes.
+     */
     private void outside(String why) {
         if (parts.gate().isRemoved()) {
             return;

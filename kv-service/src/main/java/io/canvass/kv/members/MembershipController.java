@@ -166,9 +166,9 @@ final class MembershipController {
     }
 
     /**
-     * Returns the change, if any, that brings a member's directory ID and details up to date. An unassigned directory
-     * ID is filled in only for an initial member, which still has its log and vote. Any other directory replaces the
-     * member and must catch up as an observer.
+     * Returns the change, if any, that brings a member's directory ID and details up to date. An unassigned directory ID is
+     * filled in only for an initial member, which still has its log and vote. A node with any other data directory replaces
+     * the member, and must catch up as an observer.
      */
     private Optional<MemberChange> described(RaftStatus status, Member member) {
         if (member.key().matches(status.self())) {

@@ -65,7 +65,7 @@ final class MembershipNotes {
         return at.matches("[0-9]{1,18}") ? Optional.of(Long.parseLong(at)) : Optional.empty();
     }
 
-    /** Forgets the reserved ID once the directory is formatted, so that it is never used for another. */
+    /** Forgets the reserved directory ID once the directory is formatted, so that no other directory ever gets that ID. */
     synchronized void formatted() throws IOException {
         Map<String, String> notes = read();
         if (notes.remove(NEXT_DIRECTORY_ID) != null) {

@@ -11,11 +11,12 @@ import io.canvass.raft.core.ReplicaKey;
  * A node's description of itself.
  *
  * @param replica its key; the directory ID is unassigned until the directory is formatted
- * @param clusterId the ID that its directory has or would get; empty for a joining node that has not found its cluster
+ * @param clusterId the cluster ID that its data directory has or would get; empty for a joining node that has not found its
+ *     cluster
  * @param clusterIdIsExplicit whether an operator configured that ID
  * @param metadata its details for the configuration
  * @param formattedAtMillis when its data directory was formatted, on its own clock; 0 if unknown
- * @param processId a random ID per start; earlier releases do not send it
+ * @param processId a random ID that changes each time the node starts; earlier releases do not send it
  */
 record NodeInfo(
         ReplicaKey replica,
@@ -35,8 +36,8 @@ record NodeInfo(
      * An initial voter whose log contains at most the bootstrap entry.
      *
      * @param voters the initial voters; once the directory is formatted, the first configuration in its log
-     * @param nextDirectoryId the ID that its directory will get; unassigned once it is formatted, and from earlier
-     *     releases
+     * @param nextDirectoryId the ID that its directory will get; unassigned if the directory is already formatted or the node
+     *     runs an earlier release
      */
     record Unformed(Configuration voters, UUID nextDirectoryId) implements State {}
 

@@ -192,8 +192,8 @@ final class PendingJoins {
     }
 
     /**
-     * Refuses a node that was or may have been removed, because only an operator may add it back. The node's own
-     * committed log shows no removal, so the leader can rule one out only if it still has all later entries.
+     * Refuses a node that was or may have been removed, because only an operator may add it back. The node's own committed
+     * log shows no removal, but a later entry might. The leader can rule that out only if it still has all the later entries.
      */
     private static Optional<String> removal(Request request, RaftStatus status) {
         boolean member = status.configuration().members().stream().anyMatch(one -> one.key().equals(request.key()));
@@ -212,9 +212,9 @@ final class PendingJoins {
     }
 
     /**
-     * A new directory may take over a node ID only if the old one is lost. If the node ever asked while the member was
-     * connected, they are two nodes with the same ID. Otherwise a voter gets a grace period longer than a restart,
-     * because its volume may just not be mounted yet.
+     * A new data directory may take over a node ID only if the old directory is lost. If the new node ever asked to join
+     * while the existing member was connected, they are two different nodes with the same ID. Otherwise an existing voter
+     * gets a grace period that is longer than a restart, because its volume may simply not be mounted yet.
      */
     private Optional<Objection> objection(Request request, RaftStatus status) {
         Optional<Member> member = MembershipController.memberOf(status.configuration(), request.key().nodeId());
@@ -275,7 +275,10 @@ final class PendingJoins {
         }
     }
 
-    /** Accepts a new address only if the replica has left the old one. Two processes mean a copied data directory. */
+    /**
+     * Accepts a new address only if the replica has left its old address. If different processes respond at the two addresses
+     * as the same replica, the data directory was copied.
+     */
     private void move(PendingJoin applicant, NodeInfo here, Optional<NodeInfo> there) {
         Request request = applicant.request();
         boolean copied = there.filter(other -> other.replica().equals(request.key()))

@@ -12,9 +12,9 @@ import io.canvass.kv.replica.RaftAccess;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**
- * Lets a member without a leader find out whether it was removed while it was away, because a removed member no longer
- * receives the log. Only a newer, committed configuration from a leader counts as proof. A node that never saw itself
- * added uses {@link Joiner} instead. Call {@link #tick} from one thread.
+ * Lets a member that hears from no leader ask whether it was removed while it was disconnected. It has to ask, because a
+ * removed member no longer receives the log. Only a newer, committed configuration from a leader counts as proof. A node that
+ * never saw itself added uses {@link Joiner} instead. Call {@link #tick} from one thread.
  */
 final class RemovalInquiry {
     /** How long the leader must be silent, and also the interval between inquiries. */

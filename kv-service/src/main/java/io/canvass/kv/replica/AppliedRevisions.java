@@ -14,8 +14,8 @@ import io.canvass.kv.store.StoreState;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks requests that wait for this node to apply a revision. The apply thread only checks whether one is due, and
- * another thread completes it. Thread-safe.
+ * Tracks requests that wait for this node to apply a revision. The apply thread only checks whether an awaited revision has
+ * been reached, and another thread completes the requests. Thread-safe.
  */
 final class AppliedRevisions implements StoreObserver {
     private final LongSupplier revision;

@@ -9,8 +9,8 @@ import io.canvass.proto.kv.v1.WriteResponse.Refusal;
 import io.canvass.raft.runtime.RaftException;
 
 /**
- * Maps failed writes to a {@link Reason}. A failure of the local replica is first expressed as a leader's response, so
- * that local and forwarded writes share one table.
+ * Maps failed writes to a {@link Reason}. A failure of the local replica is first converted to the response that a remote
+ * leader would send, so that local and forwarded writes share one mapping.
  */
 final class Failures {
     private Failures() {}
@@ -33,7 +33,7 @@ final class Failures {
     /** What to do with a refused write. */
     sealed interface Action {}
 
-    /** The write was definitely not applied. Report the reason only if the deadline passes. */
+    /** The write was definitely not applied, so it is retried. The reason is reported only if the deadline passes. */
     record Retry(Reason reason) implements Action {}
 
     record Fail(Reason reason) implements Action {}

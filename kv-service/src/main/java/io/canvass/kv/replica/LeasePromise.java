@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps lease reads safe across a change of settings. With lease reads on, a replica promises not to vote for one
- * election timeout after hearing from its leader. A file records that duration. If the node restarts with a shorter
- * one, startup waits for the old promise to expire. Used on the startup thread.
+ * Keeps lease reads safe across a change of settings. With lease reads on, a replica promises not to vote for one election
+ * timeout after hearing from its leader. A file records that duration. If the node restarts with a shorter duration, startup
+ * waits for the old promise to expire. Used on the startup thread.
  */
 final class LeasePromise {
     /** The maximum of {@code kv.raft.election-timeout}. */

@@ -10,11 +10,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the peer message size limit from shrinking. The log may contain entries written under a higher limit. With a
- * lower one they could never be replicated, and the log would stall. Used on the startup thread.
+ * Keeps the peer message size limit from shrinking. The log may contain entries written under a higher limit. With a lower
+ * limit, those entries could never be replicated, and the log would stall. Used on the startup thread.
  */
 final class MessageLimit {
-    /** The limit assumed for directories of releases that did not record it. */
+    /** The limit assumed for a data directory that was written by a release that did not record the limit. */
     private static final int DEFAULT_BYTES = 16 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(MessageLimit.class);

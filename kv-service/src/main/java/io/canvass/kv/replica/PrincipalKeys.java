@@ -9,8 +9,8 @@ import io.canvass.raft.core.RaftConfig;
  * Scopes idempotency keys to their principal, so that two teams can use the same key. Older releases share one key
  * space, so scoping starts only when all members support it.
  *
- * <p>The leader marks the commands, not the receiving node. An unscoped command therefore never follows a scoped one in
- * the log, and a retry through another node finds its stored result.
+ * <p>A command is marked as scoped by the leader, not by the node that received the request. An unscoped command therefore
+ * never follows a scoped command in the log, and a retry through another node finds the stored result.
  */
 final class PrincipalKeys {
     private PrincipalKeys() {}

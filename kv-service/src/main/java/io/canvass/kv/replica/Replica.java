@@ -191,7 +191,10 @@ public final class Replica implements RaftAccess, PeerAccess {
         return addresses;
     }
 
-    /** The configuration that the directory was formatted with: the initial members, or those reported when joining. */
+    /**
+     * The configuration that the directory was formatted with: the initial members, or the members that were reported to this
+     * node when it joined.
+     */
     public Configuration bootstrap() {
         return raftStore.bootstrap();
     }

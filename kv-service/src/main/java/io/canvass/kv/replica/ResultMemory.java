@@ -61,7 +61,7 @@ public final class ResultMemory {
         return (long) units * UNIT_BYTES;
     }
 
-    /** Returns empty if the memory is not available in time. A request above the limit reserves the whole limit. */
+    /** Returns empty if the memory is not available in time. A request for more than the limit reserves all of the memory. */
     public Optional<Hold> reserve(long bytes, Duration timeout) throws InterruptedException {
         int needed = units(bytes);
         return needed == 0 || free.tryAcquire(needed, timeout.toNanos(), TimeUnit.NANOSECONDS)

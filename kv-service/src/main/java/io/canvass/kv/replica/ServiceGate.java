@@ -9,8 +9,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
 /**
- * The checks that the services on the peer port share: this node has started, and the caller is in the same cluster.
- * The port opens before the replica exists, so each service gets its handler later. Thread-safe.
+ * Makes the checks that all services on the peer port need: that this node has started, and that the caller is in the same
+ * cluster. The port opens before the replica exists, so each service gets its handler later. Thread-safe.
  *
  * @param <T> the service's handler
  */

@@ -13,12 +13,12 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.RaftConfig;
 
 /**
- * Keeps commands out of the log until every member can apply them. The members' versions come from the configuration,
- * so they are known even while a member is down. A command always follows the configuration that allowed it in the log,
- * so no replica gets the command alone. Thread-safe.
+ * Keeps commands out of the log until every member can apply them. The members' versions come from the configuration, so they
+ * are known even while a member is down. In the log, a command always comes after the configuration that allowed it, so no
+ * replica receives the command without that configuration. Thread-safe.
  */
 public final class VersionGate {
-    /** The version of a member for which the configuration records none. */
+    /** The version assumed for a member that has no version in the configuration. */
     private static final int UNKNOWN = 0;
 
     private final ToIntFunction<Command> requiredVersion;

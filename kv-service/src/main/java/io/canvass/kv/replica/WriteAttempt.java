@@ -167,8 +167,8 @@ final class WriteAttempt {
         CompletableFuture<Applied<Result>> proposal = keepAlive
                 .map(renewing -> context.keepAlives().during(renewing, this::proposeHere))
                 .orElseGet(this::proposeHere);
-        // An asynchronous result arrives on a replica thread, which must not be held up. Success only completes a future, but a
-        // failure is handled on another thread.
+        // An asynchronous result arrives on a replica thread, which must not be held up. A success is handled there, because
+        // it only completes a future. A failure is passed to another thread.
         boolean immediate = proposal.isDone();
         CompletableFuture<?> _ = proposal.whenComplete((applied, failure) -> {
             if (failure == null) {

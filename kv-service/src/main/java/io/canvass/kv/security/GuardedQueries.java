@@ -67,7 +67,10 @@ public final class GuardedQueries implements KvQueries {
         return queries.history(key, before, limit, maxBytes);
     }
 
-    /** Covers all keys. Watches read the feed through the hub instead, and check their own range. */
+    /**
+     * Requires the read right on all keys. Watches read the feed through the watch hub instead, and check the right on their
+     * own range.
+     */
     @Override
     public FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         require(Need.on(Right.READ, KeySpan.ALL));

@@ -20,8 +20,8 @@ import org.springframework.web.filter.RequestContextFilter;
 import org.springframework.web.filter.ServerHttpObservationFilter;
 
 /**
- * Registers the API's servlet. Spring MVC costs more per request than a whole read, so its servlet and filters serve only
- * the actuator and the OpenAPI document.
+ * Registers the API's servlet. Spring MVC's overhead per request exceeds the whole cost of reading a key, so Spring MVC's
+ * servlet and filters serve only the actuator and the OpenAPI document.
  */
 @Configuration(proxyBeanMethods = false)
 class ApiServlets {

@@ -13,8 +13,9 @@ import org.slf4j.LoggerFactory;
  * and there is only one carrier per processor. A few reads on a stalled disk could therefore block all requests, including
  * probes.
  *
- * <p>A platform thread periodically starts a virtual thread. If that thread does not run in time, the scheduler gets more
- * carriers until they are idle again. This covers every native call and adds no cost to requests.
+ * <p>A platform thread periodically starts a virtual thread. If the virtual thread does not run in time, the scheduler gets
+ * more carriers, and keeps them until they are idle again. This approach covers every native call and adds no cost to
+ * requests.
  */
 final class CarrierThreads implements AutoCloseable {
     private static final String JDK_LIMIT = "jdk.virtualThreadScheduler.maxPoolSize";
@@ -61,8 +62,8 @@ final class CarrierThreads implements AutoCloseable {
             LOG.info("All request threads are busy or waiting for the disk. Increasing them from {} to {}", now, more);
             scheduler.setParallelism(more);
         }
-        // The scheduler starts a carrier only when work enters an empty queue. Each platform thread has its own queue, and the
-        // watcher's is not empty, so submit from a new thread.
+        // The scheduler starts a carrier only when work enters an empty queue. Each platform thread has its own queue, and
+        // the watcher thread's queue is not empty, so submit from a new thread.
         Thread.ofPlatform().name("kv-carriers-work").daemon(true).start(() -> Thread.startVirtualThread(() -> {}));
     }
 

@@ -31,7 +31,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Dispatches every API request. It finds the endpoint, applies the rate limit, checks rights, runs the handler and records
- * the time. Exceptions become problems.
+ * the time. Exceptions become error responses.
  *
  * <p>HEAD runs the GET handler, and Tomcat drops the body.
  */
@@ -208,11 +208,11 @@ final class KvRoutes implements PendingReply.Handler {
     }
 
     private Optional<Endpoint> find(String path, HttpServletRequest request) {
-        // The root exists only for health checks, so its other methods get 404 instead of 405.
+        // The root exists only for health checks, so methods other than OPTIONS get 404 instead of 405.
         return path.equals("/") && !request.getMethod().equals("OPTIONS") ? Optional.empty() : table.find(path);
     }
 
-    /** Whether the request is for a data endpoint, or for an unknown path under the prefix of one. */
+    /** Whether the request is for a data endpoint, or for an unknown path under the prefix of a data endpoint. */
     private boolean isData(Optional<Endpoint> endpoint, HttpServletRequest request) {
         return endpoint.isPresent()
                 ? !endpoint.get().isControl()
@@ -241,7 +241,7 @@ final class KvRoutes implements PendingReply.Handler {
         if (!options) {
             throw ContainerProblems.methodNotAllowed(request.getMethod(), List.copyOf(endpoint.handlers().keySet())).asException();
         }
-        // Control endpoints were released with Spring MVC's form of these headers.
+        // For compatibility with earlier releases, control endpoints format these headers as Spring MVC does.
         response.setHeader("Allow", String.join(endpoint.isControl() ? "," : ", ", allowed(endpoint)));
         if (endpoint.isControl()) {
             response.setHeader("Accept-Patch", "");

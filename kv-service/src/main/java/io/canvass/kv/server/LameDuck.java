@@ -16,9 +16,9 @@ import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.SmartLifecycle;
 
 /**
- * Lets clients move to other nodes before the server stops. During this period the node still answers, but closes
- * each connection after its response. Otherwise Tomcat would drop requests on keep-alive connections. Finally it
- * closes the streams that clients are not reading, which would delay the shutdown.
+ * Lets clients move to other nodes before the server stops. During the lame duck period, the node still answers, but closes
+ * each connection after its response. Otherwise Tomcat would drop requests on keep-alive connections. At the end, the node
+ * closes the streams that clients are not reading, because those streams would delay the shutdown.
  */
 public final class LameDuck implements SmartLifecycle {
     /** Runs alongside the leadership transfer, before the web server drains. */
@@ -95,7 +95,7 @@ public final class LameDuck implements SmartLifecycle {
         streams.map(OpenStreams::connections).ifPresent(open -> endStreams(handlers, open));
     }
 
-    /** All streams were asked to end when the shutdown began. The remaining ones are not being read. */
+    /** All streams were asked to end when the shutdown began. Any stream that is still open has a client that stopped reading. */
     private static void endStreams(List<ProtocolHandler> handlers, Set<String> open) {
         if (!open.isEmpty()) {
             LOG.info("Closing {} streams whose clients have stopped reading", open.size());

@@ -16,8 +16,9 @@ import org.apache.tomcat.util.net.ApplicationBufferHandler;
 
 /**
  * Discards the unread part of a request body after the response, so that a client that is still sending can see the response.
- * Many clients, such as Python's, read nothing until they have sent the whole body. The limit is therefore on time, after
- * which the connection is closed. Tomcat alone would read only 2 MiB, with no limit on the total time.
+ * Many clients, such as Python's, read nothing until they have sent the whole body. Discarding is therefore limited by time
+ * rather than by size, and the connection is closed when the time is up. Tomcat alone would read only 2 MiB, with no limit on
+ * the total time.
  */
 final class UnreadBodies extends ValveBase {
     private static final Duration LONGEST = Duration.ofSeconds(30);

@@ -7,8 +7,8 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 
 /**
- * Holds the current database, and keeps it from being replaced or closed while it is in use. Code that uses it must not
- * wait for another use, which could deadlock. Thread-safe.
+ * Holds the current database, and keeps it from being replaced or closed while it is in use. Code that is using the database
+ * must not wait for other code that needs it, because that could deadlock. Thread-safe.
  */
 final class ActiveDatabase {
     /** Read-locked to use the database, and write-locked to replace or close it. */

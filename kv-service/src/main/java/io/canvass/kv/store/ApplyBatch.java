@@ -43,9 +43,9 @@ final class ApplyBatch implements AutoCloseable {
     private final List<LockName> changedLocks = new ArrayList<>();
     private final Optional<byte[]> systemBefore;
     private final SystemState system;
-    /** Whether the store, including this draft, is at format 2 or later. */
+    /** Whether the store, including this batch's changes, is at format 2 or later. */
     private boolean hasSystemRows;
-    /** The format, including this draft; 0 until it is read or raised. */
+    /** The store's format, including this batch's changes; 0 until it is read or raised. */
     private long knownFormat;
     private long revision;
     private long compactRevision;
@@ -78,7 +78,8 @@ final class ApplyBatch implements AutoCloseable {
      */
     void raiseFormat(long format) throws RocksDBException {
         boolean withAuth = format >= KeyLayout.SECURITY_FORMAT;
-        // The system row shows formats 2 and 3, which saves most commands a read.
+        // The system row, which is already in memory, shows whether the store has reached format 2 or 3. Most commands
+        // therefore do not need to read the format row.
         if (!hasSystemRows || (withAuth && !system.withAuth) || (format > KeyLayout.SECURITY_FORMAT && format > format())) {
             knownFormat = format;
             hasSystemRows = true;
@@ -126,7 +127,10 @@ final class ApplyBatch implements AutoCloseable {
         }
     }
 
-    /** Marks earlier history as compacted, because lost writes may have used the skipped revisions. */
+    /**
+     * Raises the revision and marks all earlier history as compacted, because writes that were lost before a restore or
+     * recovery may have used the skipped revisions.
+     */
     void raiseRevision(long by) {
         revision = Math.addExact(revision, by);
         compactRevision = revision;

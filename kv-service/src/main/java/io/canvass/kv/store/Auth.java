@@ -98,7 +98,7 @@ final class Auth {
         Optional<String> user = state.principals().values().stream()
                 .filter(principal -> principal.roles().contains(name))
                 .map(Principal::name)
-                // Every replica must name the same principal.
+                // Pick the lowest name, so that every replica reports the same principal.
                 .min(String::compareTo);
         if (user.isPresent()) {
             return refused(Refusals.of(
@@ -131,7 +131,10 @@ final class Auth {
                 before.isPresent());
     }
 
-    /** An updated principal keeps its leases. Names cannot contain '@', so the result cannot clash with one. */
+    /**
+     * An updated principal keeps its leases. Principal names cannot contain '@', so a generated lease owner name cannot clash
+     * with a principal name.
+     */
     private static Optional<String> leaseName(PrincipalPut put, Optional<Principal> before, long revision) {
         if (!put.getOwnLeases()) {
             return before.flatMap(Principal::leaseName);

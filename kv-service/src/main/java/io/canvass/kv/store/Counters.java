@@ -26,7 +26,7 @@ public final class Counters {
         this.keys = keys;
     }
 
-    /** A key that exists keeps its lease. */
+    /** If the key already exists, it keeps its lease. */
     Result.Builder add(Add add) throws RocksDBException {
         byte[] key = add.getKey().toByteArray();
         KeyState before = draft.key(key);

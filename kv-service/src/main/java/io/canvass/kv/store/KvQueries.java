@@ -84,7 +84,7 @@ public interface KvQueries extends KvReader {
      * @param items in the order of the query
      * @param folders in the order of the query; each ends in the separator
      * @param count how many items and folders are on this page
-     * @param more whether further ones follow
+     * @param more whether more items or folders follow
      * @param last the last key or folder, for {@link RangeQuery#after}
      */
     record RangePage(

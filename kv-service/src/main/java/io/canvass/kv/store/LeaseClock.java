@@ -13,12 +13,13 @@ import io.canvass.proto.kv.v1.LeaseExpire;
 import io.canvass.proto.kv.v1.LeaseInfo;
 
 /**
- * Tracks lease deadlines on the leader's monotonic clock. Every node maintains one, but only the leader proposes
+ * Tracks lease deadlines on the leader's monotonic clock. Every node maintains a lease clock, but only the leader proposes
  * expiries. The state machine rechecks the epoch and the renewal count, so a stale proposal has no effect.
  *
  * <ul>
  *   <li>A new leader does not know the old deadlines. It gives every lease its full TTL plus one election timeout.
- *   <li>A TTL starts when the leader received the last keep-alive or, if that is unknown, when it was applied.
+ *   <li>A TTL runs from the time the leader received the last keep-alive or, if that time is unknown, from the time the
+ *       keep-alive was applied.
  *   <li>A lease therefore never expires early. Under a stable leader, it expires late by at most one tick plus the time
  *       to commit the keep-alive and the expiry.
  * </ul>
@@ -196,7 +197,7 @@ public final class LeaseClock {
         return leases.size();
     }
 
-    /** The lease's remaining time, or 0 if it has expired. Empty if it is unknown or this node is not the leader. */
+    /** The lease's remaining time, or 0 if it has expired. Empty if the lease is unknown or this node is not the leader. */
     public synchronized OptionalLong remainingNanos(long lease, long nowNanos) {
         Timed known = leases.get(lease);
         return !leading || known == null

@@ -65,8 +65,9 @@ final class Locks {
             boolean superseded = followUp && !known.get().isLatest(ask.getClaim());
             Result.Builder result = again(ask, lock, queue.get(), known.get().token(), superseded);
             if (superseded && result.hasLockTaken()) {
-                // Requests can arrive out of order, so the client may rely on this result. Add claim 0, so that no other
-                // request can remove the ticket by withdrawing.
+                // Requests can arrive out of order, so the client may rely on this result even though the request was
+                // superseded. Add claim 0 (an unknown request), so that no other request can remove the ticket by
+                // withdrawing.
                 changeClaims(SystemLayout.owner(lock, owner), known.get(), known.get().with(0));
             } else if (!followUp && !result.hasRefused()) {
                 changeClaims(SystemLayout.owner(lock, owner), known.get(), known.get().with(ask.getClaim()));
@@ -212,7 +213,10 @@ final class Locks {
         return Result.newBuilder().setRefused(refused);
     }
 
-    /** Withdraws one request's claim. Returns true if it was the only one, and the caller must remove the ticket. */
+    /**
+     * Withdraws one request's claim. Returns true if it was the ticket's only claim, in which case the caller must remove the
+     * ticket.
+     */
     private boolean withdraw(LockName lock, Ticket ticket, long claim) throws RocksDBException {
         byte[] row = SystemLayout.owner(lock, ticket.getOwner().toByteArray());
         OwnerRecord owner = OwnerRecord.decode(draft.row(row).orElseThrow(() -> StoreException.damaged("a ticket has no owner")));

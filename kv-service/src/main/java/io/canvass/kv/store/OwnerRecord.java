@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * A lock owner's ticket, and the requests that have claimed it. A client can retry at a second node while the first
- * still has its request, so several requests can share a ticket. Only the last one to withdraw removes it. A request
- * that reported success never withdraws, so a holder cannot lose its lock in this way.
+ * A lock owner's ticket, and the requests that have claimed it. A client can retry at a second node while its request is
+ * still waiting at the first node, so several requests can share a ticket. Only the last request to withdraw removes the
+ * ticket. A request that reported success never withdraws, so a holder cannot lose its lock in this way.
  *
  * @param claims the IDs of the requests, oldest first. Empty if not all of them are known: then no withdrawal removes the ticket
  */
 record OwnerRecord(long token, List<Long> claims) {
-    /** Affects the replicated state, so a change needs a new protocol version. */
+    /** Affects the replicated state, so changing this value requires a new protocol version. */
     static final int MAX_CLAIMS = 8;
 
     /** @param claim 0 for a request without an ID */

@@ -18,9 +18,8 @@ final class Reads {
     record View(StoreState state, KvReader.Page page) {}
 
     /**
-     * Reads a key at a published revision without taking a snapshot. If the key's newest version is not above the
-     * revision, it is the answer. Otherwise a concurrent batch may have changed or deleted the key, so its history is
-     * searched.
+     * Reads a key at a published revision without taking a snapshot. If the key's newest version is not above the revision,
+     * that version is returned. Otherwise a concurrent batch may have changed or deleted the key, so its history is searched.
      *
      * <p>A concurrent compaction can delete that history. The caller must check afterwards that the compact revision is
      * not above {@code revision}.

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
  * <p>Records live in one ring buffer, where new ones overwrite the oldest. The cache therefore has a fixed limit and gives the
  * garbage collector no work. A hash table holds their positions, with at most one per key.
  *
- * <p>Every record is true at {@link #revision}. Apply keeps it so by passing in each batch, and a reader may add only what it read
- * at that revision.
+ * <p>Every record is valid at {@link #revision}. The apply thread maintains this invariant by passing in each batch, and a
+ * reader may add only what it read at that revision.
  */
 final class RecentKeys {
     static final int MAX_BYTES = 4 << 20;
@@ -30,7 +30,8 @@ final class RecentKeys {
     private static final int SLOTS_PER_BUCKET = 4;
     private static final int NONE = -1;
 
-    // A record holds the key's length, the value's length, the revision since which it is true, the key state, the key and the value.
+    // A record holds the key's length, the value's length, the revision from which the record is valid, the key state, the
+    // key and the value.
     private static final int VALUE_LENGTH = 4;
     private static final int SINCE = 8;
     private static final int STATE = 16;
@@ -39,7 +40,7 @@ final class RecentKeys {
     private final int maxBytes;
     private ByteBuffer ring = ByteBuffer.allocate(FIRST_BYTES);
     private long[] slots = new long[FIRST_BYTES / BYTES_PER_SLOT];
-    /** Positions only rise. They start high, so that an unused slot looks like an overwritten record. */
+    /** Positions in the ring buffer only increase. They start high, so that an unused slot looks like an overwritten record. */
     private long end = 2L * FIRST_BYTES;
 
     private long revision = NONE;
@@ -49,7 +50,7 @@ final class RecentKeys {
         this.maxBytes = maxBytes;
     }
 
-    /** The key's newest state, or null if it is not cached. Only apply may rely on this. */
+    /** The key's newest state, or null if it is not cached. Only the apply thread may rely on the result. */
     synchronized @Nullable KeyState state(byte[] key) {
         int at = find(key);
         return at == NONE ? null : stateAt(at);

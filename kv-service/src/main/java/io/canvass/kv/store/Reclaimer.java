@@ -12,8 +12,8 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /**
- * Deletes compacted history in bounded steps, concurrently with apply. This changes neither the readable data nor the
- * state hash. Progress is stored in the {@code reclaimed} row, and steps lost in a crash are repeated.
+ * Deletes compacted history in bounded steps, while entries are being applied. The deletion changes neither the readable data
+ * nor the state hash. Progress is stored in the {@code reclaimed} row, and steps lost in a crash are repeated.
  *
  * <p>A step scans {@code changes} up to some revision, its <em>end</em>. For each key found, it keeps the newest
  * version at or below the end, unless that is a deletion, and deletes all older versions. It visits each key once, in
@@ -23,7 +23,7 @@ import org.rocksdb.WriteBatch;
  * it, and scanning them for every key would be slow whenever RocksDB's own compaction is behind.
  */
 final class Reclaimer {
-    /** A step ends with the revision that reaches this number of changes or {@code STEP_BYTES} of keys. */
+    /** A step ends at the revision where it reaches this number of changes, or {@code STEP_BYTES} of keys. */
     private static final int STEP_CHANGES = 32_768;
 
     private static final long STEP_BYTES = 4L << 20;
@@ -83,7 +83,8 @@ final class Reclaimer {
         removeChanges(from, Math.min(end, target - 1));
         boolean whole = end == target;
         boolean done = whole && removeSamples();
-        // If samples remain, record one revision less so that another step runs. Repeating it is harmless.
+        // If time samples remain to be deleted, record the previous revision, so that another step runs. Processing a
+        // revision twice is harmless.
         byte[] reached = KeyLayout.number(whole && !done ? end - 1 : end);
         writes.put(database.meta(), KeyLayout.RECLAIMED_KEY, reached);
         // An earlier release may have stopped mid-step. The base is then valid only after a complete pass.
@@ -165,7 +166,8 @@ final class Reclaimer {
             older = KeyLayout.revisionOf(versions.key()) > base;
         }
         if (deletion.isPresent()) {
-            // Remove the deletion last. Otherwise an older version would briefly become the key's value again.
+            // The key's deletion record must be removed last. Otherwise an older version would briefly become the key's value
+            // again.
             remove(database.versions(), deletion.get());
         }
     }

@@ -80,8 +80,8 @@ final class StateDirectories {
     }
 
     /**
-     * Only the first database can exist without an {@code ACTIVE} file after a crash. If a later one exists, the file was
-     * deleted.
+     * Only the first database can exist without an {@code ACTIVE} file after a crash. If a later database exists, the
+     * {@code ACTIVE} file must have been deleted.
      */
     private void requireNothingButFirst() {
         for (Path state : states()) {
@@ -132,7 +132,7 @@ final class StateDirectories {
                     throw new StoreException("The directory " + target
                             + " for a copy of the state store is not empty. No copy was made.");
                 }
-                // RocksDB creates the directory itself, by renaming a complete one.
+                // RocksDB creates the directory itself, by renaming a temporary directory once the checkpoint is complete.
                 Files.delete(target);
             }
             source.checkpoint(target);

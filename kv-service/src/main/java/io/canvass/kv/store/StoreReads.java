@@ -4,8 +4,8 @@ import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 
 /**
- * Limits concurrent reads by requests. Each read blocks a carrier thread while the disk hangs, and requests that need
- * no disk must still get one. Thread-safe.
+ * Limits the number of concurrent store reads that requests make. Each read blocks a carrier thread while the disk hangs, and
+ * requests that need no disk must still get a carrier thread. Thread-safe.
  */
 final class StoreReads {
     /** Reads normally take microseconds, so only a stalled disk reaches this limit. */

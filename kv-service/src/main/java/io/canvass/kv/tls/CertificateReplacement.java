@@ -63,8 +63,8 @@ final class CertificateReplacement {
     }
 
     /**
-     * Also false if the bundle has no trust store, or trusts only a separate client CA. The caller then skips the
-     * issuer check.
+     * Whether the bundle's own trust store accepts the certificate. False if the bundle has no trust store, or trusts only a
+     * separate client CA. If the result is false for the current bundle, the caller skips the issuer check.
      */
     private static boolean isTrusted(SslBundle bundle, NodeCertificate certificate) {
         if (bundle.getStores().getTrustStore() == null) {

@@ -22,7 +22,7 @@ import tools.jackson.databind.json.JsonMapper;
 final class ClusterClient implements AutoCloseable {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
     private static final int UNAUTHENTICATED = 401;
-    /** The node's message mentions an HTTP header, but kvctl users need the options. */
+    /** The node's error message mentions an HTTP header, but kvctl users need to know the command-line options. */
     private static final String CREDENTIALS_HINT =
             " Pass a token with --token-file or KVCTL_TOKEN, or a certificate with --cert and --key.";
     private static final JsonMapper JSON = JsonMapper.shared();

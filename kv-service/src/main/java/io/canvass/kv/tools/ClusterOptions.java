@@ -8,7 +8,7 @@ import picocli.CommandLine.Option;
 
 /** Options shared by all commands that connect to a running cluster. */
 final class ClusterOptions {
-    /** Not picocli's standard help mixin, which would add {@code --version} to every command. */
+    /** Declared here because picocli's standard help mixin would add {@code --version} to every command. */
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
 

@@ -85,8 +85,8 @@ final class HealCommand implements Callable<Integer> {
     }
 
     /**
-     * Moves the state before it writes the marker. After a crash in between, the node refuses to start until heal is
-     * run again.
+     * Moves the state directory aside before writing the heal marker file. After a crash between the two steps, the node
+     * refuses to start until heal is run again.
      */
     private static void setAside(Path data, Path state, Path aside, boolean fromPeer, PrintWriter out) {
         try {

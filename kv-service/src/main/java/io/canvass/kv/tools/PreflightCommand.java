@@ -31,7 +31,7 @@ final class PreflightCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    /** Not picocli's standard help mixin, whose --version would clash with this command's option. */
+    /** Declared here because the --version of picocli's standard help mixin would clash with this command's own option. */
     @Option(names = {"-h", "--help"}, usageHelp = true, description = "Show this help.")
     boolean help;
 

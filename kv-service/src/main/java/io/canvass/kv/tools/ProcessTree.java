@@ -21,7 +21,7 @@ final class ProcessTree {
     /** Sends SIGTERM to all processes, and SIGKILL to those that outlast the grace period. */
     synchronized void terminate() {
         terminated = true;
-        // Listed before the first signal, because children cannot be found once their parent has exited.
+        // List the processes before sending the first signal, because children cannot be found once their parent has exited.
         List<ProcessHandle> processes = withDescendants(List.of(root.toHandle()));
         processes.forEach(ProcessHandle::destroy);
         awaitExit(processes);

@@ -25,8 +25,8 @@ final class RejoinCommand implements Callable<Integer> {
     private static final String MARKER = "REMOVED";
     private static final String LOG = "raft";
     /**
-     * The other files of a node. The removal marker is deleted last, so that a node never starts on a half-deleted
-     * directory.
+     * The node's files other than the log and the removal marker. The removal marker is deleted last, so that a node never
+     * starts on a half-deleted directory.
      */
     private static final List<String> REST = List.of("state", "snapshots", "JOINING", "MEMBERSHIP", "OUTSIDE", "COPIED", "LEASE-PROMISE", "MESSAGE-LIMIT");
     private static final String LOCK = "LOCK.canvass";

@@ -124,7 +124,7 @@ public final class CheckService extends CheckGrpc.CheckImplBase {
         });
     }
 
-    /** Drops the finding if another is being handled. The leader will repeat it. */
+    /** Drops the finding if another finding is still being handled. The leader will send it again. */
     private void judge(Attached node, TellRequest request) {
         if (judging.compareAndSet(false, true)) {
             node.executor().execute(() -> {

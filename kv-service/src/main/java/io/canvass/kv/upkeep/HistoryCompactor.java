@@ -113,7 +113,10 @@ final class HistoryCompactor implements AutoCloseable {
         return nanoTime.getAsLong() - past.nanos() >= TimeUnit.MILLISECONDS.toNanos(policy.maxAgeMillis());
     }
 
-    /** Ages use log time, which can differ from the wall clock. This extrapolates it while nothing is written. */
+    /**
+     * The age of history is measured in log time, which can differ from the wall clock. This method extrapolates log time
+     * while nothing is being written.
+     */
     private long logTimeMillis() {
         long now = nanoTime.getAsLong();
         long applied = store.queries().timeMillis();

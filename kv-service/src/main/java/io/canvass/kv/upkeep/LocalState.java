@@ -37,7 +37,10 @@ final class LocalState {
         return response.build();
     }
 
-    /** State hashes by index: the standard samples, plus any requested indexes that are still remembered. */
+    /**
+     * State hashes by index: the store's periodic samples and its current hash, plus the hashes at any requested indexes that
+     * are still remembered.
+     */
     Map<Long, Long> hashes(Iterable<Long> indices) {
         Map<Long, Long> hashes = new HashMap<>();
         for (StateSample sample : store.samples()) {
@@ -50,8 +53,8 @@ final class LocalState {
     }
 
     /**
-     * Marks the state as damaged if the finding matches this node's hash and differs from the majority's. Blocks on the
-     * disk.
+     * Marks the state as damaged if the hash that the leader's finding gives for this node is correct, and differs from the
+     * majority's hash. Blocks on the disk.
      *
      * @return whether the state was marked
      */

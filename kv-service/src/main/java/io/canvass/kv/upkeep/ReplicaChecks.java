@@ -38,7 +38,8 @@ final class ReplicaChecks implements AutoCloseable {
     private static final long MAX_WAIT_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long CLOSE_MILLIS = 5_000;
     /**
-     * Connections are checked more often, because losing a voter can make the majority depend on a nearly full disk.
+     * How often the last disk reports are combined with the current connections. This runs independently of the full check,
+     * because losing a voter can make the majority depend on a nearly full disk.
      */
     private static final long DISKS_NANOS = TimeUnit.SECONDS.toNanos(1);
 

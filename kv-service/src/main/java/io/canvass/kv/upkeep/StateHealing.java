@@ -31,11 +31,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches the state from a peer at startup, after {@code kvctl heal} has moved it aside and the log cannot rebuild it.
- * The log, epoch and vote are kept, because a replica that lost them could vote twice or forget acknowledged entries.
+ * Fetches the state from a peer at startup, after {@code kvctl heal} has moved the local state aside and the log cannot
+ * rebuild it. The log, epoch and vote are kept, because a replica that lost them could vote twice or forget acknowledged
+ * entries.
  *
- * <p>A copy that is newer than the log base is treated like a snapshot. An installation marker makes the Raft store
- * keep later entries if they match the copy, and drop them otherwise. The state is switched before the marker is
+ * <p>A fetched copy of the state that is newer than the log base is treated like a snapshot. An installation marker makes the
+ * Raft store keep later entries if they match the copy, and drop them otherwise. The state is switched before the marker is
  * written, and a crash between the two causes another fetch.
  */
 final class StateHealing {
@@ -104,7 +105,8 @@ final class StateHealing {
             StateFiles.delete(work);
             trace.reached(Trace.Step.COPY_REMOVED);
             Files.delete(properties.healFile());
-            // Otherwise a power failure could restore the request file, and a newer state would be discarded.
+            // Without this sync, a power failure could bring the heal file back, and the next start would discard a newer
+            // state.
             sync(dataDirectory());
             trace.reached(Trace.Step.ENDED);
             LOG.info("The state is healed");
@@ -127,7 +129,10 @@ final class StateHealing {
         }
     }
 
-    /** A crash cannot leave an installation marker without the installed state, so the state must have been moved or deleted. */
+    /**
+     * A crash cannot leave an installation marker without the installed state, so if the marker exists here, the state must
+     * have been moved or deleted.
+     */
     private void requireNoNote(StoreInspection log) {
         if (log.installing() != null) {
             throw new StorageException("The state was not healed: the log in " + properties.raftDirectory()

@@ -94,7 +94,7 @@ public final class LongPoll {
         return conditional ? preferred(request).map(wait -> new Wait(wait, known(request), true)) : Optional.empty();
     }
 
-    /** A server may honour a preference in part, so a wait above the limit is shortened. */
+    /** A server need not honour {@code Prefer} in full, so a wait above the limit is shortened, not rejected. */
     private Optional<Duration> preferred(HttpServletRequest request) {
         return RequestHeaders.preferences(request, "wait")
                 .filter(SECONDS.asMatchPredicate())

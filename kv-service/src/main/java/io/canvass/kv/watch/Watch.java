@@ -73,7 +73,7 @@ final class Watch implements AutoCloseable {
         readPage();
     }
 
-    /** Waits for the next signal. Returns {@link WatchResult.Quiet} early after a history page with no matching change. */
+    /** Waits for the next result. Returns {@link WatchResult.Quiet} early after a history page with no matching change. */
     WatchResult next(long timeoutNanos) throws InterruptedException {
         if (read.isEmpty() && isCatchingUp()) {
             if (hub.isClosed()) {

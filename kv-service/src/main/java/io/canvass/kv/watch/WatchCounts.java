@@ -26,7 +26,7 @@ final class WatchCounts {
 
     void ended(WatchEnd end) {
         switch (end) {
-            // Counted when the buffer overflowed, because a stalled stream may never reach this code.
+            // Already counted when the buffer overflowed, because a stalled stream may never reach this code.
             case WatchEnd.Lagging lag -> {}
             case WatchEnd.Compacted gap -> compacted.increment();
             case WatchEnd.Goodbye goodbye -> goodbyes.increment();

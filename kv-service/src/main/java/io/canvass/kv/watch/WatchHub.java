@@ -116,8 +116,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     }
 
     /**
-     * Like {@link #watch}, but reads and buffers nothing until first used, for callers that send other data first. The
-     * watch ends if its revision is compacted meanwhile.
+     * Like {@link #watch}, but reads and buffers nothing until first used, for callers that send other data first. The watch
+     * ends if its start revision is compacted meanwhile.
      */
     Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
         admit();

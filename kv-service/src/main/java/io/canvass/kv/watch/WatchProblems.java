@@ -5,7 +5,7 @@ import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.store.RevisionCompactedException;
 
-/** The problems for a watch or long poll that cannot start. */
+/** The error responses for a watch or long poll that cannot start. */
 public final class WatchProblems {
     private static final String LIMIT_PROPERTY = "kv.watch.max-streams";
     /** Streams are long-lived, so an earlier retry would probably fail too. */

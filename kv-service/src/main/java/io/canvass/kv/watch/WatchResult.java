@@ -8,7 +8,7 @@ sealed interface WatchResult {
     record Quiet() implements WatchResult {}
 
     /**
-     * One revision's changes in the watched range. A very large revision is split into several signals. Only the last
+     * One revision's changes in the watched range. A very large revision is split into several results. Only the last result
      * is marked complete, and it may be empty.
      */
     record Changed(RevisionChanges revision) implements WatchResult {}

@@ -35,7 +35,7 @@ import org.springframework.stereotype.Component;
 
 /**
  * Runs a request's writes and reads against the cluster, blocking the request's virtual thread. {@link ClusterProblems} turns
- * failures into problems.
+ * failures into HTTP error responses.
  */
 @Component
 public final class ClusterCalls {

@@ -21,7 +21,10 @@ public final class Conflicts {
         VALUE
     }
 
-    /** Replaces the detail if a proxy changed the request's ETag. The usual advice to read the key again would not help then. */
+    /**
+     * Replaces the error message if a proxy changed the request's ETag. The usual advice to read the key again would not help
+     * then.
+     */
     public static Problem explained(Problem unmet, HttpServletRequest request) {
         return ETagCondition.changedTag(request)
                 .map(tag -> unmet.withDetail("The tag " + Excerpt.of(tag.toString()) + " in If-Match never matches, because a"

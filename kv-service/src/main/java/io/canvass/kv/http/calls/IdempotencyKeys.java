@@ -69,7 +69,10 @@ public final class IdempotencyKeys {
                 : Optional.empty();
     }
 
-    /** Unescapes a quoted string (RFC 9651, section 3.3.3). A regular expression would recurse for each character. */
+    /**
+     * Unescapes a quoted string (RFC 9651, section 3.3.3). A regular expression is not used, because it would recurse for
+     * each character.
+     */
     private static Optional<String> unescaped(String text) {
         StringBuilder key = new StringBuilder(text.length());
         for (int i = 0; i < text.length(); i++) {
@@ -88,7 +91,7 @@ public final class IdempotencyKeys {
         return Optional.of(key.toString());
     }
 
-    /** Adds the key and a digest of the original command to the command. */
+    /** Returns a copy of the command, with the idempotency key and a digest of the original command added. */
     public static Command under(ByteString key, Command command) {
         byte[] digest = sha256().digest(command.toByteArray());
         return command.toBuilder()

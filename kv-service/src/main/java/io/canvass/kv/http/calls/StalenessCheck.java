@@ -40,7 +40,7 @@ final class StalenessCheck {
         }
     }
 
-    /** The problem for a {@code min-revision} that was not reached in time. */
+    /** The error response for a {@code min-revision} that was not reached in time. */
     static ProblemException behind(ReadOptions options, String node) {
         return Problem.of(ProblemType.TOO_STALE, node + " did not reach revision " + options.minRevision()
                 + " within " + Durations.format(options.timeout()) + ". Nothing was read. Retry here or on another node, and"

@@ -115,7 +115,7 @@ public final class Waits {
             return needs.stream().allMatch(need -> security.may(call.caller(), need));
         }
 
-        /** The problem to send to a client that is still connected. */
+        /** The error response to send to a client that is still connected. */
         public ProblemException problem(End end) {
             return switch (end) {
                 case NODE_STOPS -> Problem.of(ProblemType.DRAINING, "This node is stopping, so the wait was cancelled. Send"

@@ -10,13 +10,13 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JsonGenerator;
 
-/** Converts the state machine's refusals into problems. A refused command changes nothing on any replica. */
+/** Converts the state machine's refusals into HTTP error responses. A refused command changes nothing on any replica. */
 public final class WriteRefusals {
     private static final String UNDONE = " Nothing was changed.";
 
     private WriteRefusals() {}
 
-    /** The problem includes the key's current state if the refusal contains it. */
+    /** The error response includes the key's current state if the refusal contains that state. */
     public static ProblemException of(Refused refused) {
         return problem(refused).asException();
     }

@@ -29,7 +29,7 @@ final class ProblemErrorController implements ErrorController {
     @RequestMapping("${spring.web.error.path:${error.path:/error}}")
     void error(HttpServletRequest request, HttpServletResponse response) throws IOException {
         if (response.isCommitted()) {
-            // Tomcat would append this page to a response that was interrupted.
+            // Write nothing, because Tomcat would append the error page to the partly sent response.
             return;
         }
         if (request.getDispatcherType() != DispatcherType.ERROR) {

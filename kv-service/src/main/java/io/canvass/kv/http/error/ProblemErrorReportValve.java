@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
  * exception is not shown, because it may quote data that a proxy added.
  *
  * <p>Also rejects request lines without an HTTP version. Tomcat treats them as HTTP/0.9 and sends a body without headers.
- * That would confuse a client whose previous request was longer than its Content-Length, so this valve adds the headers.
+ * Such a line can be the excess bytes of a request that was longer than its Content-Length. That client expects a normal
+ * response, so this valve adds the headers.
  */
 public final class ProblemErrorReportValve extends ErrorReportValve {
     private final Supplier<ProblemReplies> replies;

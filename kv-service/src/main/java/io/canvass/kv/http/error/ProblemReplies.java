@@ -40,7 +40,7 @@ public final class ProblemReplies {
         this.meters = Optional.ofNullable(meters.getIfAvailable());
     }
 
-    /** Counts the problem if a limit caused it. Call this for problems that this class does not send. */
+    /** Counts the error in the metrics if it reports an exceeded limit. Call this for errors that this class does not send. */
     public void count(Problem problem) {
         if (!problem.limit().isEmpty()) {
             meters.ifPresent(registry -> registry.counter(REFUSALS, "limit", problem.limit()).increment());
@@ -48,8 +48,8 @@ public final class ProblemReplies {
     }
 
     /**
-     * Saves a handler's problem. Tomcat takes over the response if the request body is malformed, but only the handler knows
-     * which writes were already applied.
+     * Saves a handler's error response in the request, so that Tomcat's error handling can send it. Tomcat takes over the
+     * response if the request body is malformed, but only the handler knows which writes were already applied.
      */
     static void remember(HttpServletRequest request, Problem problem) {
         request.setAttribute(ANSWERED, problem);

@@ -146,7 +146,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
                     + " UTF-8. Nothing was done.");
         }
         Optional<HttpStatusCode> status = statusOf(exception);
-        // Tomcat resolves .. before it picks a servlet, so a key that contains it can end up here.
+        // Tomcat resolves ".." segments before it picks a servlet, so a request for a key that contains ".." can end up here.
         if (status.isPresent() && status.get().value() == HttpServletResponse.SC_NOT_FOUND) {
             return KeyPath.problemOf(RawPath.of(request))
                     .orElseGet(() -> ContainerProblems.ofStatus(HttpServletResponse.SC_NOT_FOUND));

@@ -186,7 +186,7 @@ public final class JsonReader implements AutoCloseable {
         }
     }
 
-    /** Builds an error whose message is the current location followed by the predicate. */
+    /** Builds an error whose message is the current location followed by {@code predicate}, the rest of the sentence. */
     public ProblemException invalid(String predicate) {
         return QueryParameters.invalid(subject() + " " + predicate + ".");
     }

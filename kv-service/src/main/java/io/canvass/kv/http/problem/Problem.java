@@ -54,7 +54,7 @@ public record Problem(
         return new Problem(reference, status, title, detail, outcome, retryable, more, members, limit);
     }
 
-    /** Returns a copy whose additional members are replaced by these. */
+    /** Returns a copy that has these additional JSON members instead of the current ones. */
     public Problem withMembers(Members added) {
         return new Problem(reference, status, title, detail, outcome, retryable, headers, added, limit);
     }

@@ -46,7 +46,7 @@ public final class BodyTime {
                 .asException();
     }
 
-    /** The problem for a pause that exceeded Tomcat's timeout. */
+    /** The error response for a pause that exceeded Tomcat's timeout. */
     static ProblemException paused(String rest) {
         return Problem.of(ProblemType.REQUEST_TIMEOUT, "The client stopped sending before the whole body had arrived. " + rest
                         + " Send it again.")

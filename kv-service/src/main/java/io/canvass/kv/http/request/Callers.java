@@ -42,7 +42,7 @@ public final class Callers {
     private static Caller identify(HttpServletRequest request, Security security) {
         List<String> headers = Collections.list(request.getHeaders("Authorization"));
         if (headers.size() > 1) {
-            // Reject several headers, because a proxy and this node might each use a different one.
+            // Reject multiple Authorization headers, because a proxy and this node might each use a different one.
             return new Caller.Nobody("The request has several Authorization headers.");
         }
         List<X509Certificate> certificates =

@@ -13,7 +13,8 @@ import org.apache.coyote.ActionCode;
  * Detects that the client of a waiting request has disconnected. The servlet API does not report this, but a non-blocking
  * read in Tomcat does.
  *
- * <p>A checked connection is closed after the response, because the read may overwrite a pipelined request.
+ * <p>A connection that was checked in this way is closed after the response, because the non-blocking read may overwrite a
+ * pipelined request.
  */
 public final class ClientConnection {
     private static final String ATTRIBUTE = ClientConnection.class.getName();

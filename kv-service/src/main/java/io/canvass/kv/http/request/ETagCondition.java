@@ -41,7 +41,7 @@ public sealed interface ETagCondition {
         }
     }
 
-    /** @throws ProblemException 400 {@code invalid-request} if a header is malformed or both are there */
+    /** @throws ProblemException 400 {@code invalid-request} if a header is malformed or both headers are present */
     static ETagCondition of(HttpServletRequest request) {
         Optional<EntityTags> match = header(request, "If-Match");
         Optional<EntityTags> noneMatch = header(request, "If-None-Match");

@@ -38,7 +38,7 @@ public record Endpoint(String template, Kind kind, Map<String, Access> access, M
         CONTROL
     }
 
-    /** Handles one request on its virtual thread, and may block. Exceptions become problems. */
+    /** Handles one request on its virtual thread, and may block. Exceptions become error responses. */
     @FunctionalInterface
     public interface Handler {
         void handle(HttpServletRequest request, HttpServletResponse response) throws IOException;

@@ -63,7 +63,7 @@ public final class KeyPath {
         }
     }
 
-    /** Diagnoses a path that never reached a handler. Returns empty if it has no key or a valid key. */
+    /** Diagnoses a path that never reached a handler. Returns empty if the path contains no key, or if its key is valid. */
     public static Optional<Problem> problemOf(String rawPath) {
         if (!rawPath.startsWith(TEXT_ROOT) && !rawPath.startsWith(BASE64_ROOT)) {
             return Optional.empty();

@@ -114,7 +114,8 @@ final class EventLoop implements Runnable {
 
     private void turn() throws IOException {
         select();
-        // Register first: a returning connection's cancelled key is removed only by a select.
+        // Register new connections right after the select. A connection that is lent again can be registered only after a
+        // select has removed its cancelled key.
         drain(arrivals);
         for (LentConnection connection = readable.poll(); connection != null; connection = readable.poll()) {
             connection.run(connection::readable);
@@ -169,7 +170,7 @@ final class EventLoop implements Runnable {
         connection.run(() -> connection.received(input));
     }
 
-    /** Takes the socket's request. It starts once all sockets of this turn are read. */
+    /** Takes the socket's request. The request starts after all ready sockets have been read in this turn of the loop. */
     LoopRequest enqueue(LentConnection connection, LentSocket socket) throws IOException {
         LoopRequest request = socket.take(context);
         reads.add(request);

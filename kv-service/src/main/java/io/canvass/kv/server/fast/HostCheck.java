@@ -3,7 +3,7 @@ package io.canvass.kv.server.fast;
 import org.apache.tomcat.util.http.parser.Host;
 import org.jspecify.annotations.Nullable;
 
-/** Validates the Host header with Tomcat's parser, and remembers the last valid value of a connection. */
+/** Validates the Host header with Tomcat's parser, and remembers the last valid value seen on a connection. */
 final class HostCheck {
     private static final int MAX_PORT = 65_535;
 

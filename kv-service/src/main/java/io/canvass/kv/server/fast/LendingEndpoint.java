@@ -27,7 +27,10 @@ public final class LendingEndpoint extends NioEndpoint {
         return asksForCertificates;
     }
 
-    /** False if the requests per connection are limited, as they are while the node stops. Only Tomcat counts them. */
+    /**
+     * False if the number of requests per connection is limited, as it is while the node stops. Only Tomcat counts the
+     * requests on a connection.
+     */
     boolean isLending() {
         return !loops.isEmpty() && getMaxKeepAliveRequests() < 0 && !isPaused();
     }
@@ -74,7 +77,7 @@ public final class LendingEndpoint extends NioEndpoint {
         return false;
     }
 
-    /** Bytes in the read buffer are a request that a loop has declined. */
+    /** The read buffer must be empty, because any bytes in it are a request that an event loop has declined. */
     private static boolean isBetweenRequests(SocketWrapperBase<NioChannel> wrapper) {
         return wrapper.getCurrentProcessor() == null
                 && wrapper.getSocket().isHandshakeComplete()

@@ -19,7 +19,7 @@ final class LentSocket {
     /** What a read found. */
     enum Input {
         NOTHING,
-        /** The head of a simple request whose body is incomplete. Many clients send the two separately. */
+        /** The headers of a simple request whose body is incomplete. Many clients send the headers and the body separately. */
         HEAD,
         SIMPLE_REQUEST,
         FOR_TOMCAT,

@@ -14,12 +14,15 @@ import org.jspecify.annotations.Nullable;
  * @param contentLength -1 if the header is absent
  */
 record SimpleRequest(String method, String path, List<String> headers, int headBytes, int contentLength) {
-    /** The head and body together must be smaller than Tomcat's read buffer. */
+    /** The request line, headers and body together must be smaller than Tomcat's read buffer. */
     static final int MAX_BYTES = 8000;
 
     private static final int MAX_HEADERS = 32;
     private static final List<String> METHODS = List.of("GET", "PUT", "DELETE");
-    /** Prefer can ask for a long poll. Tomcat itself acts on the others. */
+    /**
+     * A request with any of these headers is left to Tomcat. {@code Prefer} can ask for a long poll, and Tomcat itself acts
+     * on the other headers.
+     */
     private static final List<String> TOMCAT_HEADERS = List.of("Transfer-Encoding", "TE", "Expect", "Upgrade", "Cookie", "Prefer");
     private static final String VERSION = " HTTP/1.1\r\n";
     private static final boolean[] PATH = alphanumericOr("/-_.~:@,=+");
@@ -30,7 +33,7 @@ record SimpleRequest(String method, String path, List<String> headers, int headB
     }
 
     /**
-     * Parses a request's head. Its body may be incomplete.
+     * Parses the request line and headers. The body may be incomplete.
      *
      * @return null if the request is left to Tomcat
      */
