@@ -43,7 +43,7 @@ class ComposeFileTest {
                 .allMatch(module -> sent.contains("!" + module) || sent.contains("!*/pom.xml"));
     }
 
-    /** The engine's default driver, such as journald, may reject max-size. */
+    /** The container engine's default logging driver, such as journald, may reject the max-size option. */
     @Test
     void loggingOptionsNameTheirDriver() {
         assertThat(services.values())

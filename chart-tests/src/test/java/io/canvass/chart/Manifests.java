@@ -169,7 +169,7 @@ record Manifests(List<HasMetadata> all) {
         return settings == null ? Map.of() : settings;
     }
 
-    /** The pod specs of the nodes, the preflight, the backup and the test. */
+    /** The pod specs of the nodes, the preflight job, the backup job and the Helm test. */
     List<PodSpec> pods() {
         return Stream.of(
                         Stream.of(nodePod()),

@@ -154,7 +154,7 @@ final class Call {
         CanvassException refusal = CanvassException.of(reply);
         int status = reply.status();
         if (isTemporary(status, refusal)) {
-            // 409: another attempt is in flight.
+            // Status 409 means that another attempt of this request is in flight.
             mayBeApplied |= refusal.outcome() == CanvassException.Outcome.UNKNOWN || status == 409 || status == 502 || status == 504;
             lastFailure = node + ": " + refusal.getMessage();
             next(node, reply.retryAfter());
@@ -178,7 +178,7 @@ final class Call {
     private void next(URI failed, Optional<Duration> retryAfter) {
         calls.nodes().failed(failed);
         if (mayBeApplied && !request.longestWait().isZero()) {
-            // Not safe to repeat: see Acquisition.leaveQueue.
+            // A waiting request that may have been applied is not safe to repeat: see Acquisition.leaveQueue.
             after(TimeUnit.MILLISECONDS.toNanos(FIRST_PAUSE_MILLIS), this::waitBroke);
             return;
         }

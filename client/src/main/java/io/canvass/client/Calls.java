@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests with failover, and owns the client's threads. Thread-safe. */
 final class Calls implements AutoCloseable {
-    /** How long closing the client waits for locks and leases to be released, in case no node is reachable. */
+    /** The longest time that closing the client waits to release its locks and leases. It matters when no node is reachable. */
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
 
     private static final Pattern TOKEN = Pattern.compile("[ -~]*");

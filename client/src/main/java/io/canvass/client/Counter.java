@@ -26,7 +26,7 @@ public final class Counter {
         return with("max", max);
     }
 
-    /** If an addition creates the counter, it is deleted after this time. An existing counter keeps its expiry. */
+    /** If an addition creates the counter, the counter is deleted after this time. An existing counter keeps its expiry. */
     public Counter ttl(Duration ttl) {
         return with("ttl", ttl.toMillis() + "ms");
     }

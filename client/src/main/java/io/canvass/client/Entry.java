@@ -23,7 +23,7 @@ public final class Entry {
         this.lease = lease;
     }
 
-    /** @param revision the default if the JSON has no revision, as in a watch event */
+    /** @param revision the revision to use if the JSON has none, as in a watch event */
     static Entry of(JsonObject json, long revision) {
         return new Entry(
                 bytes(json, "key", Base64.getUrlDecoder()),

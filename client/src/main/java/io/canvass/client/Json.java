@@ -9,8 +9,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes JSON (RFC 8259). Objects are maps, arrays are lists, integers are {@code Long} and other numbers {@code Double}. A
- * JSON library could conflict with the application's version of it.
+ * Reads and writes JSON (RFC 8259). Objects are maps, arrays are lists, integers are {@code Long} and other numbers are
+ * {@code Double}. The client uses no JSON library, because the application might need a different version of that library.
  */
 final class Json {
     private static final int MAX_DEPTH = 100;

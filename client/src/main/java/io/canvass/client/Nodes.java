@@ -61,7 +61,7 @@ final class Nodes {
         return ordered;
     }
 
-    /** How long to wait for one node, so that each gets its turn within the timeout. */
+    /** How long to wait for one node, so that every node can be tried within the timeout. */
     Duration patience(Duration timeout) {
         Duration share = timeout.dividedBy(urls.size());
         return share.compareTo(PATIENCE) < 0 ? share : PATIENCE;

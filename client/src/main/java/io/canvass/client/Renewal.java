@@ -10,8 +10,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Renews a lock or lease, and detects its loss. The TTL is measured from when the last successful renewal was sent, so it
- * expires here before it expires in the store. Thread-safe.
+ * Renews a lock or lease, and detects its loss. The TTL is measured from when the last successful renewal was sent, so the lock
+ * or lease expires in the client before it expires in the store. Thread-safe.
  */
 final class Renewal {
     private static final int RENEWALS_PER_TTL = 3;

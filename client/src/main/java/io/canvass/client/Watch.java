@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Reports every change to the watched keys until it is closed. If its node stops, hangs or disconnects, it resumes at another
- * one, at the same revision: nothing is missed and nothing is reported twice. If that is impossible, it notifies the
- * {@link WatchListener}.
+ * Reports every change to the watched keys until the watch is closed. If its node stops, hangs or disconnects, the watch
+ * resumes on another node at the same revision: nothing is missed and nothing is reported twice. If the watch cannot resume, it
+ * notifies the {@link WatchListener}.
  */
 public final class Watch implements AutoCloseable, Open {
     private static final Duration PROGRESS = Duration.ofSeconds(2);

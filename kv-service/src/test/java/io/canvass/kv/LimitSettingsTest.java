@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** For each limit in {@code docs/api.md}, a node starts with the boundary value and rejects the first value beyond it. */
 class LimitSettingsTest {
-    /** Uses the default address from application.yaml. */
+    /** Sets {@code server.address} to its default from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withUserConfiguration(ConfigConfiguration.class)
             .withPropertyValues("server.address=127.0.0.1");

@@ -39,7 +39,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
 class WrongSettingsTest {
-    /** Uses the default address from application.yaml. */
+    /** Sets {@code server.address} to its default from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()
             .withUserConfiguration(ConfigConfiguration.class)
             .withPropertyValues("server.address=127.0.0.1");

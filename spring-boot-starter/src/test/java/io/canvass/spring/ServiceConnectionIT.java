@@ -28,7 +28,10 @@ import org.testcontainers.containers.Container;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Boot finds and uses the factories. The containers are stand-ins that point to a real node, so no Docker is needed. */
+/**
+ * Spring Boot finds and uses the connection details factories. The containers are stand-ins that point to a real node, so no
+ * Docker is needed.
+ */
 @CanvassTest
 @Timeout(120)
 class ServiceConnectionIT {

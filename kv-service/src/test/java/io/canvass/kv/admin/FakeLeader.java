@@ -45,7 +45,7 @@ final class FakeLeader implements RaftAccess {
         return this;
     }
 
-    /** Queues a failure for the next check or change. */
+    /** Queues a failure for the next membership change, or for the next check of such a change. */
     synchronized FakeLeader fails(RaftException failure) {
         failures.add(failure);
         return this;
@@ -55,7 +55,7 @@ final class FakeLeader implements RaftAccess {
         return fails(new RaftException.ChangeRefused(refusal));
     }
 
-    /** The test completes changes through the returned future. */
+    /** The test completes membership changes through the returned future. */
     CompletableFuture<Long> changesLater() {
         CompletableFuture<Long> answer = new CompletableFuture<>();
         later = Optional.of(answer);
@@ -73,7 +73,7 @@ final class FakeLeader implements RaftAccess {
         return List.copyOf(requestIds);
     }
 
-    /** The checks, changes and transfers received, in order. */
+    /** The membership changes, their checks and the leadership transfers that this leader received, in order. */
     synchronized List<String> asked() {
         return List.copyOf(asked);
     }

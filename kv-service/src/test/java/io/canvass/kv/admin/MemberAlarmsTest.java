@@ -109,7 +109,7 @@ class MemberAlarmsTest {
         assertThat(other.alarms()).hasSize(1);
     }
 
-    /** Earlier releases do not have this service. */
+    /** Earlier releases do not have the gRPC service that reports alarms. */
     @Test
     void aMemberOfAnOlderReleaseIsSilent() throws InterruptedException {
         peers.serve("kv-2", new AdminService());

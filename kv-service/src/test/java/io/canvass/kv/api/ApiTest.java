@@ -8,9 +8,9 @@ import org.junit.jupiter.api.BeforeEach;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The base of the API tests: a shared server and assertions for problems. */
+/** The base class of the API tests. Provides a shared server, and assertions for error responses. */
 public abstract class ApiTest {
-    /** The types that have a Retry-After header although their status is not 503. */
+    /** The problem types whose responses have a Retry-After header although their status is not 503. */
     private static final Set<String> TELL_WHEN = Set.of("idempotency-in-flight", "rate-limited");
 
     protected final TestServer server = TestServer.shared();
@@ -22,7 +22,7 @@ public abstract class ApiTest {
         store.reset();
     }
 
-    /** Checks the headers and members that every problem must have (RFC 9457). */
+    /** Checks the headers and JSON fields that every error response must have (problem details, RFC 9457). */
     public static void assertProblem(Wire.Reply reply, int status, String type) {
         assertThat(reply.status()).as(reply.text()).isEqualTo(status);
         assertThat(reply.header("Content-Type")).contains("application/problem+json");

@@ -72,7 +72,8 @@ class EveryEndpointTest {
             rule("POST /v1/import", "/v1/import", "{\"key\":\"KEY\",\"value\":\"1\"}\n", true, Right.WRITE),
             rule("GET /v1/counters/{name}", "/v1/counters/KEY", "", true, Right.READ),
             rule("DELETE /v1/counters/{name}", "/v1/counters/KEY", "", true, Right.WRITE),
-            // The sum reveals the old value, so adding needs both read and write. Here only the admin has both.
+            // The returned sum reveals the old value, so adding needs both the read and the write right. In this test, only the
+            // admin has both.
             rule("POST /v1/counters/{name}", "/v1/counters/KEY?add=1", "", true, Right.ADMIN),
             rule("GET /v1/leases", "/v1/leases", "", false, Right.ADMIN),
             rule("POST /v1/leases", "/v1/leases", "{\"ttl\":\"30s\"}", false, Right.WRITE, Right.LOCK),
@@ -257,7 +258,7 @@ class EveryEndpointTest {
             all.add("Content-Type: " + (lines ? "application/x-ndjson" : "application/json"));
         }
         if (rule.method().equals("DELETE") && rule.template().matches("/v1/(locks|elections|kv|kv64)/.*")) {
-            // Releasing a lock requires a token in If-Match. This value matches no token and no key's revision.
+            // Releasing a lock requires a fencing token in If-Match. This value matches no token and no key's revision.
             all.add("If-Match: \"999999\"");
         }
         boolean stream = rule.template().endsWith("/watch");

@@ -36,7 +36,7 @@ import static org.awaitility.Awaitility.await;
  * not compile until it has a case.
  */
 class EveryProblemTest extends ApiTest {
-    /** Types and statuses that clients depend on. Authorization problems are not listed. */
+    /** The problem types and statuses that clients depend on. Authorization errors are not listed. */
     private static final List<String> TABLE = List.of(
             "400 invalid-key", "400 invalid-request", "400 revision-in-future", "404 key-not-found", "404 lease-not-found",
             "404 member-not-found", "409 lock-held", "409 idempotency-in-flight", "409 would-lose-quorum",
@@ -70,7 +70,7 @@ class EveryProblemTest extends ApiTest {
         assertThat(reply.json().path("type").asString()).isEqualTo(type.reference());
         assertThat(reply.json().path("title").asString()).isEqualTo(type.title());
         assertThat(reply.json().path("detail").asString()).isNotBlank();
-        // A failed read never has an outcome.
+        // The error response to a read never has an "outcome" field.
         Optional<String> outcome = Optional.of(reply.json().path("outcome").asString("")).filter(word -> !word.isEmpty());
         assertThat(outcome).satisfiesAnyOf(
                 word -> assertThat(word).isEmpty(), word -> assertThat(word).contains(type.outcome().word()));

@@ -78,7 +78,7 @@ public final class HttpCertificates {
         return sockets(new KeyManager[0], trusted);
     }
 
-    /** Sockets that present this certificate, even if the server did not ask for its authority. */
+    /** Sockets that present this certificate, even if the server did not list its issuer as an accepted authority. */
     static SocketFactory showing(Issued own, TestAuthority... trusted) {
         return sockets(new KeyManager[] {new Showing(own)}, trusted);
     }

@@ -123,7 +123,7 @@ class LeaseOwnersTest {
                 call("POST", "/v1/auth/tokens/web/rotate", "{\"overlap\":\"soon\"}", Rights.ADMIN), 400, "invalid-request");
     }
 
-    /** Such leases were created while authentication was off. */
+    /** A lease has no owner if it was created while authentication was off. */
     @Test
     void leasesWithoutAnOwnerSurviveEnablingAuthentication() {
         long id = server.store()

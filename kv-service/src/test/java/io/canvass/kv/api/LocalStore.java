@@ -119,7 +119,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         clockMillis += time.toMillis();
     }
 
-    /** Writes an entry without HTTP. */
+    /** Puts a key directly into the store, without an HTTP request. */
     public synchronized StoredValue seed(Bytes key, byte[] value) {
         return seed(Put.newBuilder().setKey(ByteString.copyFrom(key.array())).setValue(ByteString.copyFrom(value)));
     }

@@ -135,7 +135,7 @@ public final class TestServer {
                         .toArray(String[]::new)));
     }
 
-    /** Spring would join a repeated setting into a list. */
+    /** Whether the settings already contain this name. Spring would join the values of a repeated setting into a list. */
     private static boolean isGiven(String name, String... settings) {
         return Arrays.stream(settings).anyMatch(setting -> setting.startsWith(name + "="));
     }

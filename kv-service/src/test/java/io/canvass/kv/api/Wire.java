@@ -107,7 +107,7 @@ public final class Wire {
         return socket;
     }
 
-    /** @param headers by lower-case name */
+    /** @param headers the header values, keyed by lower-case header name */
     public record Reply(int status, Map<String, List<String>> headers, Bytes body) {
         public static Reply read(InputStream in, String method) throws IOException {
             String line = line(in);

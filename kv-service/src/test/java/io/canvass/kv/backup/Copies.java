@@ -31,7 +31,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.StateCopy;
 import org.springframework.util.FileSystemUtils;
 
-/** Creates small states, copies and snapshots for tests. */
+/** Creates small stores, copies of their state, and snapshots for tests. */
 public final class Copies {
     public static final UUID CLUSTER = new UUID(7, 7);
     public static final Instant NOW = Instant.parse("2026-01-02T03:04:05.678Z");

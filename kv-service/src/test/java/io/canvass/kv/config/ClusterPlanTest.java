@@ -30,7 +30,7 @@ class ClusterPlanTest {
         assertThat(plan.clusterIdIsExplicit()).isFalse();
     }
 
-    /** Container names can have these forms. Also covers IPv6. */
+    /** Container names can contain underscores or end with a dot. The test also covers IPv6 addresses. */
     @Test
     void hostsMayHaveUnderscoresAndADotAtTheEnd() {
         ClusterPlan plan = plan("kv.cluster.voters=kv-1@kv_1:9080,kv-2@x_kv_2.net_a:9080=http://x_kv_2.net_a:8082/,kv-3@kv-3.example.:9080,"

@@ -19,7 +19,7 @@ class NoHeapDumpsTest {
     private static final List<String> ENDPOINTS_THAT_TELL = List.of("heapdump", "env", "configprops", "threaddump", "*");
 
     private static Path root() {
-        // Tests run in the module's folder, or in the repository's.
+        // The working directory is either the module's folder or the repository root.
         Path folder = Path.of("").toAbsolutePath();
         return Files.isDirectory(folder.resolve("helm")) ? folder : folder.resolveSibling(".").normalize();
     }

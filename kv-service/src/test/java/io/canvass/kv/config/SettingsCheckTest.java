@@ -130,7 +130,7 @@ class SettingsCheckTest {
         return new SettingNames().all().stream();
     }
 
-    /** Otherwise a setting could pass the check and then be ignored. */
+    /** If Spring Boot did not read an accepted name, a setting could pass the check and then be ignored. */
     @ParameterizedTest
     @MethodSource("everySetting")
     void springBootReadsEveryAcceptedName(String property) {

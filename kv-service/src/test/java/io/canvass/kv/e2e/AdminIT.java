@@ -18,7 +18,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Uses the admin API on real nodes, under a load that must be unaffected. */
+/** Uses the admin API on real nodes while clients write. The admin requests must not affect the clients. */
 @Timeout(900)
 @Tag("long")
 class AdminIT {
@@ -31,7 +31,7 @@ class AdminIT {
     private static final String PATIENT = "--kv.raft.election-timeout=4s";
     private static final Set<String> LATER = Set.of(
             "change-pending", "leader-not-ready", "member-behind", "no-quorum", "outcome-unknown", "would-lose-quorum");
-    /** Problems that a retry gets if the first attempt succeeded but its response was lost. */
+    /** The problem types that a retry gets if the first attempt succeeded but its response was lost. */
     private static final Set<String> DONE_BEFORE = Set.of("already-a-member", "nothing-to-do", "member-not-found");
 
     @RegisterExtension

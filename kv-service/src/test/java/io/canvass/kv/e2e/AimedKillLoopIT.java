@@ -35,7 +35,10 @@ class AimedKillLoopIT {
 
     private static final int COMPACT = 200;
     private static final int KEEP = 300;
-    /** Must exceed the writes during one snapshot transfer, or the receiver would never catch up. */
+    /**
+     * The number of log entries kept for a peer that is receiving a snapshot. It must exceed the number of writes during one
+     * transfer, or the peer would never catch up.
+     */
     private static final int HOLD = 30_000;
 
     /** The entries held during a snapshot transfer, plus those written before the next compaction. */
@@ -225,7 +228,7 @@ class AimedKillLoopIT {
         return log(node, "lastIndex") - log(node, "snapshotIndex");
     }
 
-    /** -1 if the node does not answer. */
+    /** Returns a number from the log section of the node's health report, or -1 if the node does not answer. */
     private static long log(LocalNode node, String what) {
         Http.Reply reply = node.http().get(node.url() + Health.PATH);
         return reply.reach() == Http.Reach.ANSWERED ? reply.json().path("details").path("log").path(what).asLong(-1) : -1;

@@ -92,7 +92,8 @@ class BackupIT {
     }
 
     /**
-     * Keys unchanged since the snapshot must be identical, including the ETag. Other keys must have an earlier version.
+     * Keys that have not changed since the snapshot must be restored identically, including the ETag. No restored key may be
+     * newer than the snapshot or than its original.
      */
     private static void compare(Map<String, JsonNode> original, Map<String, JsonNode> restored, long revision) {
         assertThat(original.keySet()).containsAll(restored.keySet());

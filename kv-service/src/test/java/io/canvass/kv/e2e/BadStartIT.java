@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
-/** A failed start prints one sentence without a stack trace, and changes no data. */
+/** A node that fails to start prints one sentence without a stack trace, and changes no data. */
 @Timeout(180)
 class BadStartIT {
     private static final Pattern STACK_FRAME = Pattern.compile("^\\s+at [\\w.$/]+\\(", Pattern.MULTILINE);

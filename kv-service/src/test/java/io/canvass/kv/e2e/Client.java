@@ -45,7 +45,7 @@ final class Client implements AutoCloseable {
         Http.Reply reply = request.apply(url);
         long tookNanos = System.nanoTime() - begun;
         route.settled(url, reply, tookNanos);
-        // Leave CPU time for starting nodes. With seven clients, a request is still in flight most of the time.
+        // Leave CPU time for nodes that are starting. With seven clients, a request is still in flight most of the time.
         LockSupport.parkNanos(reply.reach() == Http.Reach.ANSWERED
                 ? Math.clamp(4 * tookNanos, SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos())
                 : LONGEST_PAUSE.toNanos());

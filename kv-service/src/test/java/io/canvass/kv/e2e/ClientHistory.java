@@ -116,7 +116,7 @@ final class ClientHistory {
         return new Operation(key, Operation.Kind.READ, invoked, now(), value, Optional.empty(), true);
     }
 
-    /** The write that creates a key expects no previous value. */
+    /** The key's value before the write. Empty if the write created the key, because such a write expects no previous value. */
     private static Optional<String> before(Operation sent, JsonNode previous) {
         boolean creates = sent.kind() == Operation.Kind.COMPARE_AND_SET && sent.expected().isEmpty();
         return creates && !previous.isObject() ? Optional.empty() : value(previous);

@@ -29,7 +29,7 @@ class DamagedFilesIT {
     /** An offset in a table's first data block, which is not read when the database opens. */
     private static final long IN_THE_FIRST_BLOCK = 50;
 
-    /** Low log limits, so that a lost state cannot be rebuilt from the log. */
+    /** The log limits are low, so that a node cannot rebuild a lost state from its log. */
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.of(
             3,

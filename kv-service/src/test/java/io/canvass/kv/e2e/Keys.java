@@ -8,7 +8,7 @@ import tools.jackson.databind.JsonNode;
 
 import static org.awaitility.Awaitility.await;
 
-/** Names keys in groups that fit in one page, and reads the groups back linearizably. */
+/** Generates key names in groups that each fit in one page, and reads the groups back linearizably. */
 final class Keys implements AutoCloseable {
     private static final int GROUP = 500;
     private static final Duration READ_LIMIT = Duration.ofMinutes(1);

@@ -26,7 +26,7 @@ final class LeaseHolder implements Runnable {
         stopped = true;
     }
 
-    /** The observed delay of each expiry. */
+    /** For each lease that expired, how late the expiry was observed. */
     synchronized List<Long> lateMillis() {
         return List.copyOf(lateMillis);
     }

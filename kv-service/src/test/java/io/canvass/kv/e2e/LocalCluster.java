@@ -187,7 +187,7 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
                 .getFirst();
     }
 
-    /** Empty while the nodes disagree. */
+    /** Returns the leader as a list of one node, or an empty list while the nodes disagree. */
     private static List<LocalNode> agreedLeader(List<LocalNode> some) {
         List<Health> healths = some.stream().map(LocalNode::health).toList();
         List<LocalNode> leaders = IntStream.range(0, some.size())

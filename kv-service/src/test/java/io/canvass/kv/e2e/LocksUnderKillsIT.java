@@ -111,7 +111,7 @@ class LocksUnderKillsIT {
         });
     }
 
-    /** At least one expiry is needed to measure the delay. */
+    /** Waits until each holder has seen a lease expire, so that the test can measure how late leases expire. */
     private void awaitSeenEnd() {
         await("leases that ended").atMost(PROGRESS_LIMIT).until(
                 () -> holders.stream().allMatch(holder -> !holder.lateMillis().isEmpty()));

@@ -38,7 +38,7 @@ class LongRangeIT {
     private static final int CONNECTIONS = 8;
     private static final int BATCH = 100;
     private static final String VALUE = "v".repeat(400);
-    /** Excludes the caches, which the first scan fills. */
+    /** The allowed growth in resident memory. It is measured after a first scan has filled the caches. */
     private static final long MAX_GROWTH_BYTES = 64L << 20;
 
     @RegisterExtension

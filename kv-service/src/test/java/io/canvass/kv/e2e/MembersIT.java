@@ -175,7 +175,7 @@ class MembersIT {
         await(voters + " voters everywhere").atMost(LIMIT).until(() -> cluster.nodes().stream().allMatch(node -> node.health().voters() == voters));
     }
 
-    /** Whether the leader reports the connected replica as a voter. */
+    /** Whether the leader reports three reachable voters, and this node follows that leader. */
     private boolean isVoter(LocalNode node) {
         Health leader = cluster.awaitLeader().health();
         return leader.voters() == 3 && leader.reachable() == 3 && node.health().follows(leader.leader());

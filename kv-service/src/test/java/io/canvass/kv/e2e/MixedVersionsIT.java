@@ -15,7 +15,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(600)
 class MixedVersionsIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
-    /** A response can occasionally arrive just after its round has timed out. */
+    /** Several attempts are allowed, because a response can arrive just after its pre-vote round has timed out. */
     private static final int ATTEMPTS = 10;
 
     @RegisterExtension

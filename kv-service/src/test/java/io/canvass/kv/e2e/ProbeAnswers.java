@@ -20,7 +20,7 @@ record ProbeAnswers(boolean live, boolean ready, String cluster) {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     private static final Duration POLL = Duration.ofMillis(50);
 
-    /** Reads cluster health first, because it fails before readiness does. */
+    /** Reads cluster health first, because that probe starts to fail before the readiness probe does. */
     static ProbeAnswers of(LocalNode node) {
         String status = node.health().status();
         boolean ready = node.isReady();

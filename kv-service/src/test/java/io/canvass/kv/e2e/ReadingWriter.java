@@ -14,9 +14,9 @@ final class ReadingWriter implements Writer {
 
     private static final class Register {
         private final String key;
-        /** The number of the last acknowledged write, or 0. */
+        /** The sequence number of the last acknowledged write, or 0. */
         private long acknowledged;
-        /** The number of the last write sent. Differs from the acknowledged one only after an unknown outcome. */
+        /** The sequence number of the last write sent. Differs from {@link #acknowledged} only after an unknown outcome. */
         private long sent;
 
         Register(String key) {

@@ -47,7 +47,7 @@ class RequestCostIT {
     }
 
     private static Cost measure(LocalNode node, String method, String body) throws IOException {
-        // Keep class loading out of the count.
+        // Warm up first, so that class loading is not counted.
         load(node, method, body, 2);
         totals(node);
         Cost before = totals(node);

@@ -51,7 +51,7 @@ final class WatchFollower implements AutoCloseable {
         thread.start();
     }
 
-    /** Keeps the connection open. */
+    /** Stops reading events, but keeps the connection open. */
     void stopReading() {
         reading = new CountDownLatch(1);
     }

@@ -94,7 +94,7 @@ class WatchUnderKillsIT {
         }
     }
 
-    /** Uses a linearizable read. */
+    /** Returns the store's current revision, from a linearizable read. */
     private static long revision(LocalNode node) {
         return await().atMost(CATCH_UP_LIMIT)
                 .until(() -> node.http().get(node.url() + "/v1/kv?prefix=&limit=1"), Http.Reply::isSuccess)

@@ -61,7 +61,7 @@ final class Workload implements AutoCloseable {
         await("acknowledged writes").atMost(PROGRESS_LIMIT).until(() -> acknowledgedAtNanos.size() > before + 100);
     }
 
-    /** The total for all clients. */
+    /** The number of acknowledged writes of all clients together. */
     int acknowledged() {
         return acknowledgedAtNanos.size();
     }

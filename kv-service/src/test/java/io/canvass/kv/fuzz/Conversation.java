@@ -66,7 +66,8 @@ record Conversation(List<Answer> answers, Optional<String> malformed, End end) {
         } catch (Answer.MalformedException e) {
             return new Conversation(answers, Optional.of(String.valueOf(e.getMessage())), End.ORDERLY);
         } catch (EOFException e) {
-            // A batch response has a line for each request line that arrived.
+            // If the request was truncated, the response may be too: a batch response has a line for each request line that
+            // arrived.
             Optional<String> malformed =
                     exchange.isWhole() ? Optional.of(String.valueOf(e.getMessage())) : Optional.empty();
             return new Conversation(answers, malformed, End.ORDERLY);

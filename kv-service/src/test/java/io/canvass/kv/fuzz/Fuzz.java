@@ -21,7 +21,7 @@ public final class Fuzz {
     private static final int HTTP_TURN = 200;
     private static final int PEER_TURN = 40;
     private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(1);
-    /** Allowed growth in resource usage on an idle node, compared with the count after the first rounds. */
+    /** How many more threads and open files an idle node may have than it had after the first rounds. */
     private static final int MORE_THREADS = 40;
 
     private static final int MORE_FILES = 60;
@@ -40,7 +40,7 @@ public final class Fuzz {
         this.endNanos = System.nanoTime() + time.toNanos();
     }
 
-    /** @param log may grow while we read */
+    /** @param log the node's log file, which may grow while it is read */
     private record Node(int httpPort, int peerPort, Path log, HttpFuzz http) {}
 
     /**
@@ -131,7 +131,7 @@ public final class Fuzz {
         return text.toString();
     }
 
-    /** Allows time for abandoned connections to close. */
+    /** Waits for abandoned connections to close, then reports a node whose threads or open files have grown too much. */
     private Optional<String> grown(List<Load> before) throws IOException, InterruptedException {
         Thread.sleep(REST_MILLIS);
         List<Load> after = loads();

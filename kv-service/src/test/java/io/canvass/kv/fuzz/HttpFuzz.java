@@ -32,7 +32,7 @@ public final class HttpFuzz {
         this.judge = new ResponseChecks(port);
     }
 
-    /** Sends the requests generated from the seed, and returns the problem found, if any. */
+    /** Sends the requests generated from the seed, and describes the failed checks, if any. */
     public Optional<String> next(long number) throws IOException {
         Exchange exchange = HttpRequests.exchange(number);
         long before = Plain.revision(port);
@@ -103,7 +103,7 @@ public final class HttpFuzz {
                 return true;
             }
             JsonNode problem = JsonMapper.shared().readTree(answer.body());
-            // A lock request that timed out has joined and left the queue.
+            // A lock request that timed out did change the store: it joined the queue and left it again.
             return !problem.path("outcome").asString("").equals("unknown")
                     && !problem.path("type").asString("").equals("/problems/lock-held");
         } catch (JacksonException e) {

@@ -32,8 +32,8 @@ public final class PeerFuzz {
     }
 
     /**
-     * Sends one connection's data. Periodically checks the node and returns the problem found, if any. No client may
-     * write meanwhile.
+     * Sends one connection's data. Periodically checks the node and describes the failed check, if any. No client may write
+     * meanwhile.
      */
     public Optional<String> next(long number) throws IOException {
         send(number);

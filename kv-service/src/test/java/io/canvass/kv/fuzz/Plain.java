@@ -9,7 +9,7 @@ import tools.jackson.databind.json.JsonMapper;
 /** Valid requests that inspect and reset the node between fuzzed ones. */
 final class Plain {
     private static final String PROBE = "/v1/kv/fuzz-probe";
-    /** Each round revokes up to one page of leases. */
+    /** The maximum number of rounds in {@link #endLeases}. Each round revokes up to one page of leases. */
     private static final int ROUNDS = 100;
 
     private Plain() {}
@@ -50,7 +50,7 @@ final class Plain {
         throw new IOException("Leases remain after revocation: " + get(port, "/v1/leases"));
     }
 
-    /** Writes and reads a key, and returns the problem found, if any. */
+    /** Writes and reads a key, and describes the failure, if any. */
     static Optional<String> isAlive(int port, long number) throws IOException {
         String value = "alive-" + number;
         Optional<Answer> put = send(port, new RequestDraft("PUT", PROBE).body(value));

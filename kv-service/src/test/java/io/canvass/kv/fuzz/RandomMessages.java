@@ -42,7 +42,7 @@ final class RandomMessages {
                     message.addRepeatedField(field, value(field, depth));
                 }
             } else {
-                // The last field set in a oneof wins, so skip some to give each a chance.
+                // The last field set in a oneof wins, so skip fields at random to give every field a chance.
                 if (field.getRealContainingOneof() == null
                         || random.nextInt(field.getRealContainingOneof().getFieldCount()) == 0) {
                     message.setField(field, value(field, depth));

@@ -32,7 +32,7 @@ final class ResponseChecks {
         this.port = port;
     }
 
-    /** Returns the problems found. */
+    /** Returns a description of each rule that the responses violate. */
     List<String> judge(Exchange exchange, Conversation conversation) throws IOException {
         List<String> faults = new ArrayList<>();
         conversation.malformed().ifPresent(faults::add);

@@ -6,7 +6,7 @@ import io.canvass.kv.config.KvProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 
-/** Settings with the default election timeout of 1 s and stuck limit of 30 s. */
+/** Settings with the default election timeout of 1 s and the default {@code stuck-limit} of 30 s. */
 final class HealthSettings {
     static final KvProperties DEFAULTS = with(Map.of());
 

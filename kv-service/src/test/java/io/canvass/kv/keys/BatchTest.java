@@ -143,7 +143,7 @@ class BatchTest extends ApiTest {
         assertProblem(http.post("/v1/batch", TYPE, line, "If-Match: *"), 400, "invalid-request");
     }
 
-    /** For a truncated body, Tomcat discards the response and would report that nothing was done. */
+    /** For a truncated body, Tomcat alone would discard the response and report that nothing was done. */
     @Test
     void aTruncatedImportReportsWhatWasWritten() {
         String lines = "{\"key\":\"a\",\"value\":\"1\"}\n".repeat(3);

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** The options of a write: TTL, lease and routing, and the operator's restrictions. */
+/** The TTL, lease and routing options of a write, and the restrictions that an operator can put on writes. */
 class PutOptionsTest extends ApiTest {
     @Test
     void aTtlGrantsALeaseInTheSameEntry() {

@@ -139,7 +139,7 @@ class RangeStreamsTest extends ApiTest {
         own.stop();
     }
 
-    /** Otherwise the stop would wait for the write timeout, ten minutes here. */
+    /** Shutdown must not wait for the write timeout, which is ten minutes in this test. */
     @Test
     @Timeout(300)
     void aStopDoesNotWaitForAClientThatReadsNothing() throws Exception {

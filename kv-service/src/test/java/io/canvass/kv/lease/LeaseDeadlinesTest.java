@@ -76,7 +76,7 @@ class LeaseDeadlinesTest {
         assertThat(deadlines.remainingMillis(List.of(5L), Whom.LEADER)).isEmpty();
     }
 
-    /** Earlier releases do not have this service. */
+    /** Earlier releases do not have the gRPC service that reports lease deadlines. */
     @Test
     void anOlderLeaderReportsNoDeadlines() {
         peers.serve("kv-0", new LeasesGrpc.LeasesImplBase() {});

@@ -42,7 +42,7 @@ class LeaseExpirerTest {
     private static final Duration TICK = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
     private static final Duration TTL = Duration.ofSeconds(10);
-    /** The margin by which a test stops before a deadline. */
+    /** How far short of a deadline a test stops the clock. */
     private static final Duration ALMOST = Duration.ofMillis(1);
 
     @TempDir

@@ -199,7 +199,10 @@ class RetriedWaitTest extends ApiTest {
         }
     }
 
-    /** Runs the retry after the first request has reached the front, and before its follow-up acquire is applied. */
+    /**
+     * Runs the retry after the first request has reached the front of the queue, and before that request's follow-up acquire
+     * command is applied.
+     */
     private Wire.Reply pausedAtItsTurn(QueueKind kind, String life, Consumer<LockAcquire.Builder> retry) throws IOException {
         Command release = heldByAnother(kind);
         String body = body(kind, life);
@@ -233,7 +236,7 @@ class RetriedWaitTest extends ApiTest {
         assertThat(reply.json().path("detail").asString()).contains("stays in the queue");
     }
 
-    /** Returns the command that releases the lock. */
+    /** Lets another owner acquire the lock, and returns the command that releases it. */
     private Command heldByAnother(QueueKind kind) {
         Wire.Reply taken = http.put(kind.root() + "n", "{\"" + kind.claimant() + "\":\"other\",\"ttl\":\"1m\"}", JSON);
         return Command.newBuilder().setLockRelease(QueueClaim.release(kind, NAME, taken.json().path("token").asLong())).build();

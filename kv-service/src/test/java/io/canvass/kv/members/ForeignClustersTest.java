@@ -76,7 +76,7 @@ class ForeignClustersTest {
         assertThat(foreign.heard(member, lostKv2, Optional.of(FORMED_AT))).as("a member of this cluster").isEmpty();
     }
 
-    /** The description of kv-0, which lists kv-1 with a different directory. */
+    /** The node info of kv-0, whose configuration lists kv-1 with a different directory ID. */
     private static NodeInfo claim(boolean leads, long formattedAtMillis) {
         Member old = described(new ReplicaKey("kv-1", new UUID(7, 7)));
         return info(

@@ -50,7 +50,7 @@ class RemovalInquiryTest {
         assertThat(inquiry.tick().isPresent()).as(what).isEqualTo(removed);
     }
 
-    /** The entry that added the node may have been lost, so its absence does not prove a removal. */
+    /** The entry that added the node may have been lost, so a configuration without the node does not prove a removal. */
     @ParameterizedTest(name = "named by its log: {0}")
     @ValueSource(booleans = {true, false})
     void aJoiningNodeCountsAsRemovedOnlyIfItsOwnLogListedIt(boolean named) {

@@ -7,7 +7,7 @@ import io.canvass.kv.docs.ReferencePage;
 
 /** Generates {@code docs/metrics.md} from a scrape of running nodes. */
 final class MetricsPage {
-    /** Registered on first use, so its presence in a scrape depends on the requests before it. */
+    /** This metric is registered on first use, so whether a scrape contains it depends on the earlier requests. */
     private static final String LIMIT_REFUSALS = "kv_limit_refusals_total";
 
     private MetricsPage() {}

@@ -82,7 +82,10 @@ class MonitoringTest {
         ReferencePage.check("metrics.md", MetricsPage.of(scrape));
     }
 
-    /** Each line of the file has a series of a single b863167 node, and its labels. Library upgrades can remove them too. */
+    /**
+     * Each line of released-metrics.txt names a series and its labels, as a single node of release 0.1 (commit b863167) reports
+     * them. A library upgrade can also remove a series or a label.
+     */
     @Test
     void releasedMetricsKeepTheirNamesAndLabels() throws IOException {
         for (String line : Files.readAllLines(ROOT.resolve("kv-service/src/test/resources/released-metrics.txt"))) {
@@ -217,7 +220,7 @@ class MonitoringTest {
                         .toList();
     }
 
-    /** Tests run in the module's directory, or in the repository's. */
+    /** The working directory is either the module's directory or the repository root. */
     private static Path root() {
         Path here = Path.of("").toAbsolutePath();
         Path above = here.getParent();

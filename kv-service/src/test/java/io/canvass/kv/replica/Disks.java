@@ -7,7 +7,7 @@ import java.util.List;
 import io.canvass.kv.disk.FreeSpace;
 import io.canvass.kv.disk.FullDisk;
 
-/** Space guards with a fixed state. */
+/** Creates {@link SpaceGuard} instances whose disk is always full or never full. */
 public final class Disks {
     private Disks() {}
 

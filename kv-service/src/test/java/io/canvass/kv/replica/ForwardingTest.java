@@ -323,7 +323,7 @@ class ForwardingTest {
                 new AppliedRevisions(() -> 0, delays));
     }
 
-    /** Waits until this node sees the broken stream. A write sent earlier would have an unknown outcome. */
+    /** Kills kv-0 and waits until this node sees the broken stream. A write sent earlier would have an unknown outcome. */
     private void killAndNotice() throws InterruptedException {
         peers.kill("kv-0");
         await().until(() -> !forwards.isDialled("kv-0"));
@@ -376,7 +376,7 @@ class ForwardingTest {
         assertThat(Failures.causeOf(write.exceptionNow())).hasMessage(message);
     }
 
-    /** The leader scopes the key, for both local and forwarded writes. */
+    /** The leader adds the scope to the idempotency key, for both local and forwarded writes. */
     @Test
     void idempotencyKeysAreScopedToThePrincipalOnceAllMembersSupportIt() {
         Command shared = command("a").toBuilder()

@@ -1,6 +1,6 @@
 package io.canvass.kv.replica;
 
-/** Gates in each of their states. */
+/** Creates a {@link NodeGate} in each of its states. */
 public final class Gates {
     private Gates() {}
 

@@ -29,7 +29,9 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** A newer follower sends fields that the leader does not know. In the log, they would halt every replica. */
+/**
+ * A newer follower sends fields that the leader does not know. If those fields reached the log, they would halt every replica.
+ */
 class UnknownFieldTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 

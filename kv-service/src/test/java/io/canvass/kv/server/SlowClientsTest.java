@@ -252,7 +252,7 @@ class SlowClientsTest {
                 assertThat(ended()).isLessThanOrEqualTo(1);
             }
 
-            // Both connections are older than the one that was closed.
+            // The watch and the keep-alive connection are both older than the connection that was closed.
             send(kept, "GET /v1/kv/none HTTP/1.1\r\nHost: t\r\n\r\n");
             assertThat(Wire.Reply.read(kept.getInputStream(), "GET").status()).isEqualTo(404);
             assertThat(http.put("/v1/kv/after", "x").status()).isEqualTo(201);

@@ -26,7 +26,7 @@ final class AuthModel {
     private final Map<String, List<Grant>> roles = new TreeMap<>();
     private final Map<String, PrincipalPut> principals = new TreeMap<>();
     private final Map<String, Long> since = new HashMap<>();
-    /** The lease owner name of each principal created or changed by this release. */
+    /** The name under which each principal owns leases. Contains only principals that this release created or changed. */
     private final Map<String, String> leaseNames = new HashMap<>();
     private long revision;
 

@@ -33,7 +33,7 @@ final class ChildStore implements AutoCloseable {
         NOTHING
     }
 
-    /** A replay limit that one batch exceeds. */
+    /** The limit on replayed bytes is so low that a single batch exceeds it and forces a flush. */
     private static final StoreLimits SMALL_REPLAY = new StoreLimits(1 << 20, 64 << 20, 10_000);
 
     private static Entry nothing(long index) {

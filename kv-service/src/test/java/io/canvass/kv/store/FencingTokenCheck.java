@@ -69,7 +69,7 @@ final class FencingTokenCheck {
         }
     }
 
-    /** A client that acquires the lock immediately presents its token to the resource. */
+    /** Simulates a client that presents its token to the protected resource as soon as it has acquired the lock. */
     void told(Command command, Result result) {
         if (!result.hasLockTaken()) {
             return;

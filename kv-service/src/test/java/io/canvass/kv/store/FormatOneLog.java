@@ -8,7 +8,10 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
 
-/** The log that produced {@code store-format-1.zip} with the last version that wrote format 1. Never change either. */
+/**
+ * The log entries from which {@code store-format-1.zip} was created, by the last version that wrote format 1. Never change
+ * these entries or the zip file.
+ */
 final class FormatOneLog {
     static final long ENTRIES = 240;
 

@@ -60,7 +60,7 @@ class KeyLayoutTest {
         assertThat(inside).isEqualTo(begins);
     }
 
-    /** Existing data depends on this layout. A change needs a new format version. */
+    /** Existing data depends on this layout. Changing the layout requires a new format version. */
     @Example
     void theLayoutIsPinned() {
         assertThat(KeyLayout.versionKey(new byte[] {0x61, 0x00, 0x62}, 2))

@@ -68,7 +68,7 @@ class KvStoreRestartTest {
         for (int round = 0; round < 3; round++) {
             long reached;
             try (ChildStore child = ChildStore.start(home, ChildStore.Log.CHANGES)) {
-                // Far more than the write buffers hold: part of it must have been flushed.
+                // These batches are far more than the write buffers hold, so some of them must have been flushed.
                 reached = child.awaitBatches(40);
             }
             KvStore store = KvStore.open(home, SMALL);

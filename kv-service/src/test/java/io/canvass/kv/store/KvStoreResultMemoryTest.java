@@ -54,7 +54,7 @@ class KvStoreResultMemoryTest extends StoreTest {
         assertThat(parts).containsExactly(2, 2, 1);
     }
 
-    /** Idempotency results are built even if no caller is waiting. */
+    /** The result of a command with an idempotency key is built and stored even if no caller is waiting for it. */
     @Test
     void storedResultsComeInPartsToo() {
         List<Entry> entries = new ArrayList<>();

@@ -25,7 +25,7 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Ticket;
 
-/** The leases and locks of a {@link StoreModel}: a map, and a list for each lock. */
+/** The leases and locks of a {@link StoreModel}. Leases are kept in a map, and each lock's queue is a list. */
 final class LeaseModel {
     private final StoreModel store;
     private final TreeMap<Long, LeaseInfo> leases = new TreeMap<>();

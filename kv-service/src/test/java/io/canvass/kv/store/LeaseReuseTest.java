@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Which transactions an older release cannot apply. */
+/** Tests the detection of transactions that an older release cannot apply. */
 class LeaseReuseTest extends StoreTest {
     private static final Operation DELETE =
             Operation.newBuilder().setDelete(Delete.newBuilder().setKey(string("session"))).build();

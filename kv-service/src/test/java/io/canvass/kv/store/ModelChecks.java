@@ -112,7 +112,7 @@ final class ModelChecks {
         }
         List<List<String>> expected = new ArrayList<>();
         for (long revision = first; revision <= model.revision(); revision++) {
-            // A revision bump creates revisions without changes.
+            // Raising the revision, as a restore does, creates revisions without changes.
             if (!model.changes(revision).isEmpty()) {
                 expected.add(model.changes(revision));
             }

@@ -114,7 +114,7 @@ final class StoreModel {
 
     Result apply(Entry entry) {
         Command command = Commands.parse(entry.data());
-        // Log time is tracked from the first command that needs a format newer than 1.
+        // Log time is tracked only from the first command that needs the protocol version of transactions, or a later one.
         hasTime = hasTime || Commands.requiredVersion(command) >= RaftConfig.TRANSACTIONS_VERSION;
         timeMillis = hasTime ? Math.max(timeMillis, entry.timestampMillis()) : 0;
         Optional<Refused> problem = Validity.problem(command);

@@ -246,7 +246,7 @@ final class TestLog {
                 : result;
     }
 
-    /** Adds a request's claim to an acquire or a release. */
+    /** Sets the claim, which identifies the client's request, on a lock acquire or release command. */
     static Command claimed(Command command, long claim) {
         return command.hasLockAcquire()
                 ? command.toBuilder().setLockAcquire(command.getLockAcquire().toBuilder().setClaim(claim)).build()

@@ -65,7 +65,7 @@ class CheckedBundlesTest {
         assertThat(output).contains("The bundle peers was changed, but its certificate (CN=node, issued by CN=foreign) is not signed by a CA");
     }
 
-    /** This happens during a CA rotation. */
+    /** During a CA rotation, the certificate and its CA can change in the same reload. */
     @Test
     void aCertificateReloadedWithItsCaIsAccepted() {
         assertThat(isTaken(bundle(ours.issue("kv-1"), ours), bundle(foreign.issue("kv-1"), foreign))).isTrue();

@@ -22,7 +22,7 @@ class ChartCommandsTest {
     private static final Pattern COMMAND = Pattern.compile("kvctl ((?:[a-z][a-z-]*)(?: [a-z][a-z-]*)?)");
     private static final Pattern ARGUMENTS = Pattern.compile("(?m)^( +)args:\\n((?:\\1  - .+\\n)+)");
 
-    /** docker compose run … --entrypoint kvctl SERVICE COMMAND; kubectl exec … kvctl COMMAND. */
+    /** Matches "docker compose run … --entrypoint kvctl SERVICE COMMAND" and "kubectl exec … kvctl COMMAND". */
     private static final Pattern IN_CONTAINERS =
             Pattern.compile("(?:--entrypoint kvctl \\S+|-- kvctl|(?m)^> +kvctl) +([a-z][^\\n']*)");
 

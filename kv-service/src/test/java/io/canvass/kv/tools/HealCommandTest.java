@@ -77,7 +77,7 @@ class HealCommandTest {
         assertThat(node.names()).isEqualTo(before);
     }
 
-    /** The empty state that the failed start creates must not block the next heal. */
+    /** A failed node start creates an empty state directory, which must not block the next {@code kvctl heal}. */
     @Test
     void aStartAfterAnInterruptedHealNamesTheCommandToRun() throws IOException {
         NodeOnDisk node = node(BEGIN);
@@ -89,7 +89,7 @@ class HealCommandTest {
         assertThat(node.names()).contains("HEAL").doesNotContain("state");
     }
 
-    /** The node was not started in between, so there is no state directory. */
+    /** The node was not started after the interrupted heal, so there is no state directory. */
     @Test
     void anInterruptedHealCanBeRepeated() throws IOException {
         NodeOnDisk node = node(BEGIN);

@@ -211,7 +211,10 @@ class PreflightTest {
                 + " members");
     }
 
-    /** A StatefulSet deletes its highest ordinals. Here n-0 and n-1 were removed, but n-3 and n-4 would be deleted. */
+    /**
+     * A StatefulSet deletes the pods with the highest ordinals. Here the members are n-2, n-3 and n-14, so three replicas would
+     * keep only the pod of n-2.
+     */
     @Test
     void deletingAMembersPodFailsEvenIfTheReplicaCountMatches() {
         answers.replaceAll((_, answer) -> answer.replaceAll("(\"id\"|\"nodeId\"):\"n1\"", "$1:\"n-2\"")

@@ -109,7 +109,7 @@ class HistoryCompactorTest {
         assertThat(ticked()).containsExactly(compact(40));
     }
 
-    /** This includes a store in format 1, which has no time samples. */
+    /** This also holds for a store in format 1, which does not record when its revisions were written. */
     @Test
     void anIdleStoreCompactsItsLastReplacedValue() {
         puts(2);

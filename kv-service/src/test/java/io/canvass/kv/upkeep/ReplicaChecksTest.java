@@ -224,7 +224,7 @@ class ReplicaChecksTest {
         assertThat(one.asked).hasSize(1);
     }
 
-    /** The other responses are still compared. */
+    /** The responses of the other peers are still compared. */
     @Test
     void aSilentPeerDelaysARoundByAtMostOneInterval() throws InterruptedException {
         ReplicaChecks checks = checks(Duration.ofSeconds(2));

@@ -244,7 +244,7 @@ class StateHealingTest {
         }
     }
 
-    /** A crash cannot cause this. The state was deleted by hand. */
+    /** A crash cannot leave the marker without its state directory. Only deleting the directory by hand can. */
     @Test
     void aMarkerWithoutItsStateFailsAndChangesNothing() throws IOException {
         FakePeer peer = peer(Copy.WITHIN);
@@ -281,7 +281,7 @@ class StateHealingTest {
         return node;
     }
 
-    /** Peers are asked once. */
+    /** The time limit is zero, so each peer is asked only once. */
     private static StateHealing healing(NodeOnDisk node, Map<String, String> configured, StateHealing.Trace trace) {
         return new StateHealing(node.properties(), NodeOnDisk.formation(), configured, PeerSecurity.plain(), Duration.ZERO, trace);
     }

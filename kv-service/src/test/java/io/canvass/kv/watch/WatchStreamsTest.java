@@ -191,7 +191,7 @@ class WatchStreamsTest {
         }
     }
 
-    /** etcd#15220: progress overtook its events. etcd#15271: IDs decreased. */
+    /** In etcd#15220, progress was reported before the events that it covered. In etcd#15271, IDs decreased. */
     @Test
     void progressAdvancesTheIdButNeverPastUnsentEvents() {
         EventStream stream = events("prefix=quiet/");

@@ -65,7 +65,7 @@ class WatchTest {
         return new WatchFilter.Prefix(Bytes.ofUtf8(prefix));
     }
 
-    /** Returns the next result, skipping quiet ones. */
+    /** Returns the next result that is not {@code Quiet}. */
     private static WatchResult next(Watch watch) throws InterruptedException {
         WatchResult signal = watch.next(PATIENCE_NANOS);
         while (signal instanceof WatchResult.Quiet) {

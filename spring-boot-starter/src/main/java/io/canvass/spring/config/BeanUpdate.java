@@ -10,7 +10,7 @@ import org.springframework.beans.BeanWrapper;
 import org.springframework.beans.BeanWrapperImpl;
 import org.springframework.util.ReflectionUtils;
 
-/** Updates a mutable properties bean. Binding it again in place would keep deleted values, and would apply invalid ones. */
+/** Updates a mutable properties bean. Binding the bean again in place would keep deleted values and apply invalid values. */
 final class BeanUpdate {
     private BeanUpdate() {}
 

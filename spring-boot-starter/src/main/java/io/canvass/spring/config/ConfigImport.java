@@ -38,7 +38,9 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Pref
         return location.hasPrefix(SCHEME);
     }
 
-    /** Resolves nothing, because profile-specific settings are not available yet. */
+    /**
+     * Resolves nothing, because profile-specific settings are not available yet. {@link #resolveProfileSpecific} does the work.
+     */
     @Override
     public List<Prefix> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
         return List.of();

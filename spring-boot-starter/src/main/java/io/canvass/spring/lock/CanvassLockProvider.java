@@ -60,7 +60,7 @@ public final class CanvassLockProvider implements ExtensibleLockProvider {
                 .map(revision -> new JobLock(job, revision, afterUnlock));
     }
 
-    /** The new revision; empty if another instance has written the key. */
+    /** Writes the lock's expiry time. Returns the new revision, or empty if another instance has written the key. */
     private Optional<Long> write(LockConfiguration job, Instant until, long revision) {
         try {
             return Optional.of(client.put(key(job), until.toString(), WriteOption.ifRevision(revision)).revision());

@@ -13,8 +13,9 @@ import io.canvass.client.CanvassLock;
 import io.canvass.client.HeldLock;
 
 /**
- * A fair, reentrant lock across processes, renewed while it is held. Its methods throw a {@link CanvassException} if the store is
- * unavailable. If the lock was lost, locking it again and the last {@link #unlock} throw a {@link ConcurrentModificationException}.
+ * A fair, reentrant lock across processes, renewed while it is held. Its methods throw a {@link CanvassException} if the store
+ * is unavailable. If the lock was lost, a {@link ConcurrentModificationException} is thrown by any attempt to lock it again and
+ * by the last {@link #unlock}.
  */
 public final class FencedLock implements Lock {
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);

@@ -200,7 +200,7 @@ class WaitsTest {
         }
     }
 
-    /** The right may have been revoked through another node. Only the state machine is sure to see that. */
+    /** The waiter's right may have been revoked through another node. Only the state machine is sure to see the revocation. */
     @Test
     void aWaiterThatTheStateMachineForbidsLeavesTheQueue() throws IOException {
         LocalStore store = shared.store();

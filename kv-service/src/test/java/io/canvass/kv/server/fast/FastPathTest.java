@@ -31,7 +31,10 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Compares a server with the fast path to one without. {@code -Dfast.rounds} and {@code -Dfast.seed} run more. */
+/**
+ * Compares a server that has the fast path with a server that does not. {@code -Dfast.rounds} sets the number of rounds, and
+ * {@code -Dfast.seed} the seed.
+ */
 class FastPathTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String GET = request("GET /v1/kv/a", "");
@@ -134,7 +137,8 @@ class FastPathTest {
         Random random = new Random(1);
         try (Socket socket = new Wire(server.port(), HttpCertificates.sockets(authority)).connect()) {
             socket.setTcpNoDelay(true);
-            // Tomcat keeps a request that arrives while its thread is still on the connection, so count the ones that were lent.
+            // Tomcat serves a request itself if it arrives while a Tomcat thread is still on the connection. So count only the
+            // requests that the fast path served.
             while (server.bean(FastPath.class).requests() < 100) {
                 String value = "v".repeat(random.nextInt(random.nextInt(4) == 0 ? 40_000 : 100));
                 send(socket, request("PUT /v1/kv/a", value));

@@ -3,7 +3,7 @@ package io.canvass.kv.server.fast;
 import java.util.List;
 import java.util.Random;
 
-/** Raw requests on and near the border of what the fast path accepts. One character is one byte. */
+/** Generates raw requests at and near the limits of what the fast path accepts. Each character represents one byte. */
 final class RandomRequests {
     private static final List<String> ODD_KEYS = List.of(
             "", "a/", "a//b", "a/./b", "a/../b", "../x", ".a", "a.", "a%2Fb", "a%00", "a%", "a;b", "a b", "a+b", "a:@,=~", "é", "a?",
