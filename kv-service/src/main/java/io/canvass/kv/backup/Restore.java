@@ -66,8 +66,8 @@ public final class Restore {
     public record Restored(SnapshotHeader snapshot, StorageIdentity identity, long revision) {}
 
     /**
-     * Verifies the snapshot and builds the data directory. A failure leaves the directory unchanged, unless some files were
-     * already moved into place. If the restore crashes, the node refuses to start on the directory.
+     * Verifies the snapshot and builds the data directory. If the restore crashes, or fails while it moves the files into
+     * place, the node refuses to start on the directory. Any other failure leaves the directory unchanged.
      *
      * @throws InvalidSnapshotException if the snapshot is corrupt
      * @throws IllegalArgumentException if the revision cannot be raised that far
@@ -78,25 +78,25 @@ public final class Restore {
         try (InputStream in = new BufferedInputStream(Files.newInputStream(snapshot))) {
             boolean existed = Files.exists(dataDir);
             Path restoring = DataPaths.restoring(dataDir);
-            boolean done = false;
+            boolean built = false;
             if (!existed) {
                 Files.createDirectory(dataDir);
             }
             Files.createDirectory(restoring);
+            Restored restored;
             try {
-                Restored restored = build(in, restoring);
-                publish(restoring);
-                done = true;
-                return restored;
+                restored = build(in, restoring);
+                built = true;
             } finally {
-                if (!done) {
+                if (!built) {
                     FileSystemUtils.deleteRecursively(restoring);
                     if (!existed) {
-                        // This delete fails if some files were already moved into place. They are left for the operator.
                         Files.deleteIfExists(dataDir);
                     }
                 }
             }
+            publish(restoring);
+            return restored;
         }
     }
 

@@ -1,6 +1,7 @@
 package io.canvass.kv.backup;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -8,6 +9,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.FutureTask;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
@@ -24,6 +26,8 @@ import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.RocksRaftStore;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -148,6 +152,27 @@ class RestoreTest {
         assertThatThrownBy(() -> restore("n2", VOTERS, RAISE)).isInstanceOf(InvalidSnapshotException.class);
         assertThat(dataDir("n1")).doesNotExist();
         assertThat(empty).isEmptyDirectory();
+    }
+
+    @Test
+    @EnabledOnOs({OS.LINUX, OS.MAC})
+    void aRestoreThatFailsHalfwayStaysMarkedAsUnfinished() throws Exception {
+        byte[] snapshot = Files.readAllBytes(file);
+        Files.delete(file);
+        Files.createDirectory(dataDir("n1"));
+        assertThat(new ProcessBuilder("mkfifo", file.toString()).start().waitFor()).isZero();
+        FutureTask<Restore.Restored> restoring = new FutureTask<>(() -> restore("n1", VOTERS, RAISE));
+        Thread.ofPlatform().start(restoring);
+        // Opening the pipe waits until the restore has checked that the directory is empty.
+        try (OutputStream pipe = Files.newOutputStream(file)) {
+            Files.createDirectories(DataPaths.state(dataDir("n1")).resolve("in-the-way"));
+            pipe.write(snapshot);
+        }
+
+        assertThatThrownBy(restoring::get).hasCauseInstanceOf(IOException.class);
+        assertThat(DataPaths.raft(dataDir("n1"))).isDirectory();
+        assertThatThrownBy(() -> DataPaths.requireNoUnfinishedRestore(dataDir("n1").toString()))
+                .hasMessageContaining("a restore into it was not finished");
     }
 
     @Test
