@@ -83,6 +83,15 @@ final class EventStream implements AutoCloseable {
         }
     }
 
+    /** The next NDJSON line, skipping progress events. */
+    String nextLine() {
+        String line = line().orElseThrow();
+        while (line.startsWith("{\"event\":\"progress\"")) {
+            line = line().orElseThrow();
+        }
+        return line;
+    }
+
     /** Reads up to the next blank line. */
     List<String> block() {
         List<String> lines = new ArrayList<>();

@@ -115,11 +115,7 @@ class WatchStreamsTest {
         assertThat(stream.line()).contains(
                 "{\"event\":\"connected\",\"node\":\"kv-1\",\"epoch\":7,\"revision\":" + before + "}");
         long after = put("line", "x");
-        String line = stream.line().orElseThrow();
-        while (line.contains("progress")) {
-            line = stream.line().orElseThrow();
-        }
-        assertThat(line).isEqualTo("{\"event\":\"change\",\"revision\":" + after
+        assertThat(stream.nextLine()).isEqualTo("{\"event\":\"change\",\"revision\":" + after
                 + ",\"changes\":[{\"type\":\"put\",\"key\":\"line\",\"value\":\"x\",\"createRevision\":" + after
                 + ",\"version\":1}]}");
     }
@@ -397,7 +393,7 @@ class WatchStreamsTest {
         assertThat(election.line())
                 .hasValueSatisfying(line -> assertThat(line).contains("\"holder\":null,\"waiters\":0,\"waiting\":[]"));
         acquire(LockSpace.ELECTION, "jobs/nightly", "n1");
-        assertThat(election.line()).hasValueSatisfying(line -> assertThat(line).contains("\"candidate\":\"n1\""));
+        assertThat(election.nextLine()).contains("\"candidate\":\"n1\"");
         assertThat(http.get("/v1/locks/a//b/watch").status()).isEqualTo(400);
     }
 
