@@ -5,12 +5,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 import java.util.SplittableRandom;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.IntSupplier;
 import java.util.regex.Pattern;
 
 /**
  * An encoded HTTP request with placeholders for its keys. Every key is {@code bench/} followed by
- * nine digits, so the next request is made by overwriting the digits.
+ * nine digits, so the next request is made by overwriting the digits. Values are overwritten too, because a server that
+ * compresses its files would store one repeated value almost for free.
  */
 final class RequestTemplate {
     static final String KEY_PREFIX = "bench/";
@@ -24,15 +26,26 @@ final class RequestTemplate {
     private static final byte[] BASE64 = "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789+/"
             .getBytes(StandardCharsets.US_ASCII);
 
+    /** Each value is a slice of these letters, from a random position. */
+    private static final byte[] LETTERS = value(2 << 20).getBytes(StandardCharsets.US_ASCII);
+
     private final LoadOptions.Kind kind;
     private final byte[] bytes;
     private final int[] keyOffsets;
+    private final int[] valueOffsets;
+    /** How many characters at the start of each value are overwritten. This excludes Base64's padding. */
+    private final int variedChars;
+
     private final byte[] digits = new byte[DIGITS];
 
-    private RequestTemplate(LoadOptions.Kind kind, String request, String place) {
-        this.kind = kind;
+    private RequestTemplate(LoadOptions options, String request, String place) {
+        this.kind = options.kind();
         this.bytes = request.getBytes(StandardCharsets.US_ASCII);
         this.keyOffsets = offsets(request, KeyPlace.of(kind), place);
+        boolean rawValue = kind == LoadOptions.Kind.CANVASS && options.batch() == 1 && options.op() != LoadOptions.Op.GET;
+        this.valueOffsets = offsets(request, rawValue ? "\r\n\r\n" : "\"value\":\"", "");
+        int chars = kind == LoadOptions.Kind.ETCD ? options.payloadBytes() / 3 * 4 : options.payloadBytes();
+        this.variedChars = Math.min(chars, LETTERS.length / 2);
     }
 
     private static int[] offsets(String request, String prefix, String place) {
@@ -45,8 +58,8 @@ final class RequestTemplate {
 
     static RequestTemplate of(LoadOptions options, URI target) {
         return switch (options.kind()) {
-            case CANVASS -> new RequestTemplate(options.kind(), withToken(canvass(options, target), options.token()), CANVASS_PLACE);
-            case ETCD -> new RequestTemplate(options.kind(), etcd(options, target), ETCD_PLACE);
+            case CANVASS -> new RequestTemplate(options, withToken(canvass(options, target), options.token()), CANVASS_PLACE);
+            case ETCD -> new RequestTemplate(options, etcd(options, target), ETCD_PLACE);
             case GRPC -> throw new IllegalArgumentException("gRPC does not use HTTP/1.1");
         };
     }
@@ -59,7 +72,7 @@ final class RequestTemplate {
     }
 
     /**
-     * Writes these keys into the request in the buffer, and rewinds the buffer for sending.
+     * Writes these keys and new values into the request in the buffer, and rewinds the buffer for sending.
      *
      * @param first the first key
      * @param others supplies the remaining keys of a batch
@@ -69,6 +82,9 @@ final class RequestTemplate {
         put(buffer, keyOffsets[0], first);
         for (int i = 1; i < keyOffsets.length; i++) {
             put(buffer, keyOffsets[i], others.getAsInt());
+        }
+        for (int offset : valueOffsets) {
+            buffer.put(offset, LETTERS, ThreadLocalRandom.current().nextInt(LETTERS.length - variedChars), variedChars);
         }
     }
 

@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -43,6 +44,12 @@ class RequestTemplateTest {
         String put = request("etcd", "put", key);
         assertThat(put).startsWith("POST /v3/kv/put HTTP/1.1\r\n");
         assertThat(field("value", put)).hasSize(100);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"canvass", "etcd"})
+    void writesOfOneKeyHaveDifferentValues(String kind) {
+        assertThat(IntStream.range(0, 10).mapToObj(_ -> request(kind, "put", 1)).distinct()).hasSizeGreaterThan(5);
     }
 
     @Test
