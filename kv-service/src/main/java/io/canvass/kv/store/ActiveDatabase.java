@@ -15,7 +15,7 @@ final class ActiveDatabase {
     private final StampedLock lock = new StampedLock();
 
     private Path directory;
-    private Database database;
+    private volatile Database database;
     private boolean closed;
 
     ActiveDatabase(Path directory, Database database) {
@@ -70,7 +70,7 @@ final class ActiveDatabase {
      * @param taken runs before any other thread can use the new database
      */
     void replace(Path newDirectory, Database by, Runnable taken) {
-        long stamp = lock.writeLock();
+        long stamp = lockToClose();
         try {
             database.close();
             database = by;
@@ -83,7 +83,7 @@ final class ActiveDatabase {
 
     /** Waits for current users and closes the database. A second call does nothing. */
     void close(Runnable behindIt) {
-        long stamp = lock.writeLock();
+        long stamp = lockToClose();
         try {
             if (!closed) {
                 closed = true;
@@ -93,5 +93,10 @@ final class ActiveDatabase {
         } finally {
             lock.unlockWrite(stamp);
         }
+    }
+
+    private long lockToClose() {
+        database.historySpace().cancel();
+        return lock.writeLock();
     }
 }

@@ -154,13 +154,7 @@ final class CommandBatch implements AutoCloseable {
         if (!command.hasIdempotency()) {
             return answer(perform(command, entry));
         }
-        Optional<Result> first = receipts.first(command);
-        if (first.isPresent()) {
-            return first.get();
-        }
-        Result result = answer(perform(command, entry));
-        receipts.keep(command, result);
-        return result;
+        return receipts.runOnce(command, () -> answer(perform(command, entry)));
     }
 
     private Result answer(Result.Builder result) throws RocksDBException {

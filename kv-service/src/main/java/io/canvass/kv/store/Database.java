@@ -33,17 +33,22 @@ final class Database implements AutoCloseable {
     /** The order matches the column family handles. */
     private static final List<String> FAMILIES = List.of("default", "meta", "index", "versions", "changes");
 
+    private static final List<String> HISTORY_FAMILIES = List.of("versions", "changes");
+
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
     private final WriteOptions withoutWal = new WriteOptions().setDisableWAL(true);
     private final ReadOptions latest = new ReadOptions();
     private final RecentKeys recent = new RecentKeys(RecentKeys.MAX_BYTES);
+    private final ResultSummaries resultSummaries = new ResultSummaries();
+    private final HistorySpace historySpace;
     private Optional<byte[]> systemRow = Optional.empty();
     private boolean systemRowKnown;
 
     private Database(RocksDB rocks, List<ColumnFamilyHandle> handles) {
         this.rocks = rocks;
         this.handles = handles;
+        this.historySpace = new HistorySpace(rocks, versions(), changes());
     }
 
     /** Opens a fully initialised store in any supported format. */
@@ -109,7 +114,8 @@ final class Database implements AutoCloseable {
     private static Database openKnown(Path directory, Tuning tuning, Opening opening) {
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         for (String name : FAMILIES) {
-            families.add(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.US_ASCII), tuning.family()));
+            ColumnFamilyOptions options = HISTORY_FAMILIES.contains(name) ? tuning.history() : tuning.current();
+            families.add(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.US_ASCII), options));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
@@ -224,6 +230,14 @@ final class Database implements AutoCloseable {
         } catch (RocksDBException e) {
             throw cannotRead(e);
         }
+    }
+
+    HistorySpace historySpace() {
+        return historySpace;
+    }
+
+    ResultSummaries resultSummaries() {
+        return resultSummaries;
     }
 
     RecentKeys recent() {
@@ -351,6 +365,7 @@ final class Database implements AutoCloseable {
     @Override
     public void close() {
         handles.forEach(ColumnFamilyHandle::close);
+        historySpace.close();
         latest.close();
         withoutWal.close();
         rocks.close();

@@ -52,7 +52,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     private final List<StoreObserver> observers = new CopyOnWriteArrayList<>();
     private final RefusedEntries refusedEntries = new RefusedEntries();
-    private final Reclamation reclamation = new Reclamation(this::reclaimStep, this::isReclaimDue);
+    private final Reclamation reclamation;
     private final KvQueries queries = new Queries(this);
     private final StoreReads reads = new StoreReads();
 
@@ -76,6 +76,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             database.close();
             throw e;
         }
+        reclamation = new Reclamation(active, soundness, state::get);
         reclamation.beginIfDue();
     }
 
@@ -286,29 +287,6 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     /** A reader's snapshot may include a batch that the apply thread has not published yet, so both may publish it. */
     private void publish(StoreState seen) {
         state.accumulateAndGet(seen, StoreState::later);
-    }
-
-    /** Runs one step for {@link Reclamation} and returns whether more work remains. */
-    private boolean reclaimStep() {
-        try {
-            return active.useIfOpen(database -> soundness.isSound() && soundness.watch(() -> reclaimSome(database)));
-        } catch (StoreException e) {
-            // Corruption is already reported. After any other read error, stop writing to the disk too.
-            soundness.refuseWrites(String.valueOf(e.getMessage()));
-            return false;
-        }
-    }
-
-    private boolean reclaimSome(Database database) {
-        try {
-            return Reclaimer.step(database, state.get());
-        } catch (RocksDBException e) {
-            throw soundness.failed("Compacted history could not be removed", e);
-        }
-    }
-
-    private boolean isReclaimDue() {
-        return active.useIfOpen(database -> soundness.isSound() && Reclaimer.isDue(database, state.get()));
     }
 
     /** The revision up to which compacted history is deleted. It can lag behind the compact revision. */
@@ -546,8 +524,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             opened = Optional.of(incoming);
             long index = incoming.state(incoming.latest()).appliedIndex();
             if (index < state.get().appliedIndex()) {
-                throw new StoreException("The copy has applied the log up to index " + index
-                        + ", but this state store is already at " + state.get().appliedIndex() + ". The state is unchanged.");
+                throw new StoreException("Cannot install the received copy of the state. It is at log index " + index
+                        + ", but this store is already at index " + state.get().appliedIndex() + ". The state is unchanged.");
             }
             return incoming;
         } catch (RuntimeException e) {

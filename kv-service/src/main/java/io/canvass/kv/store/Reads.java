@@ -26,6 +26,10 @@ final class Reads {
      */
     static Optional<StoredValue> get(Database database, Bytes key, long revision) {
         KeyState newest = database.keyState(database.latest(), key.array());
+        if (!newest.exists() && database.state(database.latest()).revision() == revision) {
+            // No later batch can have deleted the key, so its history need not be searched.
+            return Optional.empty();
+        }
         if (newest.exists() && newest.modRevision() <= revision) {
             Optional<StoredValue> found = find(database, database.latest(), key, newest.modRevision());
             if (found.isPresent()) {

@@ -23,8 +23,13 @@ import org.rocksdb.WriteBatch;
  * it, and scanning them for every key would be slow whenever RocksDB's own compaction is behind.
  */
 final class Reclaimer {
-    /** A step ends at the revision where it reaches this number of changes, or {@code STEP_BYTES} of keys. */
-    private static final int STEP_CHANGES = 32_768;
+    /**
+     * A step ends with the revision that reaches one of these three limits. Each distinct key costs a seek, so a step covers many
+     * changes if they concern few keys.
+     */
+    private static final int STEP_KEYS = 32_768;
+
+    private static final int STEP_CHANGES = 8 * STEP_KEYS;
 
     private static final long STEP_BYTES = 4L << 20;
     /** Maximum deletions per write, so that the apply thread is never blocked for long. */
@@ -35,7 +40,7 @@ final class Reclaimer {
     private final long target;
     private final WriteBatch writes;
     private final ReadOptions options;
-    private int changesLeft = STEP_CHANGES;
+    private int changesLeft;
     private long bytesLeft = STEP_BYTES;
 
     /** Receives the deletions. A read or a crash may happen between any two writes. */
@@ -43,7 +48,8 @@ final class Reclaimer {
         void write(WriteBatch removals) throws RocksDBException;
     }
 
-    private Reclaimer(Database database, Sink sink, long target, WriteBatch writes, ReadOptions options) {
+    private Reclaimer(Database database, Sink sink, long target, int maxChanges, WriteBatch writes, ReadOptions options) {
+        this.changesLeft = maxChanges;
         this.database = database;
         this.sink = sink;
         this.target = target;
@@ -60,16 +66,16 @@ final class Reclaimer {
      * @return whether more work remains
      */
     static boolean step(Database database, StoreState published) throws RocksDBException {
-        return step(database, published, database::write);
+        return step(database, published, STEP_CHANGES, database::write);
     }
 
-    static boolean step(Database database, StoreState published, Sink sink) throws RocksDBException {
+    static boolean step(Database database, StoreState published, int maxChanges, Sink sink) throws RocksDBException {
         if (!isDue(database, published)) {
             return false;
         }
         try (WriteBatch writes = new WriteBatch();
                 ReadOptions options = new ReadOptions().setFillCache(false)) {
-            return new Reclaimer(database, sink, published.compactRevision(), writes, options).step();
+            return new Reclaimer(database, sink, published.compactRevision(), maxChanges, writes, options).step();
         }
     }
 
@@ -107,14 +113,13 @@ final class Reclaimer {
                 if (revision > target) {
                     break;
                 }
-                if (changesLeft <= 0 || bytesLeft <= 0) {
+                if (changesLeft <= 0 || bytesLeft <= 0 || keys.size() >= STEP_KEYS) {
                     return end;
                 }
                 for (KeyLayout.Changed change : KeyLayout.changed(changes.value())) {
                     changesLeft--;
-                    bytesLeft -= change.key().length;
-                    if (change.kind() != KeyLayout.LOCK) {
-                        keys.add(change.key());
+                    if (change.kind() != KeyLayout.LOCK && keys.add(change.key())) {
+                        bytesLeft -= change.key().length;
                     }
                 }
                 end = revision;
@@ -126,14 +131,8 @@ final class Reclaimer {
 
     /** The changes at the target revision are kept, and the next compaction starts there. */
     private void removeChanges(long from, long to) throws RocksDBException {
-        try (RocksIterator changes = database.iterator(database.changes(), options)) {
-            for (changes.seek(KeyLayout.number(from)); changes.isValid(); changes.next()) {
-                if (KeyLayout.number(changes.key()) > to) {
-                    break;
-                }
-                remove(database.changes(), changes.key());
-            }
-            Database.requireSound(changes);
+        if (from <= to) {
+            writes.deleteRange(database.changes(), KeyLayout.number(from), KeyLayout.number(to + 1));
         }
     }
 
@@ -185,7 +184,7 @@ final class Reclaimer {
         int removed = 0;
         try (RocksIterator rows = database.iterator(database.system(), options)) {
             for (rows.seek(SystemLayout.sample(0)); isSampleBelowTarget(rows); rows.next()) {
-                if (removed == STEP_CHANGES) {
+                if (removed == STEP_KEYS) {
                     return false;
                 }
                 remove(database.system(), rows.key());

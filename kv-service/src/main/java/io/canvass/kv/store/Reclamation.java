@@ -1,26 +1,26 @@
 package io.canvass.kv.store;
 
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
-/** Runs {@link Reclaimer} steps on a thread that exists only while there is work. */
+import org.rocksdb.RocksDBException;
+
+/** Deletes compacted history and frees its disk space, on a thread that exists only while there is work. */
 final class Reclamation {
-    private final BooleanSupplier step;
-    private final BooleanSupplier isDue;
+    private final ActiveDatabase active;
+    private final StoreStatus status;
+    private final Supplier<StoreState> published;
     private final AtomicBoolean running = new AtomicBoolean();
 
-    /**
-     * @param step does a bounded amount of work and returns whether more remains
-     * @param isDue whether there is any work
-     */
-    Reclamation(BooleanSupplier step, BooleanSupplier isDue) {
-        this.step = step;
-        this.isDue = isDue;
+    Reclamation(ActiveDatabase active, StoreStatus status, Supplier<StoreState> published) {
+        this.active = active;
+        this.status = status;
+        this.published = published;
     }
 
     /** Starts the thread if there is work. Do not call this while holding the database lock. */
     void beginIfDue() {
-        if (isDue.getAsBoolean()) {
+        if (isDue()) {
             begin();
         }
     }
@@ -32,10 +32,14 @@ final class Reclamation {
         }
     }
 
+    private boolean isDue() {
+        return active.useIfOpen(database -> status.isSound() && Reclaimer.isDue(database, published.get()));
+    }
+
     private void run() {
         do {
             try {
-                while (step.getAsBoolean()) {
+                while (step()) {
                     // Each step releases the database lock, so that an install or close can proceed.
                 }
             } finally {
@@ -43,6 +47,29 @@ final class Reclamation {
             }
             // Check for work again: a compaction applied after the last step could not start a new thread, because this one
             // was still running.
-        } while (isDue.getAsBoolean() && running.compareAndSet(false, true));
+        } while (isDue() && running.compareAndSet(false, true));
+    }
+
+    /** Returns whether more work remains. */
+    private boolean step() {
+        try {
+            return active.useIfOpen(database -> status.isSound() && status.watch(() -> step(database)));
+        } catch (StoreException e) {
+            // Corruption is already reported. After any other read error, stop writing to the disk too.
+            status.refuseWrites(String.valueOf(e.getMessage()));
+            return false;
+        }
+    }
+
+    private boolean step(Database database) {
+        try {
+            boolean more = Reclaimer.step(database, published.get());
+            if (!more) {
+                database.historySpace().freeIfWorthwhile();
+            }
+            return more;
+        } catch (RocksDBException e) {
+            throw status.failed("Compacted history could not be removed", e);
+        }
     }
 }

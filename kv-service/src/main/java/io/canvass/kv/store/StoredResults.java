@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.canvass.kv.store.ResultSummaries.Summary;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.Refused;
@@ -20,21 +21,43 @@ final class StoredResults {
     private static final int FIXED_BYTES = 2 * Long.BYTES + 1;
 
     private final ApplyBatch draft;
+    private final ResultSummaries summaries;
 
-    private record Receipt(long sequence, long timeMillis, ByteString digest, ByteString result, int rowBytes) {}
+    private record Receipt(Summary summary, ByteString digest, ByteString result) {}
+
+    interface Execution {
+        Result run() throws RocksDBException;
+    }
 
     StoredResults(ApplyBatch draft) {
         this.draft = draft;
+        this.summaries = draft.database().resultSummaries();
+    }
+
+    /** Runs the command and stores its result, unless its idempotency key already has one. */
+    Result runOnce(Command command, Execution execution) throws RocksDBException {
+        byte[] key = rowKey(command);
+        Optional<Receipt> stored = find(key);
+        Optional<Result> replay = replay(command.getIdempotency(), stored);
+        if (replay.isPresent()) {
+            return replay.get();
+        }
+        Result result = execution.run();
+        if (stored.isPresent()) {
+            // It has expired, or it would have been replayed.
+            drop(key, stored.get().summary());
+        }
+        keep(key, command, result);
+        return result;
     }
 
     /** Returns the stored result, or a refusal if the key was used for another request. Empty if the key is new. */
-    Optional<Result> first(Command command) {
-        Idempotency idempotency = command.getIdempotency();
-        Optional<Receipt> receipt = young(rowKey(command));
+    private Optional<Result> replay(Idempotency idempotency, Optional<Receipt> stored) {
+        Optional<Receipt> receipt = stored.filter(this::isValid);
         if (receipt.isEmpty() && idempotency.getOfPrincipal()) {
-            // Look for a result from before keys were scoped. A different digest may be another principal's.
-            receipt = young(idempotency.getKey().toByteArray())
-                    .filter(found -> found.digest().equals(idempotency.getDigest()));
+            // Older releases did not scope keys by principal. A result with a different digest may belong to another principal.
+            receipt = find(idempotency.getKey().toByteArray())
+                    .filter(found -> isValid(found) && found.digest().equals(idempotency.getDigest()));
         }
         return receipt.map(found -> found.digest().equals(idempotency.getDigest())
                 ? parsed(found.result()).toBuilder().setReplayed(true).build()
@@ -64,9 +87,8 @@ final class StoredResults {
                 .array();
     }
 
-    private Optional<Receipt> young(byte[] key) {
-        return find(key)
-                .filter(found -> found.timeMillis() + ApplyLimits.RECEIPT_MILLIS >= draft.system().timeMillis);
+    private boolean isValid(Receipt receipt) {
+        return receipt.summary().timeMillis() + ApplyLimits.RECEIPT_MILLIS >= draft.system().timeMillis;
     }
 
     private static Result parsed(ByteString result) {
@@ -77,17 +99,13 @@ final class StoredResults {
         }
     }
 
-    void keep(Command command, Result result) throws RocksDBException {
+    private void keep(byte[] key, Command command, Result result) throws RocksDBException {
         SystemState system = draft.system();
-        byte[] key = rowKey(command);
-        Optional<Receipt> tooOld = find(key);
-        if (tooOld.isPresent()) {
-            drop(key, tooOld.get());
-        }
         long sequence = system.nextReceipt++;
         byte[] row = encode(sequence, system.timeMillis, command.getIdempotency().getDigest(), result.toByteString());
         draft.putRow(SystemLayout.receipt(key), row);
         draft.putRow(SystemLayout.receiptTurn(sequence), key);
+        summaries.put(new Summary(sequence, system.timeMillis, row.length));
         system.receipts++;
         system.receiptBytes += (long) key.length + row.length;
         draft.fold(HashChain.Event.RECEIPT_KEPT, key, sequence, result.getRevision());
@@ -98,11 +116,17 @@ final class StoredResults {
     private void dropOld() throws RocksDBException {
         SystemState system = draft.system();
         for (int i = 0; i < ApplyLimits.MAX_DROPPED_RECEIPTS && system.firstReceipt < system.nextReceipt - 1; i++) {
+            Optional<Summary> cached = summaries.get(system.firstReceipt);
+            // Only expired results are removed out of order, so one that has not expired is still stored.
+            if (cached.isPresent() && !mustEvict(cached.get())) {
+                return;
+            }
             Optional<byte[]> key = draft.row(SystemLayout.receiptTurn(system.firstReceipt));
             if (key.isPresent()) {
-                Receipt oldest = find(key.get())
+                Summary oldest = cached.or(() -> find(key.get()).map(Receipt::summary))
                         .orElseThrow(() -> StoreException.damaged("an idempotency key is listed for eviction but has no result"));
-                if (!isOneTooMany(oldest)) {
+                if (!mustEvict(oldest)) {
+                    summaries.put(oldest);
                     return;
                 }
                 drop(key.get(), oldest);
@@ -111,18 +135,18 @@ final class StoredResults {
         }
     }
 
-    private boolean isOneTooMany(Receipt oldest) {
+    private boolean mustEvict(Summary oldest) {
         SystemState system = draft.system();
         return system.receipts > ApplyLimits.MAX_RECEIPTS
                 || system.receiptBytes > ApplyLimits.MAX_RECEIPT_BYTES
                 || oldest.timeMillis() + ApplyLimits.RECEIPT_MILLIS < system.timeMillis;
     }
 
-    private void drop(byte[] key, Receipt receipt) throws RocksDBException {
+    private void drop(byte[] key, Summary receipt) throws RocksDBException {
         draft.deleteRow(SystemLayout.receipt(key));
         draft.deleteRow(SystemLayout.receiptTurn(receipt.sequence()));
         draft.system().receipts--;
-        draft.system().receiptBytes -= (long) key.length + receipt.rowBytes();
+        draft.system().receiptBytes -= key.length + receipt.rowBytes();
         draft.fold(HashChain.Event.RECEIPT_DROPPED, key, receipt.sequence(), 0);
     }
 
@@ -148,6 +172,6 @@ final class StoredResults {
         int digestBytes = in.get();
         ByteString digest = ByteString.copyFrom(row, FIXED_BYTES, digestBytes);
         int at = FIXED_BYTES + digestBytes;
-        return new Receipt(sequence, timeMillis, digest, ByteString.copyFrom(row, at, row.length - at), row.length);
+        return new Receipt(new Summary(sequence, timeMillis, row.length), digest, ByteString.copyFrom(row, at, row.length - at));
     }
 }

@@ -23,11 +23,20 @@ final class Tuning implements AutoCloseable {
         RocksLibrary.load();
     }
 
-    private static final int MAX_OPEN_FILES = 512;
+    private static final int MAX_OPEN_FILES = 2048;
+    /** The limit on open files is divided among the shards. With the default of 64 shards, files are closed long before the limit. */
+    private static final int OPEN_FILE_SHARD_BITS = 2;
     private static final int MAX_BACKGROUND_JOBS = 2;
     /** Memtables per column family, including the active one. When all are full, writes wait for a flush. */
     private static final int MAX_WRITE_BUFFERS = 4;
+    /** Memtables grow in these steps. With the default of 1 MiB, half-empty blocks would cause early flushes. */
+    private static final long ARENA_BLOCK_BYTES = 128 << 10;
+    /** Each compaction rewrites most of the history, so it waits for this many flushed files. RocksDB's default is 4. */
+    private static final int HISTORY_FILES_PER_COMPACTION = 12;
+    /** Splits a rewrite of the whole history, so that it needs little free disk space. */
+    private static final long MAX_COMPACTION_BYTES = 256L << 20;
     private static final int BLOOM_BITS_PER_KEY = 10;
+    private static final double FILTER_SHARE_OF_MEMTABLE = 0.005;
     private static final int MAX_INFO_LOGS = 4;
     /** An SST file is compacted if half of its rows are deletions, or if any window of rows reaches the trigger. */
     private static final int DELETION_WINDOW_ROWS = 4096;
@@ -37,14 +46,15 @@ final class Tuning implements AutoCloseable {
     private static final long MAX_INFO_LOG_BYTES = 4L << 20;
 
     private static final int SHARDS_BY_SIZE = -1;
-    /** Reserved for index and filter blocks, so that a scan cannot evict them. */
-    private static final double INDEX_SHARE_OF_CACHE = 0.5;
+    /** Index and filter blocks may use this share before data blocks can evict them. */
+    private static final double INDEX_SHARE_OF_CACHE = 0.8;
 
     private final Cache cache;
     private final BloomFilter filter;
     private final DBOptions database;
     private final TablePropertiesCollectorFactory deletions;
-    private final ColumnFamilyOptions family;
+    private final ColumnFamilyOptions current;
+    private final ColumnFamilyOptions history;
 
     Tuning(StoreLimits limits) {
         cache = new LRUCache(limits.blockCacheBytes(), SHARDS_BY_SIZE, false, INDEX_SHARE_OF_CACHE);
@@ -58,6 +68,7 @@ final class Tuning implements AutoCloseable {
                 .setAvoidFlushDuringShutdown(true)
                 .setDbWriteBufferSize(limits.writeBufferBytes())
                 .setMaxOpenFiles(MAX_OPEN_FILES)
+                .setTableCacheNumshardbits(OPEN_FILE_SHARD_BITS)
                 .setMaxBackgroundJobs(MAX_BACKGROUND_JOBS)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setKeepLogFileNum(MAX_INFO_LOGS)
@@ -70,10 +81,24 @@ final class Tuning implements AutoCloseable {
         try (Options options = new Options()) {
             // ColumnFamilyOptions has no setter for this, but copies it from Options.
             options.setTablePropertiesCollectorFactory(List.of(deletions));
-            family = new ColumnFamilyOptions(options);
+            current = withCommonOptions(new ColumnFamilyOptions(options), limits);
         }
-        family.setWriteBufferSize(limits.writeBufferBytes())
+        // These rows are small. With the default of 256 MiB, every few flushes would rewrite millions of them.
+        current.setMaxBytesForLevelBase(limits.writeBufferBytes());
+        history = withCommonOptions(new ColumnFamilyOptions(), limits)
+                .setLevel0FileNumCompactionTrigger(HISTORY_FILES_PER_COMPACTION)
+                .setLevel0SlowdownWritesTrigger(3 * HISTORY_FILES_PER_COMPACTION)
+                .setLevel0StopWritesTrigger(4 * HISTORY_FILES_PER_COMPACTION)
+                .setMaxCompactionBytes(MAX_COMPACTION_BYTES);
+    }
+
+    private ColumnFamilyOptions withCommonOptions(ColumnFamilyOptions family, StoreLimits limits) {
+        return family.setWriteBufferSize(limits.writeBufferBytes())
                 .setMaxWriteBufferNumber(MAX_WRITE_BUFFERS)
+                .setArenaBlockSize(ARENA_BLOCK_BYTES)
+                // Lets a lookup skip the memtables for a key that they lack, such as a new idempotency key.
+                .setMemtableWholeKeyFiltering(true)
+                .setMemtablePrefixBloomSizeRatio(FILTER_SHARE_OF_MEMTABLE)
                 .setCompressionType(CompressionType.LZ4_COMPRESSION)
                 .setTableFormatConfig(new BlockBasedTableConfig()
                         .setBlockCache(cache)
@@ -92,14 +117,21 @@ final class Tuning implements AutoCloseable {
         return database;
     }
 
-    ColumnFamilyOptions family() {
-        return family;
+    /** For the column families that hold the current state. */
+    ColumnFamilyOptions current() {
+        return current;
+    }
+
+    /** For {@code versions} and {@code changes}. Deletions do not trigger their compaction; {@link HistorySpace} does. */
+    ColumnFamilyOptions history() {
+        return history;
     }
 
     @Override
     public void close() {
         database.close();
-        family.close();
+        current.close();
+        history.close();
         deletions.close();
         filter.close();
         cache.close();

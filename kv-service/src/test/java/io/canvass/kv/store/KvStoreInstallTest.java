@@ -156,7 +156,7 @@ class KvStoreInstallTest {
             assertThatThrownBy(() -> store.install(copy))
                     .isInstanceOf(StoreException.class)
                     .hasMessageContaining("index 2000")
-                    .hasMessageContaining("is already at");
+                    .hasMessageContaining("is already at index");
 
             assertThat(store.state()).isEqualTo(before);
             store.apply(ChildStore.entries(COPIED + 2, COPIED + 3));

@@ -48,7 +48,7 @@ class ReclaimerTest extends StoreTest {
     }
 
     private boolean stepTo(long compactRevision) throws RocksDBException {
-        return Reclaimer.step(database, new StoreState(0, 0, WRITES, compactRevision, 0, 0));
+        return Reclaimer.step(database, new StoreState(0, 0, WRITES, compactRevision, 0, 0), STEP, database::write);
     }
 
     private int versions() {
