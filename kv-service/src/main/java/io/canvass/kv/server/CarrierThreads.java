@@ -23,7 +23,7 @@ final class CarrierThreads implements AutoCloseable {
     private static final int DEFAULT_JDK_LIMIT = 256;
 
     private static final long PATIENCE_MILLIS = 100;
-    private static final long PAUSE_MILLIS = 50;
+    private static final long PAUSE_MILLIS = 200;
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Logger LOG = LoggerFactory.getLogger(CarrierThreads.class);
 
@@ -41,10 +41,8 @@ final class CarrierThreads implements AutoCloseable {
     private void watch() {
         try {
             while (true) {
-                CountDownLatch ran = new CountDownLatch(1);
-                Thread.startVirtualThread(ran::countDown);
-                while (!ran.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
-                    add();
+                if (scheduler.getMountedVirtualThreadCount() > 0) {
+                    addUntilOneIsFree();
                 }
                 removeIdle();
                 Thread.sleep(PAUSE_MILLIS);
@@ -52,6 +50,20 @@ final class CarrierThreads implements AutoCloseable {
         } catch (InterruptedException _) {
             LOG.debug("The carrier thread monitor stopped");
         }
+    }
+
+    /** Repeats at once after a delay, because further requests may be waiting for the same disk. */
+    private void addUntilOneIsFree() throws InterruptedException {
+        boolean delayed;
+        do {
+            delayed = false;
+            CountDownLatch ran = new CountDownLatch(1);
+            Thread.startVirtualThread(ran::countDown);
+            while (!ran.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
+                add();
+                delayed = true;
+            }
+        } while (delayed);
     }
 
     private void add() {

@@ -93,7 +93,10 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     private void reach(long revision) {
         reached.set(revision);
-        LockSupport.unpark(reader);
+        // A watch that opens after this check finds the revision in the store.
+        if (open.get() > 0) {
+            LockSupport.unpark(reader);
+        }
     }
 
     /**

@@ -19,7 +19,7 @@ import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
 
 /** The transport's I/O threads. They are not shared, so that closing the transport stops them. */
 final class EventLoops {
-    private static final int MIN_WORKERS = 2;
+    private static final int MIN_WORKERS = 1;
     private static final int MAX_WORKERS = 4;
 
     private final boolean epoll = Epoll.isAvailable();
@@ -28,7 +28,7 @@ final class EventLoops {
 
     /** @param name the prefix of the thread names */
     EventLoops(String name) {
-        int count = Math.clamp(Runtime.getRuntime().availableProcessors(), MIN_WORKERS, MAX_WORKERS);
+        int count = Math.clamp(Runtime.getRuntime().availableProcessors() / 2, MIN_WORKERS, MAX_WORKERS);
         acceptor = group(1, name + "-accept");
         workers = group(count, name + "-io");
     }
