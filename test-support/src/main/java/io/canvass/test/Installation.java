@@ -86,10 +86,14 @@ final class Installation {
     List<String> java(String... options) {
         List<String> command = new ArrayList<>(List.of(
                 javaHome.resolve("bin/java").toString(),
-                "-Xms128m",
-                "-Xmx384m",
+                // The young generation is large enough for a start without a collection.
+                "-Xms256m",
+                "-Xmn160m",
+                "-Xmx512m",
                 "-XX:+UseSerialGC",
                 "-XX:TieredStopAtLevel=1",
+                // Otherwise each constructor that Spring calls generates classes for a method handle.
+                "-Djdk.reflect.useNativeAccessorOnly=true",
                 "--enable-native-access=ALL-UNNAMED"));
         command.addAll(List.of(options));
         return command;

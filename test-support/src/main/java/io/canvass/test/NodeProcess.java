@@ -22,6 +22,7 @@ final class NodeProcess implements AutoCloseable {
     private static final Pattern PORT = Pattern.compile(" is up: .*HTTP on port ([0-9]+),");
     private static final Duration LIMIT = Duration.ofMinutes(5);
     private static final long POLL_MILLIS = 10;
+    private static final String METRICS = "org.springframework.boot.micrometer.metrics.autoconfigure.";
     private static final List<String> DEFAULTS = List.of(
             "server.address=127.0.0.1",
             "server.port=0",
@@ -29,7 +30,16 @@ final class NodeProcess implements AutoCloseable {
             "kv.peer.port=0",
             "kv.data-dir=data",
             "kv.shutdown.lame-duck=0s",
-            "springdoc.api-docs.enabled=false");
+            "springdoc.api-docs.enabled=false",
+            // These take a while to set up, and say nothing about the store.
+            "spring.autoconfigure.exclude=" + String.join(",",
+                    METRICS + "jvm.JvmMetricsAutoConfiguration",
+                    METRICS + "system.SystemMetricsAutoConfiguration",
+                    METRICS + "logging.logback.LogbackMetricsAutoConfiguration",
+                    METRICS + "ssl.SslMetricsAutoConfiguration",
+                    METRICS + "task.TaskExecutorMetricsAutoConfiguration",
+                    "org.springframework.boot.actuate.autoconfigure.endpoint.jackson.Jackson2EndpointAutoConfiguration",
+                    "org.springframework.boot.tomcat.autoconfigure.metrics.TomcatMetricsAutoConfiguration"));
 
     private final Process process;
     private final Path folder;

@@ -2,6 +2,7 @@ package io.canvass.test;
 
 import java.io.File;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +18,8 @@ import java.util.stream.Stream;
 import io.canvass.client.CanvassClient;
 
 /**
- * Two files that shorten a node's start: Spring's generated bean definitions, and the JVM's AOT cache. A separate process builds them,
- * because a short test run would end first.
+ * Three files that shorten a node's start: Spring's generated bean definitions, RocksDB's unpacked library and the JVM's AOT cache. A
+ * separate process builds them, because a short test run would end first.
  */
 final class StartCache {
     private static final AtomicBoolean BUILD_STARTED = new AtomicBoolean();
@@ -52,7 +53,11 @@ final class StartCache {
 
     private List<String> command(boolean generatedBeans, String cacheOption) {
         return installation.java(
-                cacheOption, "-Dspring.aot.enabled=" + generatedBeans, "-cp", installation.classPath() + File.pathSeparator + beans);
+                cacheOption,
+                "-Djava.library.path=" + folder,
+                "-Dspring.aot.enabled=" + generatedBeans,
+                "-cp",
+                installation.classPath() + File.pathSeparator + beans);
     }
 
     /** Starts the build, at most once in each JVM. */
@@ -84,6 +89,7 @@ final class StartCache {
                 Path scratch = cache.folder.resolve("scratch");
                 NodeMain.delete(scratch.toFile());
                 cache.generateBeans(scratch);
+                cache.unpackRocksDb();
                 cache.train(scratch);
                 NodeMain.delete(scratch.toFile());
             }
@@ -104,6 +110,17 @@ final class StartCache {
         }
         run("javac", javac.toArray(String[]::new));
         run("jar", "--create", "--file", beans.toString(), "-C", classes, ".");
+    }
+
+    /** If the jar has no library under the usual name for this platform, each node looks for another one itself. */
+    private void unpackRocksDb() throws IOException, ReflectiveOperationException {
+        Class<?> platform = Class.forName("org.rocksdb.util.Environment");
+        String name = (String) platform.getMethod("getJniLibraryFileName", String.class).invoke(null, "rocksdb");
+        try (InputStream library = platform.getResourceAsStream("/" + name)) {
+            if (library != null) {
+                Files.copy(library, folder.resolve(name), StandardCopyOption.REPLACE_EXISTING);
+            }
+        }
     }
 
     private static void run(String name, String... arguments) throws IOException {
