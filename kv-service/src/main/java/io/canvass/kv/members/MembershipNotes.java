@@ -92,7 +92,8 @@ final class MembershipNotes {
         try {
             return Files.exists(outsideFile) ? Optional.of(Files.readString(outsideFile).strip()) : Optional.empty();
         } catch (IOException e) {
-            return Optional.of("This node is outside its cluster; " + outsideFile + " cannot be read (" + e + ")");
+            return Optional.of("This node formed a separate cluster by mistake. The details are in " + outsideFile
+                    + ", which cannot be read (" + e + ")");
         }
     }
 
