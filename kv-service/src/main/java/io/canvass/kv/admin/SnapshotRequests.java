@@ -30,7 +30,7 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.http.request.UploadChecks;
 import io.canvass.kv.security.Security;
-import io.canvass.kv.store.Need;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -72,7 +72,7 @@ final class SnapshotRequests implements Endpoints {
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_OCTET_STREAM_VALUE, "Accept it or */*.");
         Consistency had = cluster.awaitFreshness(consistency);
         // Authorize again, because the caller's rights may have changed while this node caught up.
-        security.require(Callers.of(request, security), Need.of(Right.BACKUP));
+        security.require(Callers.of(request, security), RequiredPermission.of(Right.BACKUP));
         LongWork.call("kv-snapshot", () -> {
             try (Backups.Backup backup = backups.begin()) {
                 describe(request, response, had, backup);

@@ -32,9 +32,9 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.security.Tokens;
 import io.canvass.kv.store.AuthState;
 import io.canvass.kv.store.AuthValidity;
-import io.canvass.kv.store.Need;
 import io.canvass.kv.store.Principal;
 import io.canvass.kv.store.Principal.Credential;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.Role;
 import io.canvass.kv.store.Validity;
@@ -176,7 +176,7 @@ final class AuthRequests implements Endpoints {
     /** Returns the latest committed rights, after checking that the caller is still an admin. */
     private AuthState fresh() {
         cluster.awaitFreshness(Consistency.LINEARIZABLE);
-        security.requireCurrent(Need.of(Right.ADMIN));
+        security.requireCurrent(RequiredPermission.of(Right.ADMIN));
         return security.auth();
     }
 

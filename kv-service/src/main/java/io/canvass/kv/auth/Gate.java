@@ -9,7 +9,7 @@ import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
-import io.canvass.kv.store.Need;
+import io.canvass.kv.store.RequiredPermission;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.stereotype.Component;
 
@@ -37,7 +37,7 @@ public final class Gate {
             // Authenticate first, so that unknown callers learn nothing from validation errors.
             security.requireKnown(call);
             if (security.isOn()) {
-                for (Need need : access.needs().apply(request)) {
+                for (RequiredPermission need : access.needs().apply(request)) {
                     security.require(call, need);
                 }
             }

@@ -7,7 +7,7 @@ import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.AuthState;
-import io.canvass.kv.store.Need;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -51,6 +51,6 @@ final class LastAdmin {
     private static boolean hasAdmin(AuthState state) {
         long now = System.currentTimeMillis();
         return state.principals().values().stream()
-                .anyMatch(principal -> !principal.isExpired(now) && state.grants(principal, Need.of(Right.ADMIN)));
+                .anyMatch(principal -> !principal.isExpired(now) && state.grants(principal, RequiredPermission.of(Right.ADMIN)));
     }
 }

@@ -117,7 +117,7 @@ public final class Backups {
                     + state.appliedEpoch() + ", but should end at " + copy.base().position());
         }
         MessageDigest digest = SnapshotFormat.sha256();
-        SnapshotWriter writer = new SnapshotWriter(header, copy.directory(), turn::await);
+        BackupWriter writer = new BackupWriter(header, copy.directory(), turn::await);
         writer.write(new DigestOutputStream(OutputStream.nullOutputStream(), digest), () -> {});
         return new Backup(header, Bytes.wrap(digest.digest()), writer, copy);
     }
@@ -135,11 +135,11 @@ public final class Backups {
     public final class Backup implements AutoCloseable {
         private final SnapshotHeader header;
         private final Bytes sha256;
-        private final SnapshotWriter writer;
+        private final BackupWriter writer;
         private final StateCopy copy;
         private boolean over;
 
-        private Backup(SnapshotHeader header, Bytes sha256, SnapshotWriter writer, StateCopy copy) {
+        private Backup(SnapshotHeader header, Bytes sha256, BackupWriter writer, StateCopy copy) {
             this.header = header;
             this.sha256 = sha256;
             this.writer = writer;

@@ -56,7 +56,7 @@ public final class SnapshotCheck {
         boolean sound = false;
         try {
             MessageDigest digest = SnapshotFormat.sha256();
-            SnapshotReader reader = new SnapshotReader(new DigestInputStream(snapshot, digest), maxBytes);
+            BackupReader reader = new BackupReader(new DigestInputStream(snapshot, digest), maxBytes);
             SnapshotHeader header = reader.extract(scratch);
             requireState(header);
             sound = true;

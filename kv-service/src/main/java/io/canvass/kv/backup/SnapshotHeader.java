@@ -70,7 +70,7 @@ public record SnapshotHeader(
      * @throws InvalidSnapshotException if the header is corrupt
      */
     public static SnapshotHeader read(InputStream snapshot) throws IOException, InvalidSnapshotException {
-        return new SnapshotReader(snapshot, Long.MAX_VALUE).header();
+        return new BackupReader(snapshot, Long.MAX_VALUE).header();
     }
 
     /** The index of the last applied entry. */

@@ -21,7 +21,7 @@ import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
-import io.canvass.kv.store.Need;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.watch.ChangeSignal;
 import io.canvass.kv.watch.EventFormat;
@@ -93,7 +93,7 @@ final class QueueStreams implements Endpoints {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(REQUIRE_LEADER, StreamMonitor.PROGRESS));
         boolean requireLeader = query.flag(REQUIRE_LEADER);
         Duration asked = StreamMonitor.progressInterval(query, settings);
-        security.requireCurrent(Need.on(Right.LOCK, name));
+        security.requireCurrent(RequiredPermission.on(Right.LOCK, name));
         cluster.awaitFreshness(Consistency.LOCAL);
         Replies.stamp(request, response, cluster.view());
         response.setHeader("Kv-Consistency", Consistency.LOCAL.word());
@@ -116,7 +116,7 @@ final class QueueStreams implements Endpoints {
 
     private StreamMonitor life(
             EventWriter out, WatchFilter.Queue queue, Duration asked, boolean requireLeader, HttpServletRequest request) {
-        Waits.Wait wait = waits.begin(request, Need.on(Right.LOCK, queue.name()));
+        Waits.Wait wait = waits.begin(request, RequiredPermission.on(Right.LOCK, queue.name()));
         return new StreamMonitor(out, cluster, settings, asked, requireLeader, wait);
     }
 

@@ -13,7 +13,7 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
-import io.canvass.kv.store.Need;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.LockRelease;
 import io.canvass.proto.kv.v1.LockReleased;
@@ -71,7 +71,7 @@ final class QueueWait {
         this.claim = claim;
         this.parts = parts;
         this.claimId = claim.waitTime().isZero() ? 0 : RANDOM.nextLong(1, Long.MAX_VALUE);
-        this.rule = parts.waits().begin(request, Need.on(Right.LOCK, claim.name()));
+        this.rule = parts.waits().begin(request, RequiredPermission.on(Right.LOCK, claim.name()));
         this.deadlineNanos = System.nanoTime() + claim.waitTime().toNanos();
     }
 

@@ -7,8 +7,8 @@ import java.util.function.Predicate;
 
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.Need;
 import io.canvass.kv.store.RangeQuery;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
@@ -30,25 +30,25 @@ public final class GuardedQueries implements KvQueries {
 
     @Override
     public Lookup get(Bytes key) {
-        require(Need.on(Right.READ, key));
+        require(RequiredPermission.on(Right.READ, key));
         return queries.get(key);
     }
 
     @Override
     public Optional<Lookup> getCached(Bytes key) {
-        boolean allowed = !security.isOn() || security.may(security.current().caller(), Need.on(Right.READ, key));
+        boolean allowed = !security.isOn() || security.may(security.current().caller(), RequiredPermission.on(Right.READ, key));
         return allowed ? queries.getCached(key) : Optional.empty();
     }
 
     @Override
     public Lookup get(Bytes key, long revision) {
-        require(Need.on(Right.READ, key));
+        require(RequiredPermission.on(Right.READ, key));
         return queries.get(key, revision);
     }
 
     @Override
     public Page range(Bytes prefix, int limit, long maxBytes) {
-        require(Need.on(Right.READ, KeySpan.prefix(prefix)));
+        require(RequiredPermission.on(Right.READ, KeySpan.prefix(prefix)));
         return queries.range(prefix, limit, maxBytes);
     }
 
@@ -56,14 +56,14 @@ public final class GuardedQueries implements KvQueries {
     public RangePage range(RangeQuery query) {
         // A delete returns the number of keys, so permission to delete also allows counting.
         require(query.content() == RangeQuery.Content.COUNT
-                ? new Need(List.of(Right.READ, Right.WRITE), query.span(), false)
-                : Need.on(Right.READ, query.span()));
+                ? new RequiredPermission(List.of(Right.READ, Right.WRITE), query.span(), false)
+                : RequiredPermission.on(Right.READ, query.span()));
         return queries.range(query);
     }
 
     @Override
     public History history(Bytes key, OptionalLong before, int limit, long maxBytes) {
-        require(Need.on(Right.READ, key));
+        require(RequiredPermission.on(Right.READ, key));
         return queries.history(key, before, limit, maxBytes);
     }
 
@@ -73,7 +73,7 @@ public final class GuardedQueries implements KvQueries {
      */
     @Override
     public FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
-        require(Need.on(Right.READ, KeySpan.ALL));
+        require(RequiredPermission.on(Right.READ, KeySpan.ALL));
         return queries.changes(from, maxChanges, maxBytes, previous);
     }
 
@@ -93,7 +93,7 @@ public final class GuardedQueries implements KvQueries {
 
     @Override
     public LeasePage leases(long after, int limit) {
-        require(Need.of(Right.ADMIN));
+        require(RequiredPermission.of(Right.ADMIN));
         return queries.leases(after, limit);
     }
 
@@ -102,31 +102,31 @@ public final class GuardedQueries implements KvQueries {
         List<Bytes> keys = lease(id).isPresent() ? queries.leaseKeys(id, after, limit) : List.of();
         Caller caller = security.current().caller();
         if (security.isOn()
-                && !keys.stream().allMatch(key -> security.may(caller, Need.on(Right.READ, key))
-                        || security.may(caller, Need.on(Right.WRITE, key)))) {
+                && !keys.stream().allMatch(key -> security.may(caller, RequiredPermission.on(Right.READ, key))
+                        || security.may(caller, RequiredPermission.on(Right.WRITE, key)))) {
             throw security.forbidden("The lease has keys that the principal may neither read nor write.");
         }
         return keys;
     }
 
     @Override
-    public boolean mayEnd(long lease, Predicate<Need> allowed) {
+    public boolean mayEnd(long lease, Predicate<RequiredPermission> allowed) {
         return queries.mayEnd(lease, allowed);
     }
 
     @Override
     public LockQueue lock(LockSpace space, Bytes name, int limit) {
-        require(Need.on(Right.LOCK, name));
+        require(RequiredPermission.on(Right.LOCK, name));
         return queries.lock(space, name, limit);
     }
 
     @Override
     public Optional<Ticket> ticket(LockSpace space, Bytes name, Bytes owner) {
-        require(Need.on(Right.LOCK, name));
+        require(RequiredPermission.on(Right.LOCK, name));
         return queries.ticket(space, name, owner);
     }
 
-    private void require(Need need) {
+    private void require(RequiredPermission need) {
         security.requireCurrent(need);
     }
 

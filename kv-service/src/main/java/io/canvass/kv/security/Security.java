@@ -11,8 +11,8 @@ import java.util.function.Supplier;
 import io.canvass.kv.security.DeniedException.Why;
 import io.canvass.kv.store.AuthState;
 import io.canvass.kv.store.CommandNeeds;
-import io.canvass.kv.store.Need;
 import io.canvass.kv.store.Principal;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
@@ -133,7 +133,7 @@ public final class Security {
     }
 
     /** Whether the caller currently has the permission. */
-    public boolean may(Caller caller, Need need) {
+    public boolean may(Caller caller, RequiredPermission need) {
         return switch (caller) {
             case Caller.Anybody _ -> !on;
             case Caller.Nobody _ -> false;
@@ -153,7 +153,7 @@ public final class Security {
     }
 
     /** @throws DeniedException if the caller lacks the permission; the denial is audited */
-    public void require(Call call, Need need) {
+    public void require(Call call, RequiredPermission need) {
         if (!may(call.caller(), need)) {
             throw denied(call, Optional.of(need));
         }
@@ -176,7 +176,7 @@ public final class Security {
         }
     }
 
-    private DeniedException denied(Call call, Optional<Need> need) {
+    private DeniedException denied(Call call, Optional<RequiredPermission> need) {
         return switch (call.caller()) {
             case Caller.Nobody(String why) -> denied(call, Why.UNAUTHENTICATED, why);
             case Caller.Known known when principal(auth.get(), known).isEmpty() ->
@@ -185,7 +185,7 @@ public final class Security {
             case Caller.Anybody _ -> denied(call, Why.UNAUTHENTICATED, "Authentication is now required.");
             case Caller.Known known ->
                 denied(call, Why.FORBIDDEN, "The principal '" + known.principal() + "' lacks "
-                        + need.map(Need::describe).orElse("any right") + ".");
+                        + need.map(RequiredPermission::describe).orElse("any right") + ".");
         };
     }
 
@@ -205,7 +205,7 @@ public final class Security {
     }
 
     /** Like {@link #require}, for the current thread's request. */
-    public void requireCurrent(Need need) {
+    public void requireCurrent(RequiredPermission need) {
         require(current(), need);
     }
 
@@ -242,6 +242,6 @@ public final class Security {
     }
 
     public boolean isAdmin() {
-        return may(current().caller(), Need.of(Right.ADMIN));
+        return may(current().caller(), RequiredPermission.of(Right.ADMIN));
     }
 }

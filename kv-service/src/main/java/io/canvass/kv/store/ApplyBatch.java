@@ -28,13 +28,13 @@ final class ApplyBatch implements AutoCloseable {
     static final long SAMPLE_MILLIS = 10_000;
 
     /** A key's pending state and value. The value is empty for a deleted key. */
-    record Standing(KeyState state, ByteString value) {
-        static final Standing GONE = new Standing(KeyState.ABSENT, ByteString.EMPTY);
+    record PendingKey(KeyState state, ByteString value) {
+        static final PendingKey GONE = new PendingKey(KeyState.ABSENT, ByteString.EMPTY);
     }
 
     private final Database database;
     private final WriteBatch writes = new WriteBatch();
-    private final NavigableMap<byte[], Standing> keys = new TreeMap<>(Arrays::compareUnsigned);
+    private final NavigableMap<byte[], PendingKey> keys = new TreeMap<>(Arrays::compareUnsigned);
     private final NavigableMap<byte[], Optional<byte[]>> rows = new TreeMap<>(Arrays::compareUnsigned);
     /** The changes of the revision being built. */
     private final List<byte[]> changes = new ArrayList<>();
@@ -138,14 +138,14 @@ final class ApplyBatch implements AutoCloseable {
     }
 
     KeyState key(byte[] key) {
-        Standing standing = keys.get(key);
-        KeyState known = standing != null ? standing.state() : database.recent().state(key);
+        PendingKey pending = keys.get(key);
+        KeyState known = pending != null ? pending.state() : database.recent().state(key);
         return known != null ? known : database.keyState(database.latest(), key);
     }
 
     /** The value of a key that this batch has written. */
-    Optional<ByteString> draftedValue(byte[] key) {
-        return Optional.ofNullable(keys.get(key)).map(Standing::value);
+    Optional<ByteString> pendingValue(byte[] key) {
+        return Optional.ofNullable(keys.get(key)).map(PendingKey::value);
     }
 
     void put(byte[] key, KeyState before, KeyState after, ByteString value) throws RocksDBException {
@@ -155,7 +155,7 @@ final class ApplyBatch implements AutoCloseable {
         writes.put(database.versions(), KeyLayout.versionKey(key, revision), record);
         keyCount += before.exists() ? 0 : 1;
         stateHash = HashChain.put(stateHash, key, after, record, KeyLayout.VALUE_OFFSET);
-        keys.put(key, new Standing(after, value));
+        keys.put(key, new PendingKey(after, value));
     }
 
     /** @param key must exist */
@@ -165,7 +165,7 @@ final class ApplyBatch implements AutoCloseable {
         writes.put(database.versions(), KeyLayout.versionKey(key, revision), KeyLayout.deleteRecord());
         keyCount--;
         stateHash = HashChain.delete(stateHash, key, revision);
-        keys.put(key, Standing.GONE);
+        keys.put(key, PendingKey.GONE);
     }
 
     void lockChanged(LockName lock) {
@@ -206,8 +206,8 @@ final class ApplyBatch implements AutoCloseable {
     }
 
     Optional<byte[]> row(byte[] row) {
-        Optional<byte[]> drafted = rows.get(row);
-        return drafted != null ? drafted : database.get(database.system(), database.latest(), row);
+        Optional<byte[]> pendingRows = rows.get(row);
+        return pendingRows != null ? pendingRows : database.get(database.system(), database.latest(), row);
     }
 
     void putRow(byte[] row, byte[] value) throws RocksDBException {
@@ -236,7 +236,7 @@ final class ApplyBatch implements AutoCloseable {
     List<byte[]> keysIn(KeySpan span, int limit) {
         return span.isEmpty()
                 ? List.of()
-                : merged(database.index(), keys, standing -> standing.state().exists(), span, limit);
+                : merged(database.index(), keys, pending -> pending.state().exists(), span, limit);
     }
 
     /** Like {@link #keysIn}, for system rows. */
@@ -246,15 +246,15 @@ final class ApplyBatch implements AutoCloseable {
 
     private <T> List<byte[]> merged(
             ColumnFamilyHandle family,
-            NavigableMap<byte[], T> drafted,
+            NavigableMap<byte[], T> pendingRows,
             Predicate<T> present,
             KeySpan span,
             int limit) {
         byte[] start = span.start().array();
         NavigableSet<byte[]> found = new TreeSet<>(Arrays::compareUnsigned);
         NavigableMap<byte[], T> inSpan = span.end().isPresent()
-                ? drafted.subMap(start, true, span.end().get().array(), false)
-                : drafted.tailMap(start, true);
+                ? pendingRows.subMap(start, true, span.end().get().array(), false)
+                : pendingRows.tailMap(start, true);
         inSpan.forEach((key, state) -> {
             if (present.test(state)) {
                 found.add(key);

@@ -23,11 +23,11 @@ import org.rocksdb.RocksDBException;
  * never applied after its right was revoked, even if a lagging node accepted it.
  */
 final class Auth {
-    private final ApplyBatch draft;
+    private final ApplyBatch batch;
     private AuthState state;
 
-    Auth(ApplyBatch draft, AuthState before) {
-        this.draft = draft;
+    Auth(ApplyBatch batch, AuthState before) {
+        this.batch = batch;
         state = before;
     }
 
@@ -45,7 +45,7 @@ final class Auth {
         if (author.isEmpty()) {
             return Optional.of(forbidden("The principal '" + command.getAuthority().getPrincipal() + "' was deleted or replaced."));
         }
-        for (Need need : CommandNeeds.of(command)) {
+        for (RequiredPermission need : CommandNeeds.of(command)) {
             if (!state.grants(author.get(), need)) {
                 return Optional.of(forbidden(
                         "The principal '" + author.get().name() + "' lacks " + need.describe() + "."));
@@ -65,23 +65,23 @@ final class Auth {
         }
         Principal author = author(command.getAuthority()).orElseThrow();
         return new Leases.Author(
-                author.leaseOwner(), owner -> author.owns(owner) || state.grants(author, Need.of(Right.ADMIN)));
+                author.leaseOwner(), owner -> author.owns(owner) || state.grants(author, RequiredPermission.of(Right.ADMIN)));
     }
 
     private static Refused forbidden(String detail) {
-        return Refusals.of(Refused.Reason.FORBIDDEN, detail).build();
+        return CommandRefusals.of(Refused.Reason.FORBIDDEN, detail).build();
     }
 
     Result.Builder put(RolePut put) throws RocksDBException {
         Role role = new Role(put.getName(), put.getGrantList().stream().map(Auth::grant).toList());
         boolean existed = state.roles().containsKey(role.name());
         if (!existed && state.roles().size() >= ApplyLimits.MAX_ROLES) {
-            return refused(Refusals.bound(
+            return refused(CommandRefusals.bound(
                     Refused.Reason.TOO_MANY_ROLES, ApplyLimits.MAX_ROLES, state.roles().size(),
                     "There are as many roles as there may be."));
         }
         byte[] row = AuthRows.encode(role);
-        draft.putRow(SystemLayout.auth(SystemLayout.ROLE, role.name()), row);
+        batch.putRow(SystemLayout.auth(SystemLayout.ROLE, role.name()), row);
         return changed(state.with(role), HashChain.Event.ROLE_PUT, role.name(), row, existed);
     }
 
@@ -101,12 +101,12 @@ final class Auth {
                 // Pick the lowest name, so that every replica reports the same principal.
                 .min(String::compareTo);
         if (user.isPresent()) {
-            return refused(Refusals.of(
+            return refused(CommandRefusals.of(
                             Refused.Reason.ROLE_IN_USE,
                             "The principal '" + user.get() + "', perhaps among others, has the role '" + name + "'.")
                     .build());
         }
-        draft.deleteRow(SystemLayout.auth(SystemLayout.ROLE, name));
+        batch.deleteRow(SystemLayout.auth(SystemLayout.ROLE, name));
         return changed(state.withoutRole(name), HashChain.Event.ROLE_DELETED, name, new byte[0], true);
     }
 
@@ -125,7 +125,7 @@ final class Auth {
                                 : new Credential.Certificate(put.getCertificate()),
                         put.getRoleList(),
                         put.getExpiresMillis(),
-                        draft.system().timeMillis,
+                        batch.system().timeMillis,
                         revision,
                         leaseName(put, before, revision)),
                 before.isPresent());
@@ -144,7 +144,7 @@ final class Auth {
 
     private Result.Builder put(Principal principal, boolean existed) throws RocksDBException {
         byte[] row = AuthRows.encode(principal);
-        draft.putRow(SystemLayout.auth(SystemLayout.PRINCIPAL, principal.name()), row);
+        batch.putRow(SystemLayout.auth(SystemLayout.PRINCIPAL, principal.name()), row);
         return changed(state.with(principal), HashChain.Event.PRINCIPAL_PUT, principal.name(), row, existed);
     }
 
@@ -152,7 +152,7 @@ final class Auth {
     Result.Builder rotate(TokenRotate rotate) throws RocksDBException {
         Optional<Principal> found = state.principal(rotate.getName());
         if (found.isEmpty() || !(found.get().credential() instanceof Credential.Token token)) {
-            return refused(Refusals.of(
+            return refused(CommandRefusals.of(
                             Refused.Reason.PRINCIPAL_NOT_FOUND, "There is no token '" + rotate.getName() + "'.")
                     .build());
         }
@@ -184,12 +184,12 @@ final class Auth {
     private Optional<Refused> whyNot(PrincipalPut put) {
         Optional<Principal> before = state.principal(put.getName());
         if (before.isPresent() && put.getMustBeNew()) {
-            return Optional.of(Refusals.of(
+            return Optional.of(CommandRefusals.of(
                             Refused.Reason.PRINCIPAL_EXISTS, "There is a principal '" + put.getName() + "' already.")
                     .build());
         }
         if (before.isEmpty() && state.principals().size() >= ApplyLimits.MAX_PRINCIPALS) {
-            return Optional.of(Refusals.bound(
+            return Optional.of(CommandRefusals.bound(
                     Refused.Reason.TOO_MANY_PRINCIPALS, ApplyLimits.MAX_PRINCIPALS, state.principals().size(),
                     "There are as many principals as there may be."));
         }
@@ -201,7 +201,7 @@ final class Auth {
         return put.hasCertificate()
                 ? state.ofCertificate(put.getCertificate())
                         .filter(other -> !other.name().equals(put.getName()))
-                        .map(other -> Refusals.of(
+                        .map(other -> CommandRefusals.of(
                                         Refused.Reason.CERTIFICATE_TAKEN,
                                         "The principal '" + other.name() + "' is told by that certificate.")
                                 .build())
@@ -209,24 +209,24 @@ final class Auth {
     }
 
     private static Refused missing(String role) {
-        return Refusals.of(Refused.Reason.ROLE_NOT_FOUND, "There is no role '" + role + "'.").build();
+        return CommandRefusals.of(Refused.Reason.ROLE_NOT_FOUND, "There is no role '" + role + "'.").build();
     }
 
     Result.Builder deletePrincipal(String name) throws RocksDBException {
         if (state.principal(name).isEmpty()) {
-            return refused(Refusals.of(Refused.Reason.PRINCIPAL_NOT_FOUND, "There is no principal '" + name + "'.")
+            return refused(CommandRefusals.of(Refused.Reason.PRINCIPAL_NOT_FOUND, "There is no principal '" + name + "'.")
                     .build());
         }
-        draft.deleteRow(SystemLayout.auth(SystemLayout.PRINCIPAL, name));
+        batch.deleteRow(SystemLayout.auth(SystemLayout.PRINCIPAL, name));
         return changed(state.withoutPrincipal(name), HashChain.Event.PRINCIPAL_DELETED, name, new byte[0], true);
     }
 
     private Result.Builder changed(
             AuthState after, HashChain.Event event, String name, byte[] row, boolean existed) {
         state = after;
-        draft.system().authRevision = after.revision();
-        draft.fold(event, name.getBytes(StandardCharsets.UTF_8), after.revision(), row.length);
-        draft.fold(event, row, after.revision(), 0);
+        batch.system().authRevision = after.revision();
+        batch.fold(event, name.getBytes(StandardCharsets.UTF_8), after.revision(), row.length);
+        batch.fold(event, row, after.revision(), 0);
         return Result.newBuilder()
                 .setAuthChanged(AuthChanged.newBuilder()
                         .setAuthRevision(after.revision())

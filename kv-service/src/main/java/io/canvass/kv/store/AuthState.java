@@ -49,7 +49,7 @@ public final class AuthState {
     }
 
     /** Whether one of the principal's roles grants {@code need}. Does not check whether the principal has expired. */
-    public boolean grants(Principal principal, Need need) {
+    public boolean grants(Principal principal, RequiredPermission need) {
         for (String name : principal.roles()) {
             Role role = roles.get(name);
             if (role != null && role.covers(need)) {

@@ -109,6 +109,6 @@ public final class AuthValidity {
     }
 
     private static Optional<Refused> invalid(String detail) {
-        return Optional.of(Refusals.invalid(detail));
+        return Optional.of(CommandRefusals.invalid(detail));
     }
 }

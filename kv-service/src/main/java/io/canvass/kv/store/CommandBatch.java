@@ -29,7 +29,7 @@ import org.rocksdb.RocksDBException;
  */
 final class CommandBatch implements AutoCloseable {
     private final StateSamples samples;
-    private final ApplyBatch draft;
+    private final ApplyBatch batch;
     private final Leases leases;
     private final Keys keys;
     private final Locks locks;
@@ -44,15 +44,15 @@ final class CommandBatch implements AutoCloseable {
 
     CommandBatch(Database database, StoreState before, AuthState authBefore, StateSamples samples) {
         this.samples = samples;
-        draft = new ApplyBatch(database, before);
-        leases = new Leases(draft);
-        keys = new Keys(draft, leases);
-        locks = new Locks(draft, leases);
-        expiry = new Expiry(draft, leases, locks);
-        txns = new Txns(draft, leases, keys);
-        counters = new Counters(draft, leases, keys);
-        receipts = new StoredResults(draft);
-        auth = new Auth(draft, authBefore);
+        batch = new ApplyBatch(database, before);
+        leases = new Leases(batch);
+        keys = new Keys(batch, leases);
+        locks = new Locks(batch, leases);
+        expiry = new Expiry(batch, leases, locks);
+        txns = new Txns(batch, leases, keys);
+        counters = new Counters(batch, leases, keys);
+        receipts = new StoredResults(batch);
+        auth = new Auth(batch, authBefore);
         appliedIndex = before.appliedIndex();
         appliedEpoch = before.appliedEpoch();
     }
@@ -78,11 +78,11 @@ final class CommandBatch implements AutoCloseable {
      */
     Result refuse(Entry entry) {
         requireNext(entry);
-        draft.fold(HashChain.Event.ENTRY_REFUSED, new byte[0], entry.index(), 0);
+        batch.fold(HashChain.Event.ENTRY_REFUSED, new byte[0], entry.index(), 0);
         applied(entry);
         return Result.newBuilder()
-                .setRevision(draft.revision())
-                .setRefused(Refusals.invalid("The command cannot be applied because of a fault in Canvass (log index "
+                .setRevision(batch.revision())
+                .setRefused(CommandRefusals.invalid("The command cannot be applied because of a fault in Canvass (log index "
                         + entry.index() + "). The logs of the nodes have the cause; please report it."))
                 .build();
     }
@@ -90,7 +90,7 @@ final class CommandBatch implements AutoCloseable {
     private void applied(Entry entry) {
         appliedIndex = entry.index();
         appliedEpoch = entry.epoch();
-        samples.applied(appliedIndex, draft.stateHash());
+        samples.applied(appliedIndex, batch.stateHash());
     }
 
     private void requireNext(Entry entry) {
@@ -119,7 +119,7 @@ final class CommandBatch implements AutoCloseable {
         keys.show(answer == ApplyRun.Answer.AWAITED || command.hasIdempotency() ? Keys.Shown.VALUES : Keys.Shown.VERSIONS);
         try {
             raiseFormat(Commands.requiredVersion(command));
-            draft.reach(entry.timestampMillis());
+            batch.reach(entry.timestampMillis());
             return answered(command, entry);
         } catch (RocksDBException e) {
             throw new StoreException("The entry at index " + entry.index() + " could not be prepared for the state"
@@ -134,13 +134,13 @@ final class CommandBatch implements AutoCloseable {
 
     private void raiseFormat(int version) throws RocksDBException {
         if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
-            draft.raiseFormat(KeyLayout.CLAIMS_FORMAT);
+            batch.raiseFormat(KeyLayout.CLAIMS_FORMAT);
         } else if (version >= RaftConfig.PRINCIPALS_VERSION) {
-            draft.raiseFormat(KeyLayout.ROTATION_FORMAT);
+            batch.raiseFormat(KeyLayout.ROTATION_FORMAT);
         } else if (version >= RaftConfig.SECURITY_VERSION) {
-            draft.raiseFormat(KeyLayout.SECURITY_FORMAT);
+            batch.raiseFormat(KeyLayout.SECURITY_FORMAT);
         } else if (version >= RaftConfig.TRANSACTIONS_VERSION) {
-            draft.raiseFormat(KeyLayout.SYSTEM_FORMAT);
+            batch.raiseFormat(KeyLayout.SYSTEM_FORMAT);
         }
     }
 
@@ -158,8 +158,8 @@ final class CommandBatch implements AutoCloseable {
     }
 
     private Result answer(Result.Builder result) throws RocksDBException {
-        draft.seal();
-        return result.setRevision(draft.revision()).build();
+        batch.seal();
+        return result.setRevision(batch.revision()).build();
     }
 
     private Result.Builder perform(Command command, Entry entry) throws RocksDBException {
@@ -188,7 +188,7 @@ final class CommandBatch implements AutoCloseable {
 
     private Result.Builder put(Put put) throws RocksDBException {
         byte[] key = put.getKey().toByteArray();
-        KeyState before = draft.key(key);
+        KeyState before = batch.key(key);
         if (!before.satisfies(put.getPrecondition())) {
             return unmet(put.getKey(), key, before, put.getReturnPrevious());
         }
@@ -206,7 +206,7 @@ final class CommandBatch implements AutoCloseable {
 
     private Result.Builder delete(Delete delete) throws RocksDBException {
         byte[] key = delete.getKey().toByteArray();
-        KeyState before = draft.key(key);
+        KeyState before = batch.key(key);
         if (!before.satisfies(delete.getPrecondition())) {
             return unmet(delete.getKey(), key, before, delete.getReturnPrevious());
         }
@@ -222,7 +222,7 @@ final class CommandBatch implements AutoCloseable {
     }
 
     private Result.Builder raise(long by) {
-        draft.raiseRevision(by);
+        batch.raiseRevision(by);
         return Result.newBuilder();
     }
 
@@ -237,21 +237,21 @@ final class CommandBatch implements AutoCloseable {
 
     private Result.Builder compact(Compact compact) {
         long asked = compact.getRevision();
-        if (asked < 0 || asked > draft.revision()) {
+        if (asked < 0 || asked > batch.revision()) {
             return Result.newBuilder()
-                    .setRefused(Refusals.bound(
-                            Refused.Reason.REVISION_IN_FUTURE, draft.revision(), asked,
+                    .setRefused(CommandRefusals.bound(
+                            Refused.Reason.REVISION_IN_FUTURE, batch.revision(), asked,
                             "The store has not reached that revision."));
         }
-        if (asked > draft.compactRevision()) {
-            draft.compact(asked);
+        if (asked > batch.compactRevision()) {
+            batch.compact(asked);
         }
-        return Result.newBuilder().setCompacted(Compacted.newBuilder().setCompactRevision(draft.compactRevision()));
+        return Result.newBuilder().setCompacted(Compacted.newBuilder().setCompactRevision(batch.compactRevision()));
     }
 
     private Result.Builder deleteRange(DeleteRange delete) throws RocksDBException {
         int limit = ApplyLimits.MAX_DELETED_KEYS;
-        List<byte[]> found = draft.keysIn(Validity.span(delete.getRange()), limit + 1);
+        List<byte[]> found = batch.keysIn(Validity.span(delete.getRange()), limit + 1);
         boolean more = found.size() > limit;
         if (more && !delete.getPartial()) {
             return Result.newBuilder().setRefused(Txns.tooManyKeys(found.size()));
@@ -280,19 +280,19 @@ final class CommandBatch implements AutoCloseable {
 
     /** The lease changes in this batch, in order. */
     List<LeaseChange> leaseChanges() {
-        return draft.leaseChanges();
+        return batch.leaseChanges();
     }
 
     /** The locks and elections whose queues changed, in order. */
     List<KvQueries.Change.Lock> changedQueues() {
-        return draft.changedLocks().stream()
+        return batch.changedLocks().stream()
                 .map(lock -> new KvQueries.Change.Lock(LockSpace.forNumber(lock.space()), Bytes.wrap(lock.name())))
                 .toList();
     }
 
     /** The in-memory size of the pending writes. */
     long writtenBytes() {
-        return draft.writtenBytes();
+        return batch.writtenBytes();
     }
 
     /** The roles and principals, including this batch's changes. */
@@ -302,11 +302,11 @@ final class CommandBatch implements AutoCloseable {
 
     /** Atomically writes the batch together with the new applied index. */
     StoreState commit() throws RocksDBException {
-        return draft.commit(appliedIndex, appliedEpoch);
+        return batch.commit(appliedIndex, appliedEpoch);
     }
 
     @Override
     public void close() {
-        draft.close();
+        batch.close();
     }
 }

@@ -26,12 +26,12 @@ public final class CommandNeeds {
      *
      * @param command a command that passed {@link Validity}
      */
-    public static List<Need> of(Command command) {
-        List<Need> needs = new ArrayList<>();
+    public static List<RequiredPermission> of(Command command) {
+        List<RequiredPermission> needs = new ArrayList<>();
         switch (command.getKindCase()) {
             case PUT -> put(command.getPut(), needs);
             case DELETE -> delete(command.getDelete().getKey(), command.getDelete().getReturnPrevious(), needs);
-            case DELETE_RANGE -> needs.add(Need.on(Right.WRITE, Validity.span(command.getDeleteRange().getRange())));
+            case DELETE_RANGE -> needs.add(RequiredPermission.on(Right.WRITE, Validity.span(command.getDeleteRange().getRange())));
             case TXN -> txn(command.getTxn(), needs);
             case ADD -> {
                 needs.add(key(Right.WRITE, command.getAdd().getKey()));
@@ -39,30 +39,30 @@ public final class CommandNeeds {
             }
             case LOCK_ACQUIRE -> needs.add(lock(command.getLockAcquire().getName()));
             case LOCK_RELEASE -> needs.add(lock(command.getLockRelease().getName()));
-            case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE -> needs.add(Need.LEASES);
+            case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE -> needs.add(RequiredPermission.LEASES);
             case COMPACT, RAISE_REVISION, LEASE_EXPIRE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE,
                     TOKEN_ROTATE ->
-                needs.add(Need.of(Right.ADMIN));
+                needs.add(RequiredPermission.of(Right.ADMIN));
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         }
         return needs;
     }
 
-    private static void put(Put put, List<Need> needs) {
+    private static void put(Put put, List<RequiredPermission> needs) {
         needs.add(key(Right.WRITE, put.getKey()));
         if (put.getReturnPrevious()) {
             needs.add(key(Right.READ, put.getKey()));
         }
     }
 
-    private static void delete(ByteString key, boolean returnsPrevious, List<Need> needs) {
+    private static void delete(ByteString key, boolean returnsPrevious, List<RequiredPermission> needs) {
         needs.add(key(Right.WRITE, key));
         if (returnsPrevious) {
             needs.add(key(Right.READ, key));
         }
     }
 
-    private static void txn(Txn txn, List<Need> needs) {
+    private static void txn(Txn txn, List<RequiredPermission> needs) {
         for (Compare compare : txn.getCompareList()) {
             needs.add(key(Right.READ, compare.getKey()));
         }
@@ -70,27 +70,27 @@ public final class CommandNeeds {
         operations(txn.getOtherwiseList(), needs);
         if (needs.isEmpty()) {
             // Even an empty transaction writes to the log, so it needs a right.
-            needs.add(Need.of(Right.WRITE));
+            needs.add(RequiredPermission.of(Right.WRITE));
         }
     }
 
-    private static void operations(List<Operation> operations, List<Need> needs) {
+    private static void operations(List<Operation> operations, List<RequiredPermission> needs) {
         for (Operation operation : operations) {
             switch (operation.getKindCase()) {
                 case PUT -> put(operation.getPut(), needs);
                 case DELETE -> delete(operation.getDelete().getKey(), operation.getDelete().getReturnPrevious(), needs);
-                case DELETE_RANGE -> needs.add(Need.on(Right.WRITE, Validity.span(operation.getDeleteRange())));
+                case DELETE_RANGE -> needs.add(RequiredPermission.on(Right.WRITE, Validity.span(operation.getDeleteRange())));
                 case GET -> needs.add(key(Right.READ, operation.getGet().getKey()));
                 case KIND_NOT_SET -> throw new IllegalArgumentException("an operation has no kind");
             }
         }
     }
 
-    private static Need lock(ByteString name) {
-        return Need.on(Right.LOCK, Bytes.wrap(name.toByteArray()));
+    private static RequiredPermission lock(ByteString name) {
+        return RequiredPermission.on(Right.LOCK, Bytes.wrap(name.toByteArray()));
     }
 
-    private static Need key(Right right, ByteString key) {
-        return Need.on(right, Bytes.wrap(key.toByteArray()));
+    private static RequiredPermission key(Right right, ByteString key) {
+        return RequiredPermission.on(right, Bytes.wrap(key.toByteArray()));
     }
 }

@@ -16,12 +16,12 @@ public final class Counters {
     /** The length of {@code Long.MIN_VALUE}, including its sign. */
     private static final int MAX_DIGITS = 20;
 
-    private final ApplyBatch draft;
+    private final ApplyBatch batch;
     private final Leases leases;
     private final Keys keys;
 
-    Counters(ApplyBatch draft, Leases leases, Keys keys) {
-        this.draft = draft;
+    Counters(ApplyBatch batch, Leases leases, Keys keys) {
+        this.batch = batch;
         this.leases = leases;
         this.keys = keys;
     }
@@ -29,7 +29,7 @@ public final class Counters {
     /** If the key already exists, it keeps its lease. */
     Result.Builder add(Add add) throws RocksDBException {
         byte[] key = add.getKey().toByteArray();
-        KeyState before = draft.key(key);
+        KeyState before = batch.key(key);
         long sum = 0;
         if (before.exists()) {
             OptionalLong number = parse(keys.value(key, before));
@@ -64,7 +64,7 @@ public final class Counters {
     }
 
     private Result.Builder refused(Add add, byte[] key, KeyState before, Refused.Reason reason, String detail) {
-        Refused.Builder refused = Refusals.of(reason, detail);
+        Refused.Builder refused = CommandRefusals.of(reason, detail);
         if (before.exists()) {
             refused.setCurrent(keys.shown(add.getKey(), key, before));
         }

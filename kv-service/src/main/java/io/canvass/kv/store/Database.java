@@ -52,9 +52,9 @@ final class Database implements AutoCloseable {
     }
 
     /** Opens a fully initialised store in any supported format. */
-    static Database open(Path directory, Tuning tuning) {
+    static Database open(Path directory, RocksDbOptions rocksOptions) {
         requireComplete(directory);
-        return openKnown(directory, tuning);
+        return openKnown(directory, rocksOptions);
     }
 
     private static void requireComplete(Path directory) {
@@ -65,15 +65,15 @@ final class Database implements AutoCloseable {
     }
 
     /** Opens a store read-only. Several readers may do so at once, provided that there is no writer. */
-    static Database openReadOnly(Path directory, Tuning tuning) {
+    static Database openReadOnly(Path directory, RocksDbOptions rocksOptions) {
         requireComplete(directory);
-        return openKnown(directory, tuning, RocksDB::openReadOnly);
+        return openKnown(directory, rocksOptions, RocksDB::openReadOnly);
     }
 
     /** Durably creates an empty store, or finishes a creation that a crash interrupted. */
-    static Database create(Path directory, Tuning tuning) {
+    static Database create(Path directory, RocksDbOptions rocksOptions) {
         boolean complete = format(directory).isPresent();
-        Database database = openKnown(directory, tuning);
+        Database database = openKnown(directory, rocksOptions);
         try {
             if (!complete) {
                 database.initialize();
@@ -97,8 +97,8 @@ final class Database implements AutoCloseable {
         }
     }
 
-    private static Database openKnown(Path directory, Tuning tuning) {
-        return openKnown(directory, tuning, RocksDB::open);
+    private static Database openKnown(Path directory, RocksDbOptions rocksOptions) {
+        return openKnown(directory, rocksOptions, RocksDB::open);
     }
 
     /** Opens RocksDB either read-write or read-only. */
@@ -111,15 +111,15 @@ final class Database implements AutoCloseable {
                 throws RocksDBException;
     }
 
-    private static Database openKnown(Path directory, Tuning tuning, Opening opening) {
+    private static Database openKnown(Path directory, RocksDbOptions rocksOptions, Opening opening) {
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         for (String name : FAMILIES) {
-            ColumnFamilyOptions options = HISTORY_FAMILIES.contains(name) ? tuning.history() : tuning.current();
+            ColumnFamilyOptions options = HISTORY_FAMILIES.contains(name) ? rocksOptions.history() : rocksOptions.current();
             families.add(new ColumnFamilyDescriptor(name.getBytes(StandardCharsets.US_ASCII), options));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         try {
-            return new Database(opening.open(tuning.database(), directory.toString(), families, handles), handles);
+            return new Database(opening.open(rocksOptions.database(), directory.toString(), families, handles), handles);
         } catch (RocksDBException e) {
             throw cannotOpen(directory, e);
         }

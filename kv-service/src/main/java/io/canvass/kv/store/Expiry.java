@@ -15,12 +15,12 @@ import org.rocksdb.RocksDBException;
  * leader deletes the rest in later entries.
  */
 final class Expiry {
-    private final ApplyBatch draft;
+    private final ApplyBatch batch;
     private final Leases leases;
     private final Locks locks;
 
-    Expiry(ApplyBatch draft, Leases leases, Locks locks) {
-        this.draft = draft;
+    Expiry(ApplyBatch batch, Leases leases, Locks locks) {
+        this.batch = batch;
         this.leases = leases;
         this.locks = locks;
     }
@@ -71,12 +71,12 @@ final class Expiry {
     /** Deletes up to {@code limit} attachments, and the lease itself if none remain. Returns the number deleted. */
     private int end(long id, LeaseRecord lease, int limit) throws RocksDBException {
         leases.beginToEnd(id, lease);
-        List<byte[]> attached = draft.rowsIn(Leases.attachments(id), limit);
+        List<byte[]> attached = batch.rowsIn(Leases.attachments(id), limit);
         for (byte[] row : attached) {
             byte[] what = SystemLayout.attached(row);
             leases.detach(id, SystemLayout.attachmentKind(row), what);
             if (SystemLayout.attachmentKind(row) == SystemLayout.ATTACHED_KEY) {
-                draft.delete(what);
+                batch.delete(what);
             } else {
                 locks.remove(SystemLayout.lockOf(what), SystemLayout.lastNumber(what));
             }

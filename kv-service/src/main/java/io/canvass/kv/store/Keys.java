@@ -12,12 +12,12 @@ import org.rocksdb.RocksDBException;
 
 /** Writes user keys to an {@link ApplyBatch} and maintains their lease attachments. */
 final class Keys {
-    private final ApplyBatch draft;
+    private final ApplyBatch batch;
     private final Leases leases;
     private Shown shown = Shown.VALUES;
 
-    Keys(ApplyBatch draft, Leases leases) {
-        this.draft = draft;
+    Keys(ApplyBatch batch, Leases leases) {
+        this.batch = batch;
         this.leases = leases;
     }
 
@@ -49,15 +49,15 @@ final class Keys {
             }
             detach(key, before);
         }
-        KeyState after = before.written(draft.revisionOfChange(), lease);
-        draft.put(key, before, after, value);
+        KeyState after = before.written(batch.revisionOfChange(), lease);
+        batch.put(key, before, after, value);
         return after;
     }
 
     /** @param before the state of an existing key */
     void delete(byte[] key, KeyState before) throws RocksDBException {
         detach(key, before);
-        draft.delete(key);
+        batch.delete(key);
     }
 
     private void detach(byte[] key, KeyState before) throws RocksDBException {
@@ -85,8 +85,8 @@ final class Keys {
 
     /** @param state the state of an existing key */
     ByteString value(byte[] key, KeyState state) {
-        return draft.draftedValue(key).orElseGet(() -> {
-            Database database = draft.database();
+        return batch.pendingValue(key).orElseGet(() -> {
+            Database database = batch.database();
             StoredValue stored = Reads.existing(database, database.latest(), Bytes.wrap(key), state);
             return UnsafeByteOperations.unsafeWrap(stored.value().array());
         });

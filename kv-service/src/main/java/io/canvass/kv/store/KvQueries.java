@@ -63,7 +63,7 @@ public interface KvQueries extends KvReader {
      * Whether {@code allowed} permits deleting everything attached to a lease. Each key needs the write right, and each
      * ticket needs the lock right.
      */
-    boolean mayEnd(long lease, Predicate<Need> allowed);
+    boolean mayEnd(long lease, Predicate<RequiredPermission> allowed);
 
     /** Returns the holder of a lock or election and its waiters, in queue order. */
     LockQueue lock(LockSpace space, Bytes name, int limit);

@@ -37,11 +37,11 @@ import org.rocksdb.RocksDBException;
  */
 public final class KvStore implements StateMachine<Result>, KvReader {
     private final StateDirectories directories;
-    private final Tuning tuning;
+    private final RocksDbOptions rocksOptions;
     private final StoreLimits limits;
     private final StateDirectories.Trace trace;
     private final StateSamples samples = new StateSamples();
-    private final StoreStatus soundness;
+    private final StoreStatus status;
     private final ActiveDatabase active;
 
     private final AtomicReference<StoreState> state;
@@ -56,14 +56,14 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private final KvQueries queries = new Queries(this);
     private final StoreReads reads = new StoreReads();
 
-    private KvStore(StateDirectories directories, Tuning tuning, StoreLimits limits, StateDirectories.Trace trace) {
+    private KvStore(StateDirectories directories, RocksDbOptions rocksOptions, StoreLimits limits, StateDirectories.Trace trace) {
         this.directories = directories;
-        this.tuning = tuning;
+        this.rocksOptions = rocksOptions;
         this.limits = limits;
         this.trace = trace;
-        this.soundness = new StoreStatus(directories.root());
+        this.status = new StoreStatus(directories.root());
         Path directory = directories.active().orElse(directories.first());
-        Database database = openDatabase(directories, directory, tuning);
+        Database database = openDatabase(directories, directory, rocksOptions);
         try {
             active = new ActiveDatabase(directory, database);
             state = new AtomicReference<>(database.state(database.latest()));
@@ -76,7 +76,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             database.close();
             throw e;
         }
-        reclamation = new Reclamation(active, soundness, state::get);
+        reclamation = new Reclamation(active, status, state::get);
         reclamation.beginIfDue();
     }
 
@@ -97,11 +97,11 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     static KvStore open(Path directory, StoreLimits limits, StateDirectories.Trace trace) {
         StateDirectories directories = new StateDirectories(directory, trace);
         directories.createRoot();
-        Tuning tuning = new Tuning(limits);
+        RocksDbOptions rocksOptions = new RocksDbOptions(limits);
         try {
-            return new KvStore(directories, tuning, limits, trace);
+            return new KvStore(directories, rocksOptions, limits, trace);
         } catch (RuntimeException e) {
-            tuning.close();
+            rocksOptions.close();
             throw e;
         }
     }
@@ -111,9 +111,9 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         return revision == 0 ? AuthState.EMPTY : AuthRows.load(from, from.latest(), revision);
     }
 
-    private static Database openDatabase(StateDirectories directories, Path directory, Tuning tuning) {
+    private static Database openDatabase(StateDirectories directories, Path directory, RocksDbOptions rocksOptions) {
         if (directories.active().isEmpty()) {
-            Database created = Database.create(directory, tuning);
+            Database created = Database.create(directory, rocksOptions);
             try {
                 directories.activate(directory);
                 return created;
@@ -122,7 +122,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
                 throw e;
             }
         }
-        Database opened = Database.open(directory, tuning);
+        Database opened = Database.open(directory, rocksOptions);
         // Check again under RocksDB's lock: another process may have installed a snapshot meanwhile.
         if (!directories.active().equals(Optional.of(directory))) {
             opened.close();
@@ -203,11 +203,11 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     public List<Result> apply(List<Entry> entries, LongPredicate awaited) {
         return entries.isEmpty()
                 ? List.of()
-                : soundness.watch(() -> active.use(database -> applySome(database, entries, awaited)));
+                : status.watch(() -> active.use(database -> applySome(database, entries, awaited)));
     }
 
     private List<Result> applySome(Database database, List<Entry> entries, LongPredicate awaited) {
-        soundness.requireWritable();
+        status.requireWritable();
         try {
             return applyRun(database, entries, batch -> ApplyRun.fill(batch, entries, awaited));
         } catch (EntryFaultException fault) {
@@ -279,7 +279,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
                 unflushedBytes = 0;
             }
         } catch (RocksDBException e) {
-            throw soundness.failed("The entries from index " + entries.getFirst().index() + " to " + entries.getLast().index()
+            throw status.failed("The entries from index " + entries.getFirst().index() + " to " + entries.getLast().index()
                     + " could not be written to the state store", e);
         }
     }
@@ -306,16 +306,16 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      */
     @Override
     public Lookup get(Bytes key) {
-        return getCached(key).orElseGet(() -> reads.run(() -> soundness.watch(() -> active.use(database -> lookUp(database, key)))));
+        return getCached(key).orElseGet(() -> reads.run(() -> status.watch(() -> active.use(database -> lookUp(database, key)))));
     }
 
     @Override
     public Optional<Lookup> getCached(Bytes key) {
-        return soundness.isSound() ? active.tryUse(database -> database.recent().get(key, revision())) : Optional.empty();
+        return status.isSound() ? active.tryUse(database -> database.recent().get(key, revision())) : Optional.empty();
     }
 
     private Lookup lookUp(Database database, Bytes key) {
-        soundness.requireReadable();
+        status.requireReadable();
         while (true) {
             long revision = state.get().revision();
             Optional<StoredValue> found = Reads.get(database, key, revision);
@@ -341,11 +341,11 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     /** Runs a read on a consistent snapshot of the store. */
     <T> T read(BiFunction<Database, ReadView, T> reading) {
-        return reads.run(() -> soundness.watch(() -> active.use(database -> readOne(database, reading))));
+        return reads.run(() -> status.watch(() -> active.use(database -> readOne(database, reading))));
     }
 
     private <T> T readOne(Database database, BiFunction<Database, ReadView, T> reading) {
-        soundness.requireReadable();
+        status.requireReadable();
         try (ReadView view = new ReadView(database)) {
             // Otherwise this thread's next read could see an older revision.
             publish(view.state());
@@ -359,8 +359,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             throw new IllegalArgumentException("limit must be positive and maxBytes must not be negative: limit=" + limit
                     + ", maxBytes=" + maxBytes);
         }
-        return reads.run(() -> soundness.watch(() -> active.use(database -> {
-            soundness.requireReadable();
+        return reads.run(() -> status.watch(() -> active.use(database -> {
+            status.requireReadable();
             Reads.View view = Reads.range(database, prefix, limit, maxBytes);
             // Otherwise this thread's next read could see an older revision.
             publish(view.state());
@@ -386,12 +386,12 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     /** Describes any damage found, after which all reads and writes fail. May be called from any thread. */
     public Optional<String> damage() {
-        return soundness.damage();
+        return status.damage();
     }
 
     /** Sets a listener that runs once, on the thread that finds damage. It must not throw. */
     public void onDamage(Consumer<String> listener) {
-        soundness.onDamage(listener);
+        status.onDamage(listener);
     }
 
     /**
@@ -400,7 +400,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      * @param why a sentence for the operator
      */
     public void markDamaged(String why) {
-        soundness.found(why);
+        status.found(why);
     }
 
     /**
@@ -417,7 +417,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         try {
             return new Scrub(bytesPerSecond, stopped).run(active.use(Database::tables));
         } catch (DamagedStateException e) {
-            soundness.found(String.valueOf(e.getMessage()));
+            status.found(String.valueOf(e.getMessage()));
             throw e;
         }
     }
@@ -429,7 +429,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
      */
     @Override
     public void verify(Path copy) {
-        soundness.watch(() -> {
+        status.watch(() -> {
             Scrub.verifyAll(copy);
             return copy;
         });
@@ -442,11 +442,11 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     @Override
     public long flush() {
-        return soundness.watch(() -> active.use(this::flushAll));
+        return status.watch(() -> active.use(this::flushAll));
     }
 
     private long flushAll(Database database) {
-        soundness.requireWritable();
+        status.requireWritable();
         try {
             // An index is published only after its batch is written, so the flush includes it.
             long index = state.get().appliedIndex();
@@ -454,7 +454,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             raiseDurableIndex(index);
             return index;
         } catch (RocksDBException e) {
-            throw soundness.failed("The applied entries could not be flushed to disk", e);
+            throw status.failed("The applied entries could not be flushed to disk", e);
         }
     }
 
@@ -491,7 +491,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     @Override
     public void install(Path directory) {
         active.use(database -> {
-            soundness.requireWritable();
+            status.requireWritable();
             return database;
         });
         Path former = active.directory();
@@ -502,7 +502,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             directories.activate(staged);
         } catch (RuntimeException e) {
             incoming.close();
-            throw soundness.failed("A copy of the state could not be installed", e);
+            throw status.failed("A copy of the state could not be installed", e);
         }
         switchTo(staged, incoming);
         trace.reached(StateDirectories.Trace.Step.SWITCHED);
@@ -520,7 +520,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     private Database openStaged(Path staged) {
         Optional<Database> opened = Optional.empty();
         try {
-            Database incoming = Database.open(staged, tuning);
+            Database incoming = Database.open(staged, rocksOptions);
             opened = Optional.of(incoming);
             long index = incoming.state(incoming.latest()).appliedIndex();
             if (index < state.get().appliedIndex()) {
@@ -549,7 +549,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     @Override
     public void close() {
         try {
-            if (active.useIfOpen(database -> soundness.isSound())) {
+            if (active.useIfOpen(database -> status.isSound())) {
                 flush();
             }
         } finally {
@@ -559,6 +559,6 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     /** Leaves the disk as a process crash would. */
     void closeWithoutFlush() {
-        active.close(tuning::close);
+        active.close(rocksOptions::close);
     }
 }

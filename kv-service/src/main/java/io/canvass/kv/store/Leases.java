@@ -14,7 +14,7 @@ import org.rocksdb.RocksDBException;
 final class Leases {
     private static final byte[] NOTHING = new byte[0];
 
-    private final ApplyBatch draft;
+    private final ApplyBatch batch;
     /** Leases to which the current transaction attaches a key. */
     private SortedSet<Long> inUse = Collections.emptySortedSet();
 
@@ -32,8 +32,8 @@ final class Leases {
         static final Author ANYBODY = new Author("", _ -> true);
     }
 
-    Leases(ApplyBatch draft) {
-        this.draft = draft;
+    Leases(ApplyBatch batch) {
+        this.batch = batch;
     }
 
     /** @param index the index of the entry being applied, from which lease IDs are derived */
@@ -48,20 +48,20 @@ final class Leases {
     }
 
     Optional<LeaseRecord> stored(long id) {
-        return draft.row(SystemLayout.lease(id)).map(LeaseRecord::decode);
+        return batch.row(SystemLayout.lease(id)).map(LeaseRecord::decode);
     }
 
     Optional<Refused> whyNotGranted() {
-        long leases = draft.system().leases;
+        long leases = batch.system().leases;
         return leases < ApplyLimits.MAX_LEASES
                 ? Optional.empty()
-                : Optional.of(Refusals.bound(
+                : Optional.of(CommandRefusals.bound(
                         Refused.Reason.TOO_MANY_LEASES, ApplyLimits.MAX_LEASES, leases,
                         "There are as many leases as there may be: " + leases + "."));
     }
 
     static Refused notFound(long id) {
-        return Refusals.of(Refused.Reason.LEASE_NOT_FOUND, "There is no lease " + Long.toHexString(id)
+        return CommandRefusals.of(Refused.Reason.LEASE_NOT_FOUND, "There is no lease " + Long.toHexString(id)
                 + ": it was never granted, was revoked, or has expired.")
                 .build();
     }
@@ -71,14 +71,14 @@ final class Leases {
      * leases. IDs are never reused and are the same on every replica.
      */
     long grant(long ttlMillis, Ownership ownership) throws RocksDBException {
-        SystemState system = draft.system();
+        SystemState system = batch.system();
         long id = Math.max(entryIndex, system.lastLease + 1);
         system.lastLease = id;
         system.leases++;
         String owner = author.name();
         write(id, new LeaseRecord(ttlMillis, 0, 0, ownership == Ownership.ANONYMOUS, false, owner));
-        draft.fold(HashChain.Event.LEASE_GRANTED, owner.getBytes(StandardCharsets.UTF_8), id, ttlMillis);
-        draft.leaseChanged(new LeaseChange.Renewed(id, ttlMillis, 0));
+        batch.fold(HashChain.Event.LEASE_GRANTED, owner.getBytes(StandardCharsets.UTF_8), id, ttlMillis);
+        batch.leaseChanged(new LeaseChange.Renewed(id, ttlMillis, 0));
         return id;
     }
 
@@ -91,15 +91,15 @@ final class Leases {
     LeaseRecord renew(long id, LeaseRecord lease, long ttlMillis) throws RocksDBException {
         LeaseRecord renewed = lease.renewed(ttlMillis);
         write(id, renewed);
-        draft.fold(HashChain.Event.LEASE_RENEWED, NOTHING, id, ttlMillis);
-        draft.leaseChanged(new LeaseChange.Renewed(id, ttlMillis, renewed.renewals()));
+        batch.fold(HashChain.Event.LEASE_RENEWED, NOTHING, id, ttlMillis);
+        batch.leaseChanged(new LeaseChange.Renewed(id, ttlMillis, renewed.renewals()));
         return renewed;
     }
 
     /** @param id the ID of a usable lease */
     void attach(long id, byte kind, byte[] what) throws RocksDBException {
         LeaseRecord lease = existing(id);
-        draft.putRow(SystemLayout.attachment(id, kind, what), NOTHING);
+        batch.putRow(SystemLayout.attachment(id, kind, what), NOTHING);
         write(id, lease.withAttached(lease.attached() + 1));
     }
 
@@ -118,7 +118,7 @@ final class Leases {
     /** Deletes an anonymous lease when its last attachment is removed. */
     void detach(long id, byte kind, byte[] what) throws RocksDBException {
         LeaseRecord lease = existing(id);
-        draft.deleteRow(SystemLayout.attachment(id, kind, what));
+        batch.deleteRow(SystemLayout.attachment(id, kind, what));
         LeaseRecord left = lease.withAttached(lease.attached() - 1);
         if (left.anonymous() && left.attached() == 0 && !left.ending() && !inUse.contains(id)) {
             end(id);
@@ -130,17 +130,17 @@ final class Leases {
     void beginToEnd(long id, LeaseRecord lease) throws RocksDBException {
         if (!lease.ending()) {
             write(id, lease.begunToEnd());
-            draft.fold(HashChain.Event.LEASE_ENDING, NOTHING, id, lease.renewals());
+            batch.fold(HashChain.Event.LEASE_ENDING, NOTHING, id, lease.renewals());
         }
-        draft.leaseChanged(new LeaseChange.Ending(id, lease.renewals()));
+        batch.leaseChanged(new LeaseChange.Ending(id, lease.renewals()));
     }
 
     /** Deletes a lease that has no attachments left. */
     void end(long id) throws RocksDBException {
-        draft.deleteRow(SystemLayout.lease(id));
-        draft.system().leases--;
-        draft.fold(HashChain.Event.LEASE_ENDED, NOTHING, id, 0);
-        draft.leaseChanged(new LeaseChange.Ended(id));
+        batch.deleteRow(SystemLayout.lease(id));
+        batch.system().leases--;
+        batch.fold(HashChain.Event.LEASE_ENDED, NOTHING, id, 0);
+        batch.leaseChanged(new LeaseChange.Ended(id));
     }
 
     private LeaseRecord existing(long id) {
@@ -150,7 +150,7 @@ final class Leases {
     }
 
     private void write(long id, LeaseRecord lease) throws RocksDBException {
-        draft.putRow(SystemLayout.lease(id), lease.encode());
+        batch.putRow(SystemLayout.lease(id), lease.encode());
     }
 
     /** The range of a lease's attachment rows. */

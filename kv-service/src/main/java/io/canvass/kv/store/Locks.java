@@ -23,7 +23,7 @@ import org.rocksdb.RocksDBException;
  * the same write that removes its holder, so it cannot go to a ticket that no longer exists.
  */
 final class Locks {
-    private final ApplyBatch draft;
+    private final ApplyBatch batch;
     private final Leases leases;
 
     /** The row of a held lock: the holder's token and the number of waiters. */
@@ -43,8 +43,8 @@ final class Locks {
         }
     }
 
-    Locks(ApplyBatch draft, Leases leases) {
-        this.draft = draft;
+    Locks(ApplyBatch batch, Leases leases) {
+        this.batch = batch;
         this.leases = leases;
     }
 
@@ -56,7 +56,7 @@ final class Locks {
             return Result.newBuilder().setRefused(refused.get());
         }
         Optional<Queue> queue = queue(lock);
-        Optional<OwnerRecord> known = draft.row(SystemLayout.owner(lock, owner)).map(OwnerRecord::decode);
+        Optional<OwnerRecord> known = batch.row(SystemLayout.owner(lock, owner)).map(OwnerRecord::decode);
         boolean followUp = ask.getToken() != 0;
         if (followUp && known.filter(found -> found.token() == ask.getToken()).isEmpty()) {
             return notQueued(lock, ask.getToken());
@@ -95,12 +95,12 @@ final class Locks {
     private Optional<Refused> whyNotQueued(LockAcquire ask, LockName lock, Queue queue) {
         Ticket holder = ticket(lock, queue.head());
         if (!ask.getWait()) {
-            return Optional.of(Refusals.of(Refused.Reason.LOCK_HELD, "Somebody else holds it.")
+            return Optional.of(CommandRefusals.of(Refused.Reason.LOCK_HELD, "Somebody else holds it.")
                     .setHolder(holder)
                     .build());
         }
         if (queue.waiters() >= ApplyLimits.MAX_WAITERS) {
-            return Optional.of(Refusals.of(Refused.Reason.QUEUE_FULL, "As many wait for it as may.")
+            return Optional.of(CommandRefusals.of(Refused.Reason.QUEUE_FULL, "As many wait for it as may.")
                     .setLimit(ApplyLimits.MAX_WAITERS)
                     .setActual(queue.waiters())
                     .setHolder(holder)
@@ -111,20 +111,20 @@ final class Locks {
 
     private Result.Builder enter(LockAcquire ask, LockName lock, byte[] owner, Optional<Queue> queue)
             throws RocksDBException {
-        long token = draft.revisionOfChange();
-        draft.lockChanged(lock);
+        long token = batch.revisionOfChange();
+        batch.lockChanged(lock);
         long lease = life(ask);
         writeTicket(lock, token, lease, owner);
         byte[] claimed = OwnerRecord.first(token, ask.getClaim()).encode();
-        draft.putRow(SystemLayout.owner(lock, owner), claimed);
+        batch.putRow(SystemLayout.owner(lock, owner), claimed);
         if (ask.getClaim() != 0) {
-            draft.fold(HashChain.Event.CLAIMS_CHANGED, claimed, token, 0);
+            batch.fold(HashChain.Event.CLAIMS_CHANGED, claimed, token, 0);
         }
         leases.attach(lease, SystemLayout.ATTACHED_TICKET, attachment(lock, token));
-        draft.fold(HashChain.Event.TICKET_MADE, SystemLayout.owner(lock, owner), token, lease);
+        batch.fold(HashChain.Event.TICKET_MADE, SystemLayout.owner(lock, owner), token, lease);
         Queue after = queue.map(before -> new Queue(before.head(), before.waiters() + 1)).orElse(new Queue(token, 0));
-        draft.putRow(SystemLayout.lock(lock), after.encode());
-        return standing(lock, after, token, Renewal.FIRST);
+        batch.putRow(SystemLayout.lock(lock), after.encode());
+        return pending(lock, after, token, Renewal.FIRST);
     }
 
     private long life(LockAcquire ask) throws RocksDBException {
@@ -156,7 +156,7 @@ final class Locks {
             leases.renew(lease, record, superseded ? Math.max(ttlMillis, record.ttlMillis()) : ttlMillis);
         } else if (superseded) {
             return Result.newBuilder()
-                    .setRefused(Refusals.of(Refused.Reason.LOCK_HELD, "Another request moved the place to a different lease.")
+                    .setRefused(CommandRefusals.of(Refused.Reason.LOCK_HELD, "Another request moved the place to a different lease.")
                             .setHolder(ticket(lock, queue.head())));
         } else {
             Optional<Refused> refused = whyNoLease(ask);
@@ -166,18 +166,18 @@ final class Locks {
             long other = life(ask);
             leases.attach(other, SystemLayout.ATTACHED_TICKET, attachment(lock, token));
             writeTicket(lock, token, other, ticket.getOwner().toByteArray());
-            draft.fold(HashChain.Event.TICKET_MADE, attachment(lock, token), token, other);
+            batch.fold(HashChain.Event.TICKET_MADE, attachment(lock, token), token, other);
             leases.detach(lease, SystemLayout.ATTACHED_TICKET, attachment(lock, token));
         }
         if (queue.head() != token && !ask.getWait()) {
             return Result.newBuilder()
-                    .setRefused(Refusals.of(Refused.Reason.LOCK_HELD, "Somebody else holds it; the owner waits for it.")
+                    .setRefused(CommandRefusals.of(Refused.Reason.LOCK_HELD, "Somebody else holds it; the owner waits for it.")
                             .setHolder(ticket(lock, queue.head())));
         }
-        return standing(lock, queue, token, Renewal.AGAIN);
+        return pending(lock, queue, token, Renewal.AGAIN);
     }
 
-    private Result.Builder standing(LockName lock, Queue queue, long token, Renewal renewal) {
+    private Result.Builder pending(LockName lock, Queue queue, long token, Renewal renewal) {
         Ticket ticket = ticket(lock, token);
         boolean renewed = renewal == Renewal.AGAIN;
         return queue.head() == token
@@ -192,7 +192,7 @@ final class Locks {
 
     Result.Builder release(LockRelease ask) throws RocksDBException {
         LockName lock = new LockName((byte) ask.getSpaceValue(), ask.getName().toByteArray());
-        Optional<byte[]> row = draft.row(SystemLayout.ticket(lock, ask.getToken()));
+        Optional<byte[]> row = batch.row(SystemLayout.ticket(lock, ask.getToken()));
         if (row.isEmpty()) {
             return notQueued(lock, ask.getToken());
         }
@@ -208,7 +208,7 @@ final class Locks {
     }
 
     private Result.Builder notQueued(LockName lock, long token) {
-        Refused.Builder refused = Refusals.of(Refused.Reason.NOT_HOLDER, "Token " + token + " is not, or no longer, in the queue.");
+        Refused.Builder refused = CommandRefusals.of(Refused.Reason.NOT_HOLDER, "Token " + token + " is not, or no longer, in the queue.");
         queue(lock).ifPresent(queue -> refused.setHolder(ticket(lock, queue.head())));
         return Result.newBuilder().setRefused(refused);
     }
@@ -219,7 +219,7 @@ final class Locks {
      */
     private boolean withdraw(LockName lock, Ticket ticket, long claim) throws RocksDBException {
         byte[] row = SystemLayout.owner(lock, ticket.getOwner().toByteArray());
-        OwnerRecord owner = OwnerRecord.decode(draft.row(row).orElseThrow(() -> StoreException.damaged("a ticket has no owner")));
+        OwnerRecord owner = OwnerRecord.decode(batch.row(row).orElseThrow(() -> StoreException.damaged("a ticket has no owner")));
         if (owner.isClaimedOnlyBy(claim)) {
             return true;
         }
@@ -229,8 +229,8 @@ final class Locks {
 
     private void changeClaims(byte[] row, OwnerRecord before, OwnerRecord after) throws RocksDBException {
         if (!after.equals(before)) {
-            draft.putRow(row, after.encode());
-            draft.fold(HashChain.Event.CLAIMS_CHANGED, after.encode(), after.token(), 0);
+            batch.putRow(row, after.encode());
+            batch.fold(HashChain.Event.CLAIMS_CHANGED, after.encode(), after.token(), 0);
         }
     }
 
@@ -238,23 +238,23 @@ final class Locks {
     void remove(LockName lock, long token) throws RocksDBException {
         Queue queue = queue(lock).orElseThrow(() -> StoreException.damaged("a ticket has no lock"));
         byte[] owner = ticket(lock, token).getOwner().toByteArray();
-        draft.lockChanged(lock);
-        draft.deleteRow(SystemLayout.ticket(lock, token));
-        draft.deleteRow(SystemLayout.owner(lock, owner));
-        draft.fold(HashChain.Event.TICKET_REMOVED, SystemLayout.owner(lock, owner), token, 0);
+        batch.lockChanged(lock);
+        batch.deleteRow(SystemLayout.ticket(lock, token));
+        batch.deleteRow(SystemLayout.owner(lock, owner));
+        batch.fold(HashChain.Event.TICKET_REMOVED, SystemLayout.owner(lock, owner), token, 0);
         if (queue.waiters() == 0) {
-            draft.deleteRow(SystemLayout.lock(lock));
+            batch.deleteRow(SystemLayout.lock(lock));
             return;
         }
         long head = queue.head() == token ? next(lock, token) : queue.head();
-        draft.putRow(SystemLayout.lock(lock), new Queue(head, queue.waiters() - 1).encode());
+        batch.putRow(SystemLayout.lock(lock), new Queue(head, queue.waiters() - 1).encode());
     }
 
     /** Seeks from the previous holder's token, to skip the tombstones of earlier tickets. */
     private long next(LockName lock, long token) {
         KeySpan all = KeySpan.prefix(Bytes.wrap(SystemLayout.tickets(lock)));
         Bytes from = Bytes.wrap(SystemLayout.ticket(lock, token + 1));
-        List<byte[]> found = draft.rowsIn(new KeySpan(from, all.end(), 0), 1);
+        List<byte[]> found = batch.rowsIn(new KeySpan(from, all.end(), 0), 1);
         if (found.isEmpty()) {
             throw StoreException.damaged("a lock has fewer tickets than its waiter count");
         }
@@ -262,11 +262,11 @@ final class Locks {
     }
 
     private Optional<Queue> queue(LockName lock) {
-        return draft.row(SystemLayout.lock(lock)).map(Queue::decode);
+        return batch.row(SystemLayout.lock(lock)).map(Queue::decode);
     }
 
     private Ticket ticket(LockName lock, long token) {
-        return draft.row(SystemLayout.ticket(lock, token))
+        return batch.row(SystemLayout.ticket(lock, token))
                 .map(row -> decode(token, row))
                 .orElseThrow(() -> StoreException.damaged("a ticket of a lock is missing"));
     }
@@ -274,7 +274,7 @@ final class Locks {
     private void writeTicket(LockName lock, long token, long lease, byte[] owner) throws RocksDBException {
         byte[] value =
                 ByteBuffer.allocate(Long.BYTES + owner.length).putLong(lease).put(owner).array();
-        draft.putRow(SystemLayout.ticket(lock, token), value);
+        batch.putRow(SystemLayout.ticket(lock, token), value);
     }
 
     static Ticket decode(long token, byte[] row) {

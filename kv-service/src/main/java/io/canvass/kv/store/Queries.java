@@ -87,7 +87,7 @@ final class Queries implements KvQueries {
     }
 
     @Override
-    public boolean mayEnd(long lease, Predicate<Need> allowed) {
+    public boolean mayEnd(long lease, Predicate<RequiredPermission> allowed) {
         return store.read((database, view) -> SystemReads.mayEnd(database, view, lease, allowed));
     }
 

@@ -73,7 +73,7 @@ final class RecentKeys {
     }
 
     /** Records a batch that was just written to the database. */
-    synchronized void applied(Map<byte[], ApplyBatch.Standing> keys, long reached) {
+    synchronized void applied(Map<byte[], ApplyBatch.PendingKey> keys, long reached) {
         revision = reached;
         keys.forEach((key, written) -> put(key, written.state(), written.value()));
     }

@@ -10,7 +10,7 @@ public record Role(String name, List<Grant> grants) {
         grants = List.copyOf(grants);
     }
 
-    boolean covers(Need need) {
+    boolean covers(RequiredPermission need) {
         for (Grant grant : grants) {
             if (grant.covers(need)) {
                 return true;
@@ -22,7 +22,7 @@ public record Role(String name, List<Grant> grants) {
     /** @param prefix a prefix of keys or names; empty matches all, and is required for a cluster-wide right */
     public record Grant(Right right, Bytes prefix) {
         /** Whether this grant alone satisfies {@code need}. */
-        public boolean covers(Need need) {
+        public boolean covers(RequiredPermission need) {
             return right == Right.ADMIN
                     || (need.anyOf().contains(right)
                             && (need.isSomewhere() || KeySpan.prefix(prefix).covers(need.span())));

@@ -25,8 +25,8 @@ public final class StateCopies {
      * @throws StoreException if the copy is incomplete or its format is unsupported
      */
     public static StoreState state(Path copy) {
-        try (Tuning tuning = new Tuning(StoreLimits.DEFAULT);
-                Database database = Database.openReadOnly(copy, tuning)) {
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT);
+                Database database = Database.openReadOnly(copy, rocksOptions)) {
             return database.state(database.latest());
         }
     }
@@ -39,8 +39,8 @@ public final class StateCopies {
      * @throws StoreException if a check fails
      */
     public static StoreState check(Path copy) {
-        try (Tuning tuning = new Tuning(StoreLimits.DEFAULT);
-                Database database = Database.openReadOnly(copy, tuning);
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT);
+                Database database = Database.openReadOnly(copy, rocksOptions);
                 ReadOptions once = new ReadOptions().setFillCache(false).setReadaheadSize(READAHEAD_BYTES)) {
             StoreState state = database.state(database.latest());
             requireKeys(database, once, state);
@@ -114,8 +114,8 @@ public final class StateCopies {
         Optional<Path> found = Files.isDirectory(stateDirectory) ? directories.active() : Optional.empty();
         Path active =
                 found.orElseThrow(() -> new StoreException("There is no state store in " + stateDirectory + "."));
-        try (Tuning tuning = new Tuning(StoreLimits.DEFAULT);
-                Database database = Database.open(active, tuning)) {
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT);
+                Database database = Database.open(active, rocksOptions)) {
             return database.state(database.latest());
         }
     }

@@ -20,24 +20,24 @@ import org.rocksdb.RocksDBException;
 final class StoredResults {
     private static final int FIXED_BYTES = 2 * Long.BYTES + 1;
 
-    private final ApplyBatch draft;
+    private final ApplyBatch batch;
     private final ResultSummaries summaries;
 
-    private record Receipt(Summary summary, ByteString digest, ByteString result) {}
+    private record StoredResult(Summary summary, ByteString digest, ByteString result) {}
 
     interface Execution {
         Result run() throws RocksDBException;
     }
 
-    StoredResults(ApplyBatch draft) {
-        this.draft = draft;
-        this.summaries = draft.database().resultSummaries();
+    StoredResults(ApplyBatch batch) {
+        this.batch = batch;
+        this.summaries = batch.database().resultSummaries();
     }
 
     /** Runs the command and stores its result, unless its idempotency key already has one. */
     Result runOnce(Command command, Execution execution) throws RocksDBException {
         byte[] key = rowKey(command);
-        Optional<Receipt> stored = find(key);
+        Optional<StoredResult> stored = find(key);
         Optional<Result> replay = replay(command.getIdempotency(), stored);
         if (replay.isPresent()) {
             return replay.get();
@@ -52,8 +52,8 @@ final class StoredResults {
     }
 
     /** Returns the stored result, or a refusal if the key was used for another request. Empty if the key is new. */
-    private Optional<Result> replay(Idempotency idempotency, Optional<Receipt> stored) {
-        Optional<Receipt> receipt = stored.filter(this::isValid);
+    private Optional<Result> replay(Idempotency idempotency, Optional<StoredResult> stored) {
+        Optional<StoredResult> receipt = stored.filter(this::isValid);
         if (receipt.isEmpty() && idempotency.getOfPrincipal()) {
             // Older releases did not scope keys by principal. A result with a different digest may belong to another principal.
             receipt = find(idempotency.getKey().toByteArray())
@@ -62,8 +62,8 @@ final class StoredResults {
         return receipt.map(found -> found.digest().equals(idempotency.getDigest())
                 ? parsed(found.result()).toBuilder().setReplayed(true).build()
                 : Result.newBuilder()
-                        .setRevision(draft.revision())
-                        .setRefused(Refusals.of(
+                        .setRevision(batch.revision())
+                        .setRefused(CommandRefusals.of(
                                 Refused.Reason.IDEMPOTENCY_KEY_REUSED,
                                 "The idempotency key was already used for a different request."))
                         .build());
@@ -87,8 +87,8 @@ final class StoredResults {
                 .array();
     }
 
-    private boolean isValid(Receipt receipt) {
-        return receipt.summary().timeMillis() + ApplyLimits.RECEIPT_MILLIS >= draft.system().timeMillis;
+    private boolean isValid(StoredResult receipt) {
+        return receipt.summary().timeMillis() + ApplyLimits.RECEIPT_MILLIS >= batch.system().timeMillis;
     }
 
     private static Result parsed(ByteString result) {
@@ -100,30 +100,30 @@ final class StoredResults {
     }
 
     private void keep(byte[] key, Command command, Result result) throws RocksDBException {
-        SystemState system = draft.system();
+        SystemState system = batch.system();
         long sequence = system.nextReceipt++;
         byte[] row = encode(sequence, system.timeMillis, command.getIdempotency().getDigest(), result.toByteString());
-        draft.putRow(SystemLayout.receipt(key), row);
-        draft.putRow(SystemLayout.receiptTurn(sequence), key);
+        batch.putRow(SystemLayout.receipt(key), row);
+        batch.putRow(SystemLayout.receiptTurn(sequence), key);
         summaries.put(new Summary(sequence, system.timeMillis, row.length));
         system.receipts++;
         system.receiptBytes += (long) key.length + row.length;
-        draft.fold(HashChain.Event.RECEIPT_KEPT, key, sequence, result.getRevision());
+        batch.fold(HashChain.Event.RECEIPT_KEPT, key, sequence, result.getRevision());
         dropOld();
     }
 
     /** Never evicts the newest result. */
     private void dropOld() throws RocksDBException {
-        SystemState system = draft.system();
+        SystemState system = batch.system();
         for (int i = 0; i < ApplyLimits.MAX_DROPPED_RECEIPTS && system.firstReceipt < system.nextReceipt - 1; i++) {
             Optional<Summary> cached = summaries.get(system.firstReceipt);
             // Only expired results are removed out of order, so one that has not expired is still stored.
             if (cached.isPresent() && !mustEvict(cached.get())) {
                 return;
             }
-            Optional<byte[]> key = draft.row(SystemLayout.receiptTurn(system.firstReceipt));
+            Optional<byte[]> key = batch.row(SystemLayout.receiptTurn(system.firstReceipt));
             if (key.isPresent()) {
-                Summary oldest = cached.or(() -> find(key.get()).map(Receipt::summary))
+                Summary oldest = cached.or(() -> find(key.get()).map(StoredResult::summary))
                         .orElseThrow(() -> StoreException.damaged("an idempotency key is listed for eviction but has no result"));
                 if (!mustEvict(oldest)) {
                     summaries.put(oldest);
@@ -136,22 +136,22 @@ final class StoredResults {
     }
 
     private boolean mustEvict(Summary oldest) {
-        SystemState system = draft.system();
+        SystemState system = batch.system();
         return system.receipts > ApplyLimits.MAX_RECEIPTS
                 || system.receiptBytes > ApplyLimits.MAX_RECEIPT_BYTES
                 || oldest.timeMillis() + ApplyLimits.RECEIPT_MILLIS < system.timeMillis;
     }
 
     private void drop(byte[] key, Summary receipt) throws RocksDBException {
-        draft.deleteRow(SystemLayout.receipt(key));
-        draft.deleteRow(SystemLayout.receiptTurn(receipt.sequence()));
-        draft.system().receipts--;
-        draft.system().receiptBytes -= key.length + receipt.rowBytes();
-        draft.fold(HashChain.Event.RECEIPT_DROPPED, key, receipt.sequence(), 0);
+        batch.deleteRow(SystemLayout.receipt(key));
+        batch.deleteRow(SystemLayout.receiptTurn(receipt.sequence()));
+        batch.system().receipts--;
+        batch.system().receiptBytes -= key.length + receipt.rowBytes();
+        batch.fold(HashChain.Event.RECEIPT_DROPPED, key, receipt.sequence(), 0);
     }
 
-    private Optional<Receipt> find(byte[] key) {
-        return draft.row(SystemLayout.receipt(key)).map(StoredResults::decode);
+    private Optional<StoredResult> find(byte[] key) {
+        return batch.row(SystemLayout.receipt(key)).map(StoredResults::decode);
     }
 
     private static byte[] encode(long sequence, long timeMillis, ByteString digest, ByteString result) {
@@ -162,7 +162,7 @@ final class StoredResults {
         return row.array();
     }
 
-    private static Receipt decode(byte[] row) {
+    private static StoredResult decode(byte[] row) {
         ByteBuffer in = ByteBuffer.wrap(row);
         if (row.length < FIXED_BYTES || row.length < FIXED_BYTES + row[FIXED_BYTES - 1]) {
             throw StoreException.damaged("the stored result of an idempotency key has " + row.length + " bytes");
@@ -172,6 +172,6 @@ final class StoredResults {
         int digestBytes = in.get();
         ByteString digest = ByteString.copyFrom(row, FIXED_BYTES, digestBytes);
         int at = FIXED_BYTES + digestBytes;
-        return new Receipt(new Summary(sequence, timeMillis, row.length), digest, ByteString.copyFrom(row, at, row.length - at));
+        return new StoredResult(new Summary(sequence, timeMillis, row.length), digest, ByteString.copyFrom(row, at, row.length - at));
     }
 }

@@ -58,15 +58,15 @@ final class SystemReads {
         return keys;
     }
 
-    static boolean mayEnd(Database database, ReadView view, long lease, Predicate<Need> allowed) {
+    static boolean mayEnd(Database database, ReadView view, long lease, Predicate<RequiredPermission> allowed) {
         KeySpan all = Leases.attachments(lease);
         try (RocksIterator rows = database.iterator(database.system(), view.options())) {
             for (rows.seek(SystemLayout.attachments(lease)); rows.isValid() && all.endsAfter(rows.key()); rows.next()) {
                 byte[] what = SystemLayout.attached(rows.key());
                 boolean isKey = SystemLayout.attachmentKind(rows.key()) == SystemLayout.ATTACHED_KEY;
-                Need need = isKey
-                        ? Need.on(Right.WRITE, Bytes.wrap(what))
-                        : Need.on(Right.LOCK, Bytes.wrap(SystemLayout.lockOf(what).name()));
+                RequiredPermission need = isKey
+                        ? RequiredPermission.on(Right.WRITE, Bytes.wrap(what))
+                        : RequiredPermission.on(Right.LOCK, Bytes.wrap(SystemLayout.lockOf(what).name()));
                 if (!allowed.test(need)) {
                     return false;
                 }

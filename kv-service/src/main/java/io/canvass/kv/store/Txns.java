@@ -27,12 +27,12 @@ import org.rocksdb.RocksDBException;
 
 /** Transactions: comparisons, then one of two lists of operations, in one revision. */
 final class Txns {
-    private final ApplyBatch draft;
+    private final ApplyBatch batch;
     private final Leases leases;
     private final Keys keys;
 
-    Txns(ApplyBatch draft, Leases leases, Keys keys) {
-        this.draft = draft;
+    Txns(ApplyBatch batch, Leases leases, Keys keys) {
+        this.batch = batch;
         this.leases = leases;
         this.keys = keys;
     }
@@ -63,7 +63,7 @@ final class Txns {
 
     private boolean holds(Compare compare) {
         byte[] key = compare.getKey().toByteArray();
-        KeyState state = draft.key(key);
+        KeyState state = batch.key(key);
         return switch (compare.getTargetCase()) {
             case VALUE -> holdsOfValue(compare, key, state);
             case VERSION -> related(compare, Long.compare(state.version(), compare.getVersion()));
@@ -110,7 +110,7 @@ final class Txns {
 
     private Written put(Put put) throws RocksDBException {
         byte[] key = put.getKey().toByteArray();
-        KeyState before = draft.key(key);
+        KeyState before = batch.key(key);
         Written.Builder written = Written.newBuilder();
         if (put.getReturnPrevious() && before.exists()) {
             written.setPrevious(keys.shown(put.getKey(), key, before));
@@ -120,7 +120,7 @@ final class Txns {
 
     private Deleted delete(Delete delete) throws RocksDBException {
         byte[] key = delete.getKey().toByteArray();
-        KeyState before = draft.key(key);
+        KeyState before = batch.key(key);
         Deleted.Builder deleted = Deleted.newBuilder();
         if (before.exists()) {
             deleted.setDeleted(1);
@@ -134,14 +134,14 @@ final class Txns {
 
     int deleteAll(List<byte[]> range) throws RocksDBException {
         for (byte[] key : range) {
-            keys.delete(key, draft.key(key));
+            keys.delete(key, batch.key(key));
         }
         return range.size();
     }
 
     private Got get(ByteString name) {
         byte[] key = name.toByteArray();
-        KeyState state = draft.key(key);
+        KeyState state = batch.key(key);
         return state.exists()
                 ? Got.newBuilder().setEntry(keys.shown(name, key, state)).build()
                 : Got.getDefaultInstance();
@@ -161,7 +161,7 @@ final class Txns {
         Plan(List<Operation> operations) {
             for (Operation operation : operations) {
                 List<byte[]> range = operation.hasDeleteRange()
-                        ? draft.keysIn(Validity.span(operation.getDeleteRange()), limit() + 1)
+                        ? batch.keysIn(Validity.span(operation.getDeleteRange()), limit() + 1)
                         : List.of();
                 ranges.add(range);
                 consider(operation, range);
@@ -205,7 +205,7 @@ final class Txns {
             byte[] key = name.toByteArray();
             Integer size = written.get(key);
             if (size == null) {
-                KeyState state = draft.key(key);
+                KeyState state = batch.key(key);
                 size = state.exists() ? keys.value(key, state).size() : -1;
             }
             resultBytes += size < 0 ? 0 : (long) key.length + size;
@@ -217,7 +217,7 @@ final class Txns {
             }
             return resultBytes <= ApplyLimits.MAX_RESULT_BYTES
                     ? Optional.empty()
-                    : Optional.of(Refusals.bound(
+                    : Optional.of(CommandRefusals.bound(
                             Refused.Reason.RESULT_TOO_LARGE, ApplyLimits.MAX_RESULT_BYTES, resultBytes,
                             "What the transaction reads has more bytes than one result may."));
         }
@@ -225,7 +225,7 @@ final class Txns {
 
     /** @param found a lower bound on the number of keys */
     static Refused tooManyKeys(long found) {
-        return Refusals.bound(
+        return CommandRefusals.bound(
                 Refused.Reason.TOO_MANY_KEYS, ApplyLimits.MAX_DELETED_KEYS, found,
                 "More keys would be deleted at once than may. Delete smaller ranges, or in parts.");
     }

@@ -43,14 +43,14 @@ public final class Validity {
             case PRINCIPAL_PUT -> AuthValidity.ofPrincipal(command.getPrincipalPut());
             case PRINCIPAL_DELETE -> AuthValidity.ofName(command.getPrincipalDelete().getName());
             case TOKEN_ROTATE -> AuthValidity.ofRotation(command.getTokenRotate());
-            case KIND_NOT_SET -> Optional.of(Refusals.invalid("The command has no kind."));
+            case KIND_NOT_SET -> Optional.of(CommandRefusals.invalid("The command has no kind."));
         };
         return kind.or(() -> command.hasIdempotency() ? ofIdempotency(command) : Optional.empty())
                 .or(() -> command.hasAuthority() ? AuthValidity.ofAuthority(command.getAuthority()) : Optional.empty());
     }
 
     private static Optional<Refused> unless(boolean holds, String detail) {
-        return holds ? Optional.empty() : Optional.of(Refusals.invalid(detail));
+        return holds ? Optional.empty() : Optional.of(CommandRefusals.invalid(detail));
     }
 
     private static Optional<Refused> ofPut(Put put) {
@@ -73,7 +73,7 @@ public final class Validity {
     private static Optional<Refused> ofIdempotency(Command command) {
         Idempotency idempotency = command.getIdempotency();
         if (idempotency.getOfPrincipal() && !command.hasAuthority()) {
-            return Optional.of(Refusals.invalid("The idempotency key is scoped to a principal, but the command has none."));
+            return Optional.of(CommandRefusals.invalid("The idempotency key is scoped to a principal, but the command has none."));
         }
         int key = idempotency.getKey().size();
         int digest = idempotency.getDigest().size();
@@ -153,7 +153,7 @@ public final class Validity {
     }
 
     private static Optional<Refused> duplicate() {
-        return Optional.of(Refusals.of(Refused.Reason.DUPLICATE_KEY, "A transaction writes each key at most once.")
+        return Optional.of(CommandRefusals.of(Refused.Reason.DUPLICATE_KEY, "A transaction writes each key at most once.")
                 .build());
     }
 
@@ -166,7 +166,7 @@ public final class Validity {
                     + " precondition. Use a comparison.");
             case DELETE_RANGE -> ofRange(operation.getDeleteRange());
             case GET -> Optional.empty();
-            case KIND_NOT_SET -> Optional.of(Refusals.invalid("An operation has no kind."));
+            case KIND_NOT_SET -> Optional.of(CommandRefusals.invalid("An operation has no kind."));
         };
     }
 

@@ -45,8 +45,8 @@ final class AccessOptions {
     private String tokenFile = "";
 
     /** @throws ToolException if a file is unreadable or malformed */
-    Access access() {
-        return new Access(tls(), token());
+    Credentials access() {
+        return new Credentials(tls(), token());
     }
 
     /** Whether a CA file is configured but does not exist yet. */
@@ -55,8 +55,8 @@ final class AccessOptions {
     }
 
     /** For nodes that do not use TLS yet. */
-    Access withoutTls() {
-        return new Access(Optional.empty(), token());
+    Credentials withoutTls() {
+        return new Credentials(Optional.empty(), token());
     }
 
     /** There is no --token option, because other users could read it in the process list. */

@@ -29,11 +29,11 @@ final class ClusterClient implements AutoCloseable {
 
     private final String root;
     private final Duration timeout;
-    private final Access access;
+    private final Credentials access;
     private final HttpClient http;
 
     /** @param url the node's base URL, with or without a trailing slash */
-    ClusterClient(URI url, Duration timeout, Access access) {
+    ClusterClient(URI url, Duration timeout, Credentials access) {
         this.access = access;
         String text = url.toString();
         this.root = text.endsWith("/") ? text.substring(0, text.length() - 1) : text;

@@ -16,10 +16,10 @@ import tools.jackson.databind.json.JsonMapper;
 final class NodeStates implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    private final Access access;
+    private final Credentials access;
     private final HttpClient client;
 
-    NodeStates(Access access) {
+    NodeStates(Credentials access) {
         this.access = access;
         this.client = access.client().connectTimeout(TIMEOUT).build();
     }

@@ -69,7 +69,7 @@ final class SnapshotCommand {
         @Override
         public Integer call() throws Exception {
             NodeUrls.require(url);
-            Access with = access.access();
+            Credentials with = access.access();
             SnapshotDownload.Saved saved = Offline.call(() ->
                     new SnapshotDownload(url, consistency, Duration.ofSeconds(timeoutSeconds), with).to(file));
             Kvctl.out(spec).printf("%s: revision %s, %d bytes, sha-256 %s, by %s%n",

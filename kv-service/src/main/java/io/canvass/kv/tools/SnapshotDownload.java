@@ -33,10 +33,10 @@ final class SnapshotDownload {
     private final URI url;
     private final String consistency;
     private final Duration timeout;
-    private final Access access;
+    private final Credentials access;
 
     /** @param timeout the limit for the whole download */
-    SnapshotDownload(URI url, String consistency, Duration timeout, Access access) {
+    SnapshotDownload(URI url, String consistency, Duration timeout, Credentials access) {
         this.access = access;
         this.url = url;
         this.consistency = consistency;

@@ -38,7 +38,7 @@ final class StoreOptions {
             throw new ToolException(ExitStatus.USAGE, "--timeout must be at least 1, not " + timeoutSeconds + ".");
         }
         urls.forEach(NodeUrls::require);
-        Access shown = access.access();
+        Credentials shown = access.access();
         CanvassClient.Builder builder = CanvassClient.builder()
                 .nodes(urls.stream().map(url -> NodeUrls.forClient(url).toString()).toArray(String[]::new))
                 .token(shown.token().orElse(""))

@@ -18,7 +18,7 @@ import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.Need;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.raft.core.Bytes;
@@ -139,7 +139,7 @@ public final class LongPoll {
             return;
         }
         try (ChangeSignal changeSignal = hub.changeSignal(new WatchFilter.Key(key))) {
-            if (await(wait.known(), key, changeSignal, deadline, waits.begin(request, Need.on(Right.READ, key)))) {
+            if (await(wait.known(), key, changeSignal, deadline, waits.begin(request, RequiredPermission.on(Right.READ, key)))) {
                 return;
             }
         } catch (WatchRefusedException e) {

@@ -21,8 +21,8 @@ import io.canvass.kv.http.request.OpenStreams;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.RangePage;
-import io.canvass.kv.store.Need;
 import io.canvass.kv.store.RangeQuery;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.RevisionCompactedException;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.StoredValue;
@@ -76,7 +76,7 @@ final class WatchStreams implements Endpoints {
         EventFormat format = EventFormat.of(request);
         WatchRequest wanted = WatchRequest.of(request, settings, plain);
         // Require the right on the whole range, even an unbounded one. Forbidden keys are never silently filtered out.
-        security.requireCurrent(Need.on(Right.READ, wanted.span()));
+        security.requireCurrent(RequiredPermission.on(Right.READ, wanted.span()));
         Freshness freshness = cluster.awaitFreshness(request, wanted.options());
         requireReached(wanted.from());
         Replies.stamp(request, response, cluster.view());
@@ -140,7 +140,7 @@ final class WatchStreams implements Endpoints {
     }
 
     private StreamMonitor monitor(EventWriter out, WatchRequest wanted, HttpServletRequest request) {
-        Waits.Wait wait = waits.begin(request, Need.on(Right.READ, wanted.span()));
+        Waits.Wait wait = waits.begin(request, RequiredPermission.on(Right.READ, wanted.span()));
         return new StreamMonitor(out, cluster, settings, wanted.progressInterval(), wanted.requireLeader(), wait);
     }
 

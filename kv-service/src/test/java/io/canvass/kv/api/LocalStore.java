@@ -21,8 +21,8 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvStore;
-import io.canvass.kv.store.Need;
 import io.canvass.kv.store.RangeQuery;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.StoreObserver;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.proto.kv.v1.Command;
@@ -319,7 +319,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     }
 
     @Override
-    public boolean mayEnd(long lease, Predicate<Need> allowed) {
+    public boolean mayEnd(long lease, Predicate<RequiredPermission> allowed) {
         return queries().mayEnd(lease, allowed);
     }
 

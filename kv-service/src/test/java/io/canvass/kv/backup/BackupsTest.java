@@ -180,11 +180,11 @@ class BackupsTest {
     /** Changes the revision in the header and recomputes the digests. */
     private byte[] relabelled(byte[] snapshot) throws Exception {
         Path files = Files.createDirectory(temporary.resolve("files"));
-        SnapshotHeader header = new SnapshotReader(new ByteArrayInputStream(snapshot), Long.MAX_VALUE).extract(files);
+        SnapshotHeader header = new BackupReader(new ByteArrayInputStream(snapshot), Long.MAX_VALUE).extract(files);
         SnapshotHeader lie = new SnapshotHeader(header.clusterId(), header.createdAt(), header.nodeId(), header.base(),
                 header.revision() + 1, 0, header.keyCount(), header.files());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new SnapshotWriter(lie, files, SnapshotWriter.Pace.NONE).write(out, () -> {});
+        new BackupWriter(lie, files, BackupWriter.Pace.NONE).write(out, () -> {});
         return out.toByteArray();
     }
 
@@ -192,12 +192,12 @@ class BackupsTest {
     void aMissingStateFileIsDetectedDespiteValidDigests() throws Exception {
         byte[] one = Copies.snapshot(temporary.resolve("one"), KEYS);
         Path files = Files.createDirectory(temporary.resolve("files"));
-        SnapshotHeader header = new SnapshotReader(new ByteArrayInputStream(one), Long.MAX_VALUE).extract(files);
+        SnapshotHeader header = new BackupReader(new ByteArrayInputStream(one), Long.MAX_VALUE).extract(files);
         SnapshotHeader less = new SnapshotHeader(header.clusterId(), header.createdAt(), header.nodeId(), header.base(),
                 header.revision(), 0, header.keyCount(),
                 header.files().stream().filter(file -> !file.path().endsWith(".sst")).toList());
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new SnapshotWriter(less, files, SnapshotWriter.Pace.NONE).write(out, () -> {});
+        new BackupWriter(less, files, BackupWriter.Pace.NONE).write(out, () -> {});
         try (KvStore store = KvStore.open(temporary.resolve("store"))) {
             assertThatThrownBy(() -> backups(store, Copies.LIMITS).verify(new ByteArrayInputStream(out.toByteArray())))
                     .isInstanceOf(InvalidSnapshotException.class)

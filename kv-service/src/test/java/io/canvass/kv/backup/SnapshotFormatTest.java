@@ -59,14 +59,14 @@ class SnapshotFormatTest {
 
     private byte[] written() throws Exception {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        new SnapshotWriter(ofSource(), source, SnapshotWriter.Pace.NONE).write(out, () -> {});
+        new BackupWriter(ofSource(), source, BackupWriter.Pace.NONE).write(out, () -> {});
         return out.toByteArray();
     }
 
     private SnapshotHeader extract(byte[] snapshot, long limit) throws Exception {
         FileSystemUtils.deleteRecursively(target);
         Files.createDirectory(target);
-        return new SnapshotReader(new ByteArrayInputStream(snapshot), limit).extract(target);
+        return new BackupReader(new ByteArrayInputStream(snapshot), limit).extract(target);
     }
 
     @Test
@@ -155,7 +155,7 @@ class SnapshotFormatTest {
     @Test
     void writingFailsIfAFileIsShorterThanAnnounced() {
         SnapshotHeader wrong = header(new SnapshotHeader.File("CURRENT", 12));
-        assertThatThrownBy(() -> new SnapshotWriter(wrong, source, SnapshotWriter.Pace.NONE)
+        assertThatThrownBy(() -> new BackupWriter(wrong, source, BackupWriter.Pace.NONE)
                         .write(new ByteArrayOutputStream(), () -> {}))
                 .isInstanceOf(IOException.class)
                 .hasMessageContaining("CURRENT");

@@ -73,8 +73,8 @@ class HistorySpaceTest {
     private boolean rewrites(int rounds, Consumer<HistorySpace> prepare) throws RocksDBException {
         store.close();
         Path active = new StateDirectories(directory, StateDirectories.Trace.NONE).active().orElseThrow();
-        try (Tuning tuning = new Tuning(StoreLimits.DEFAULT);
-                Database database = Database.open(active, tuning)) {
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT);
+                Database database = Database.open(active, rocksOptions)) {
             List<Scrub.Table> before = database.tables();
             long revision = (long) rounds * KEYS;
             assertThat(Reclaimer.step(database, new StoreState(0, 0, revision, revision, 0, 0))).as("more work").isFalse();

@@ -144,8 +144,8 @@ class KvStoreRefusalTest {
     }
 
     private void setFormat(long format) throws RocksDBException {
-        try (Tuning tuning = new Tuning(SMALL);
-                Database database = Database.open(directory.resolve("state-1"), tuning);
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(SMALL);
+                Database database = Database.open(directory.resolve("state-1"), rocksOptions);
                 WriteBatch batch = new WriteBatch()) {
             batch.put(database.meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(format));
             database.write(batch);

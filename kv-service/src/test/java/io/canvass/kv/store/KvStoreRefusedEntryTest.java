@@ -95,9 +95,9 @@ class KvStoreRefusedEntryTest {
             store.apply(List.of(session()));
             lease = store.get(Bytes.ofUtf8("session")).value().orElseThrow().lease();
         }
-        try (Tuning tuning = new Tuning(StoreLimits.DEFAULT);
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT);
                 Database database = Database.open(
-                        new StateDirectories(directory, StateDirectories.Trace.NONE).active().orElseThrow(), tuning);
+                        new StateDirectories(directory, StateDirectories.Trace.NONE).active().orElseThrow(), rocksOptions);
                 WriteBatch writes = new WriteBatch()) {
             writes.delete(database.system(), SystemLayout.lease(lease));
             database.write(writes);

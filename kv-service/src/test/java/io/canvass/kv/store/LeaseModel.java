@@ -185,7 +185,7 @@ final class LeaseModel {
                 if (i == 0 || ask.getWait()) {
                     claim(ticket.getToken(), ask.getClaim());
                 }
-                return i == 0 || ask.getWait() ? standing(queue, i, true) : held(queue);
+                return i == 0 || ask.getWait() ? pending(queue, i, true) : held(queue);
             }
         }
         if (ask.getToken() != 0) {
@@ -202,7 +202,7 @@ final class LeaseModel {
                 .build());
         locks.put(name, queue);
         store.changed("lock " + TestLog.hex(name));
-        return standing(queue, queue.size() - 1, false);
+        return pending(queue, queue.size() - 1, false);
     }
 
     private Result.Builder superseded(LockAcquire ask, List<Ticket> queue, int place) {
@@ -214,7 +214,7 @@ final class LeaseModel {
         if (place == 0) {
             claim(ask.getToken(), 0);
         }
-        return place == 0 || ask.getWait() ? standing(queue, place, true) : held(queue);
+        return place == 0 || ask.getWait() ? pending(queue, place, true) : held(queue);
     }
 
     private static Result.Builder notQueued(Optional<Ticket> holder) {
@@ -250,7 +250,7 @@ final class LeaseModel {
                 Refused.newBuilder().setReason(Refused.Reason.LOCK_HELD).setHolder(queue.getFirst()));
     }
 
-    private static Result.Builder standing(List<Ticket> queue, int place, boolean renewed) {
+    private static Result.Builder pending(List<Ticket> queue, int place, boolean renewed) {
         return place == 0
                 ? Result.newBuilder().setLockTaken(
                         LockTaken.newBuilder().setTicket(queue.getFirst()).setRenewed(renewed))

@@ -25,7 +25,7 @@ class RecentKeysTest {
             Bytes written = randomKey(random);
             if (random.nextInt(5) == 0) {
                 model.remove(written);
-                cache.applied(Map.of(written.array(), ApplyBatch.Standing.GONE), revision);
+                cache.applied(Map.of(written.array(), ApplyBatch.PendingKey.GONE), revision);
             } else {
                 byte[] value = new byte[random.nextInt(random.nextInt(50) == 0 ? 2 * RecentKeys.MAX_VALUE_BYTES : 20)];
                 random.nextBytes(value);
@@ -69,7 +69,7 @@ class RecentKeysTest {
     }
 
     private StoredValue write(Bytes key, byte[] value, long revision) {
-        cache.applied(Map.of(key.array(), new ApplyBatch.Standing(new KeyState(1, revision, 2, 3), ByteString.copyFrom(value))), revision);
+        cache.applied(Map.of(key.array(), new ApplyBatch.PendingKey(new KeyState(1, revision, 2, 3), ByteString.copyFrom(value))), revision);
         return new StoredValue(key, Bytes.wrap(value), 1, revision, 2, 3);
     }
 }

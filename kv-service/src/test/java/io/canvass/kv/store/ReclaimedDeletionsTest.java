@@ -30,9 +30,9 @@ class ReclaimedDeletionsTest extends StoreTest {
         long revision = store.revision();
         store.close();
         List<Boolean> keysAfterWrites = new ArrayList<>();
-        try (Tuning tuning = new Tuning(TestLog.SMALL);
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(TestLog.SMALL);
                 Database database = Database.open(
-                        new StateDirectories(directory.resolve("store"), StateDirectories.Trace.NONE).active().orElseThrow(), tuning)) {
+                        new StateDirectories(directory.resolve("store"), StateDirectories.Trace.NONE).active().orElseThrow(), rocksOptions)) {
             StoreState compacted = new StoreState(0, 0, revision, revision, 0, 0);
             boolean more = true;
             while (more) {

@@ -22,7 +22,7 @@ class ReclaimerTest extends StoreTest {
     private static final int KEYS = 50;
     private static final int STEP = 32_768;
 
-    private Tuning tuning;
+    private RocksDbOptions rocksOptions;
     private Database database;
 
     @BeforeEach
@@ -35,15 +35,15 @@ class ReclaimerTest extends StoreTest {
             applyAll(store, commands);
         }
         store.close();
-        tuning = new Tuning(TestLog.SMALL);
+        rocksOptions = new RocksDbOptions(TestLog.SMALL);
         database = Database.open(
-                new StateDirectories(directory.resolve("store"), StateDirectories.Trace.NONE).active().orElseThrow(), tuning);
+                new StateDirectories(directory.resolve("store"), StateDirectories.Trace.NONE).active().orElseThrow(), rocksOptions);
     }
 
     @AfterEach
     void reopen() {
         database.close();
-        tuning.close();
+        rocksOptions.close();
         open();
     }
 

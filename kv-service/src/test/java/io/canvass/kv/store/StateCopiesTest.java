@@ -68,8 +68,8 @@ class StateCopiesTest {
             + " change of the future"})
     void inconsistentRowsAreDetected(String damage) throws Exception {
         Path copy = copyOfAFewKeys();
-        try (Tuning tuning = new Tuning(SMALL);
-                Database database = Database.open(copy, tuning);
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(SMALL);
+                Database database = Database.open(copy, rocksOptions);
                 WriteBatch batch = new WriteBatch()) {
             put(batch, database, damage);
             database.write(batch);

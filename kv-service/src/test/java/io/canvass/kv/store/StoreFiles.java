@@ -31,8 +31,8 @@ final class StoreFiles {
     static List<String> rows(Path directory) {
         Path active = new StateDirectories(directory, StateDirectories.Trace.NONE).active().orElseThrow();
         List<String> rows = new ArrayList<>();
-        try (Tuning tuning = new Tuning(TestLog.SMALL);
-                Database database = Database.open(active, tuning)) {
+        try (RocksDbOptions rocksOptions = new RocksDbOptions(TestLog.SMALL);
+                Database database = Database.open(active, rocksOptions)) {
             List<ColumnFamilyHandle> families =
                     List.of(
                     database.meta(), database.index(), database.versions(), database.changes(), database.system());

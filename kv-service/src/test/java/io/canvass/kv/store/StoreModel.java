@@ -52,7 +52,7 @@ final class StoreModel {
     private final List<TreeMap<ByteString, KeyValue>> states = new ArrayList<>();
 
     private final List<List<String>> changes = new ArrayList<>();
-    private final Map<ByteString, Receipt> receipts = new HashMap<>();
+    private final Map<ByteString, StoredResult> receipts = new HashMap<>();
     private final LeaseModel leases = new LeaseModel(this);
     private final AuthModel auth = new AuthModel();
     /** Leases that lost a key in this command. An anonymous lease ends if it is empty when the command finishes. */
@@ -63,7 +63,7 @@ final class StoreModel {
     private boolean hasTime;
     private long timeMillis;
 
-    private record Receipt(ByteString digest, Result result, long timeMillis) {}
+    private record StoredResult(ByteString digest, Result result, long timeMillis) {}
 
     StoreModel() {
         states.add(new TreeMap<>(ORDER));
@@ -129,14 +129,14 @@ final class StoreModel {
             return perform(command, entry);
         }
         ByteString key = command.getIdempotency().getKey();
-        Receipt first = receipts.get(key);
+        StoredResult first = receipts.get(key);
         if (first != null && first.timeMillis() + ApplyLimits.RECEIPT_MILLIS >= timeMillis) {
             return first.digest().equals(command.getIdempotency().getDigest())
                     ? first.result().toBuilder().setReplayed(true).build()
                     : refused(Refused.Reason.IDEMPOTENCY_KEY_REUSED).setRevision(revision()).build();
         }
         Result result = perform(command, entry);
-        receipts.put(key, new Receipt(command.getIdempotency().getDigest(), result, timeMillis));
+        receipts.put(key, new StoredResult(command.getIdempotency().getDigest(), result, timeMillis));
         return result;
     }
 

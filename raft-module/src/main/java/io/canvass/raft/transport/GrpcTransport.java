@@ -45,7 +45,7 @@ public final class GrpcTransport implements Transport {
     private final PeerSecurity security;
     private final AtomicReference<Set<String>> members = new AtomicReference<>(Set.of());
     private final Refusals refusals = new Refusals();
-    private final Counters<DropReason> drops = new Counters<>(DropReason.class);
+    private final EnumCounters<DropReason> drops = new EnumCounters<>(DropReason.class);
     private final DuplicateReplicas duplicates = new DuplicateReplicas();
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
     private final AtomicBoolean started = new AtomicBoolean();

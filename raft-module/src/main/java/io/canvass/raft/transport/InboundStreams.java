@@ -20,7 +20,7 @@ final class InboundStreams {
     private final Transport.Listener listener;
     private final InboundTls tls;
     private final Refusals refusals;
-    private final Counters<DropReason> drops;
+    private final EnumCounters<DropReason> drops;
     private final DuplicateReplicas duplicates;
     private final DialLoop loop;
     private final long greetingNanos;
@@ -33,7 +33,7 @@ final class InboundStreams {
             Transport.Listener listener,
             InboundTls tls,
             Refusals refusals,
-            Counters<DropReason> drops,
+            EnumCounters<DropReason> drops,
             DuplicateReplicas duplicates,
             DialLoop loop,
             long greetingNanos) {
@@ -99,7 +99,7 @@ final class InboundStreams {
         return duplicates;
     }
 
-    Counters<DropReason> drops() {
+    EnumCounters<DropReason> drops() {
         return drops;
     }
 }

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class LaneLink implements DialledStream.Owner {
     /** The backoff is reset after a stream has stayed up for this long. */
-    private static final long STABLE_NANOS = Backoff.MAX_NANOS;
+    private static final long STABLE_NANOS = DialBackoff.MAX_NANOS;
 
     /** An on-demand lane keeps reconnecting for this long after it was last requested. */
     private static final long WANTED_NANOS = 5_000_000_000L;
@@ -35,7 +35,7 @@ final class LaneLink implements DialledStream.Owner {
 
     // Accessed only on the dial loop.
     private ReplicaKey peer;
-    private final Backoff backoff = new Backoff(ThreadLocalRandom.current());
+    private final DialBackoff backoff = new DialBackoff(ThreadLocalRandom.current());
     private long attempts;
     private int rotation;
     private @Nullable DialledStream stream;

@@ -14,7 +14,7 @@ record PeerContext(
         Handshake handshake,
         Transport.Listener listener,
         Refusals refusals,
-        Counters<DropReason> drops,
+        EnumCounters<DropReason> drops,
         DuplicateReplicas duplicates,
         DialLoop loop,
         AsyncResolver resolver,

@@ -13,7 +13,7 @@ final class Refusals {
     private static final Logger LOG = LoggerFactory.getLogger(Refusals.class);
     private static final Duration LOG_INTERVAL = Duration.ofSeconds(10);
 
-    private final Counters<RefusalReason> counters = new Counters<>(RefusalReason.class);
+    private final EnumCounters<RefusalReason> counters = new EnumCounters<>(RefusalReason.class);
     private final EnumMap<RefusalReason, LogLimiter> limiters = new EnumMap<>(RefusalReason.class);
 
     Refusals() {

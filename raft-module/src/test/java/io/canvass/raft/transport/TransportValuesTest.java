@@ -23,22 +23,22 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 class TransportValuesTest {
     @Test
     void backoffDoublesUpToItsMaximumWithJitterInTheUpperHalf() {
-        Backoff backoff = new Backoff(new Random(1));
-        long bound = Backoff.MIN_NANOS;
+        DialBackoff backoff = new DialBackoff(new Random(1));
+        long bound = DialBackoff.MIN_NANOS;
         for (int i = 0; i < 20; i++) {
             assertThat(backoff.nextNanos()).isBetween(bound / 2, bound);
-            bound = Math.min(Backoff.MAX_NANOS, bound * 2);
+            bound = Math.min(DialBackoff.MAX_NANOS, bound * 2);
         }
-        assertThat(bound).isEqualTo(Backoff.MAX_NANOS);
+        assertThat(bound).isEqualTo(DialBackoff.MAX_NANOS);
         backoff.reset();
-        assertThat(backoff.nextNanos()).isLessThanOrEqualTo(Backoff.MIN_NANOS);
+        assertThat(backoff.nextNanos()).isLessThanOrEqualTo(DialBackoff.MIN_NANOS);
     }
 
     @Test
     void peersDisconnectedTogetherReconnectAtDifferentTimes() {
         List<Long> waits = new ArrayList<>();
         for (int seed = 0; seed < 5; seed++) {
-            waits.add(new Backoff(new Random(seed)).nextNanos());
+            waits.add(new DialBackoff(new Random(seed)).nextNanos());
         }
         assertThat(waits).doesNotHaveDuplicates();
     }

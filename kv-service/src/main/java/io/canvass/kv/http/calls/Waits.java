@@ -15,7 +15,7 @@ import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
-import io.canvass.kv.store.Need;
+import io.canvass.kv.store.RequiredPermission;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.context.event.EventListener;
@@ -66,7 +66,7 @@ public final class Waits {
      *
      * @param needs the rights that the caller must keep while it waits
      */
-    public Wait begin(HttpServletRequest request, Need... needs) {
+    public Wait begin(HttpServletRequest request, RequiredPermission... needs) {
         return new Wait(request, security.current(), List.of(needs));
     }
 
@@ -74,10 +74,10 @@ public final class Waits {
     public final class Wait {
         private final HttpServletRequest request;
         private final Call call;
-        private final List<Need> needs;
+        private final List<RequiredPermission> needs;
         private long lookedNanos = System.nanoTime();
 
-        private Wait(HttpServletRequest request, Call call, List<Need> needs) {
+        private Wait(HttpServletRequest request, Call call, List<RequiredPermission> needs) {
             this.request = request;
             this.call = call;
             this.needs = needs;

@@ -3,7 +3,7 @@ package io.canvass.kv.http.request;
 import java.util.List;
 import java.util.function.Function;
 
-import io.canvass.kv.store.Need;
+import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 
@@ -15,7 +15,7 @@ import jakarta.servlet.http.HttpServletRequest;
  * @param isOpen whether unauthenticated callers are allowed
  * @param isAdministrative whether the endpoint manages rights or the cluster, as opposed to keys, leases or locks
  */
-public record Access(Function<HttpServletRequest, List<Need>> needs, boolean isOpen, boolean isAdministrative) {
+public record Access(Function<HttpServletRequest, List<RequiredPermission>> needs, boolean isOpen, boolean isAdministrative) {
     /** Requires no authentication. */
     public static final Access OPEN = new Access(_ -> List.of(), true, false);
 
@@ -24,7 +24,7 @@ public record Access(Function<HttpServletRequest, List<Need>> needs, boolean isO
 
     /** Requires one of these rights, on any prefix. */
     public static Access to(Right... anyOf) {
-        List<Need> needs = List.of(Need.of(anyOf));
+        List<RequiredPermission> needs = List.of(RequiredPermission.of(anyOf));
         boolean administrative = List.of(anyOf).stream().noneMatch(Right::isOnNames);
         return new Access(_ -> needs, false, administrative);
     }
@@ -32,6 +32,6 @@ public record Access(Function<HttpServletRequest, List<Need>> needs, boolean isO
     /** Requires a right on the key in the path. */
     public static Access toKey(Right right) {
         return new Access(
-                request -> List.of(Need.on(right, KeyPath.parse(RawPath.of(request)))), false, false);
+                request -> List.of(RequiredPermission.on(right, KeyPath.parse(RawPath.of(request)))), false, false);
     }
 }

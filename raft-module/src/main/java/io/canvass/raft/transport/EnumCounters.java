@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.concurrent.atomic.LongAdder;
 
 /** One increasing counter per enum constant. Thread-safe. */
-final class Counters<E extends Enum<E>> {
+final class EnumCounters<E extends Enum<E>> {
     private final EnumMap<E, LongAdder> counters;
 
-    Counters(Class<E> reasons) {
+    EnumCounters(Class<E> reasons) {
         counters = new EnumMap<>(reasons);
         for (E reason : reasons.getEnumConstants()) {
             counters.put(reason, new LongAdder());

@@ -18,7 +18,7 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 /**
  * The RocksDB options of the state store. Owns the block cache, and must outlive every {@link Database} that uses it.
  */
-final class Tuning implements AutoCloseable {
+final class RocksDbOptions implements AutoCloseable {
     static {
         RocksLibrary.load();
     }
@@ -56,7 +56,7 @@ final class Tuning implements AutoCloseable {
     private final ColumnFamilyOptions current;
     private final ColumnFamilyOptions history;
 
-    Tuning(StoreLimits limits) {
+    RocksDbOptions(StoreLimits limits) {
         cache = new LRUCache(limits.blockCacheBytes(), SHARDS_BY_SIZE, false, INDEX_SHARE_OF_CACHE);
         filter = new BloomFilter(BLOOM_BITS_PER_KEY);
         database = new DBOptions()

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** With invalid credential options, kvctl sends no request and prints no secret. */
-class AccessTest {
+class CredentialsTest {
     private static final String SECRET = "cvt_ci.dnZw1IjDVLfzd3iMw29VGePTwA5Mle_VsJe-7RCcV8A";
 
     private final StringWriter out = new StringWriter();

@@ -12,29 +12,29 @@ import io.canvass.raft.core.Bytes;
  * @param span the keys or lock names
  * @param isSomewhere whether a grant on any prefix is enough, for operations that have no key
  */
-public record Need(List<Right> anyOf, KeySpan span, boolean isSomewhere) {
+public record RequiredPermission(List<Right> anyOf, KeySpan span, boolean isSomewhere) {
     /** Required for lease operations. Ownership is checked separately, when the lease is looked up. */
-    static final Need LEASES = of(Right.WRITE, Right.LOCK);
+    static final RequiredPermission LEASES = of(Right.WRITE, Right.LOCK);
 
     private static final int SHOWN_CHARACTERS = 80;
 
-    public Need {
+    public RequiredPermission {
         anyOf = List.copyOf(anyOf);
     }
 
     /** Requires a right on one key or name. */
-    public static Need on(Right right, Bytes name) {
+    public static RequiredPermission on(Right right, Bytes name) {
         return on(right, KeySpan.only(name));
     }
 
     /** Requires a right on a whole range. */
-    public static Need on(Right right, KeySpan span) {
-        return new Need(List.of(right), span, false);
+    public static RequiredPermission on(Right right, KeySpan span) {
+        return new RequiredPermission(List.of(right), span, false);
     }
 
     /** Requires one of these rights, on any prefix. */
-    public static Need of(Right... anyOf) {
-        return new Need(List.of(anyOf), KeySpan.ALL, true);
+    public static RequiredPermission of(Right... anyOf) {
+        return new RequiredPermission(List.of(anyOf), KeySpan.ALL, true);
     }
 
     /** Describes the requirement for an error message, without revealing which keys exist. */

@@ -6,14 +6,14 @@ import java.util.random.RandomGenerator;
  * Exponential backoff between connection attempts, with jitter so that peers do not reconnect together. The maximum is
  * short, because an election may be waiting for the connection. Not thread-safe.
  */
-final class Backoff {
+final class DialBackoff {
     static final long MIN_NANOS = 50_000_000;
     static final long MAX_NANOS = 1_000_000_000;
 
     private final RandomGenerator random;
     private long boundNanos = MIN_NANOS;
 
-    Backoff(RandomGenerator random) {
+    DialBackoff(RandomGenerator random) {
         this.random = random;
     }
 

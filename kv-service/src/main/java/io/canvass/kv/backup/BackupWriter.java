@@ -13,7 +13,7 @@ import java.security.DigestOutputStream;
 import java.security.MessageDigest;
 
 /** Writes a snapshot (see {@link SnapshotFormat}) from the files of an immutable copy. */
-final class SnapshotWriter {
+final class BackupWriter {
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final SnapshotHeader header;
@@ -28,7 +28,7 @@ final class SnapshotWriter {
     }
 
     /** @param directory holds the files that the header names */
-    SnapshotWriter(SnapshotHeader header, Path directory, Pace pace) {
+    BackupWriter(SnapshotHeader header, Path directory, Pace pace) {
         this.header = header;
         this.directory = directory;
         this.pace = pace;

@@ -19,7 +19,7 @@ import io.canvass.raft.core.Bytes;
  * Streams one snapshot (see {@link SnapshotFormat}) and rejects any changed, missing or trailing byte. Single use and
  * not thread-safe.
  */
-final class SnapshotReader {
+final class BackupReader {
     private static final int CHUNK_BYTES = 256 << 10;
 
     private final InputStream source;
@@ -29,7 +29,7 @@ final class SnapshotReader {
     private Bytes contentDigest = Bytes.EMPTY;
 
     /** @param maxBytes maximum size of the whole snapshot */
-    SnapshotReader(InputStream source, long maxBytes) {
+    BackupReader(InputStream source, long maxBytes) {
         this.source = source;
         this.maxBytes = maxBytes;
     }

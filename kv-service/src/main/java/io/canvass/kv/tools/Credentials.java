@@ -13,10 +13,10 @@ import javax.net.ssl.SSLContext;
  * @param tls empty for the JVM's default, which trusts public CAs and sends no client certificate
  * @param token the API token, if any
  */
-record Access(Optional<SSLContext> tls, Optional<String> token) {
+record Credentials(Optional<SSLContext> tls, Optional<String> token) {
     /** Uses the JVM's trust store and no credentials. */
-    static Access plain() {
-        return new Access(Optional.empty(), Optional.empty());
+    static Credentials plain() {
+        return new Credentials(Optional.empty(), Optional.empty());
     }
 
     HttpClient.Builder client() {

@@ -46,7 +46,7 @@ import tools.jackson.core.JsonGenerator;
 
 /** {@code POST /v1/txn}: evaluates comparisons, then runs one of two lists of operations in a single revision. */
 @Component
-final class Txns implements Endpoints {
+final class TxnRequests implements Endpoints {
     private static final String ON_FAIL = "on-fail";
     private static final List<String> PARAMETERS = List.of(ON_FAIL);
     /** A JSON escape takes six bytes for one byte of data. The other two bytes allow for names, brackets and whitespace. */
@@ -60,7 +60,7 @@ final class Txns implements Endpoints {
     private final KvProperties settings;
     private final ProtectedPrefixes protection;
 
-    Txns(ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection) {
+    TxnRequests(ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection) {
         this.cluster = cluster;
         this.settings = settings;
         this.protection = protection;

@@ -3,8 +3,8 @@ package io.canvass.kv.store;
 import io.canvass.proto.kv.v1.Refused;
 
 /** Builds the results of refused commands. */
-final class Refusals {
-    private Refusals() {}
+final class CommandRefusals {
+    private CommandRefusals() {}
 
     static Refused invalid(String detail) {
         return of(Refused.Reason.INVALID, detail).build();
