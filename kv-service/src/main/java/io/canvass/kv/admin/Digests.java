@@ -48,6 +48,6 @@ final class Digests {
 
     private static ProblemException malformed(String announced) {
         return QueryParameters.invalid("The header " + HEADER + " is '" + Excerpt.of(announced)
-                + "'; write it as sha-256=:base64:.");
+                + "', which is malformed. Use 'sha-256=:DIGEST:', where DIGEST is the SHA-256 hash in Base64.");
     }
 }

@@ -59,8 +59,8 @@ final class Database implements AutoCloseable {
 
     private static void requireComplete(Path directory) {
         if (format(directory).isEmpty()) {
-            throw new StoreException("The directory " + directory + " holds no complete state store: it has no format."
-                    + " Nothing was changed." + StoreException.REMEDY);
+            throw new StoreException("The directory " + directory + " does not contain a complete state store."
+                    + " No format version was found. Nothing was changed." + StoreException.REMEDY);
         }
     }
 

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * log.
  *
  * <p>The file is written after each sync but is synced only by {@link #close}, which keeps it cheap. It is exact after
- * a process crash and may be a few seconds old after a power failure. It is never ahead of the log. A missing or
+ * a process crash and may be about 30 seconds old after a power failure. It is never ahead of the log. A missing or
  * corrupt file is ignored and replaced by the next write.
  */
 final class AcknowledgedWrites implements AutoCloseable {

@@ -70,8 +70,8 @@ final class BatchWriter implements AutoCloseable {
     void noteInstalling(LogBase base) {
         writeOnce(() -> {
             if (base.position().index() <= shape.base().index()) {
-                throw new StorageException("Cannot install a snapshot up to " + base.position() + ": the log begins"
-                        + " after " + shape.base() + " already. This is a bug in Canvass; please report it.");
+                throw new StorageException("Cannot install a snapshot up to " + base.position() + ": the log already"
+                        + " begins after " + shape.base() + ". This is a bug in Canvass; please report it.");
             }
             putInstalling(base);
         });

@@ -77,7 +77,7 @@ final class WalBlock {
         return hasHeader(at) && hasKnownType(at) && fits(at, length(at)) && mask(checksum(at, length(at))) == bytes.getInt(at);
     }
 
-    /** Returns which part of its record the fragment at this offset is. The fragment must be valid. */
+    /** Returns whether the valid fragment at this offset is a whole record, or the first, middle or last part of one. */
     Part part(int at) {
         return Part.values()[bytes.get(at + TYPE_AT) - 1];
     }

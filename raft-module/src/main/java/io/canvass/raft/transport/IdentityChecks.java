@@ -5,7 +5,10 @@ import java.util.List;
 import io.canvass.proto.raft.v1.Frame;
 import io.canvass.proto.raft.v1.IdentityCheck;
 
-/** Sends and handles the frames with which a process shows that it is alive or withdrawing. See {@link StreamTable}. */
+/**
+ * Sends and handles identity-check frames. A process uses them to show that it is alive, or to announce that it is leaving because
+ * its data directory was copied. See {@link StreamTable}.
+ */
 final class IdentityChecks {
     private IdentityChecks() {}
 

@@ -115,7 +115,7 @@ final class ScriptedProcess extends VirtualHost implements RaftListener {
         return deadline == Outcome.NEVER ? Outcome.NEVER : started + deadline;
     }
 
-    /** Makes the node notice its deadline. */
+    /** Fires the node's timer: wakes its loop and makes the deadline appear to have passed. */
     void ring() {
         rings = true;
         noticed = false;

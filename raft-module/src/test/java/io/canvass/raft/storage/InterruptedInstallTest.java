@@ -240,7 +240,7 @@ class InterruptedInstallTest {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.write(List.of(Stores.compact(Stores.epoch(3), Stores.base(4, 2))));
             assertThatThrownBy(() -> store.installing(Stores.base(4, 2))).isInstanceOf(StorageException.class)
-                    .hasMessageContaining("the log begins after 4@2 already");
+                    .hasMessageContaining("the log already begins after 4@2");
             assertThatThrownBy(() -> store.installing(Stores.base(20, 3)))
                     .hasMessageContaining("an earlier write failed");
             assertThatThrownBy(() -> store.write(List.of(Stores.append(Stores.epoch(4)))))
