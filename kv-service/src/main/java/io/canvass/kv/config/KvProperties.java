@@ -158,15 +158,15 @@ public record KvProperties(
             @DefaultValue("") String url) {}
 
     /**
-     * @param id Cluster ID. By default, each new cluster generates one. It is stored at the first start and must match
-     *     afterwards. Never reuse the ID of an earlier cluster
+     * @param id Cluster ID. By default, each new cluster generates one. The ID is stored at the first start, and at
+     *     later starts this setting must match the stored ID. Never reuse the ID of an earlier cluster
      * @param voters Initial voters, each as id@host:peerPort or id@host:peerPort=httpUrl. Use the same list on all
      *     nodes, or leave it empty for a single node. On a joining node, list some current members
      * @param autoJoin Whether this node asks to join if it is not a member, and accepts such requests while it is the
      *     leader
      * @param confirmNew Confirms that this node has no earlier cluster. Required only if the data directory is empty,
-     *     the node is alone in kv.cluster.voters, and other machines can reach its peer port. Remove it after the first
-     *     start
+     *     the node is alone in kv.cluster.voters, and other machines can reach its peer port. Remove this setting after
+     *     the first start
      * @param formDelay How long a node with an empty data directory listens for members of an existing cluster before
      *     it forms a new one
      * @param replaceAfter How long a voter must be disconnected before a node with the same ID and a new data directory
@@ -215,7 +215,8 @@ public record KvProperties(
      * @param bundle Name of the spring.ssl.bundle with this node's certificate and its peers' CAs. Without it,
      *     connections between nodes are not encrypted
      * @param mode With require, all connections use TLS. With dial, incoming connections may be plaintext. With accept,
-     *     outgoing connections are plaintext too. Use accept and dial only to move a running cluster to TLS
+     *     incoming connections may be plaintext and outgoing connections always are. Use accept and dial only to move a
+     *     running cluster to TLS
      * @param identity Patterns for the node's name in its certificate. Each starts with dns: or uri: and contains {id}.
      *     A certificate must match at least one
      */
@@ -242,7 +243,7 @@ public record KvProperties(
      * @param protocolVersion Highest peer protocol version to use. Version 1 adds Pre-Vote. Version 2 adds member
      *     metadata. Version 3 adds commands other than put and delete. Version 4 adds roles. Version 5 lets a
      *     transaction replace the last key of an anonymous lease. Version 6 adds idempotency keys per principal, token
-     *     rotation and counters with a TTL
+     *     rotation and counters with a TTL. Version 7 lets a lock wait give up without affecting its retries
      * @param maxAppendSize Maximum size of one append request to a peer
      * @param maxInFlightAppends Maximum number of append requests in flight to one peer
      * @param maxInFlightSize Maximum bytes in flight to one peer
@@ -286,8 +287,8 @@ public record KvProperties(
      * @param keepSize Size of recent entries that compaction keeps for lagging peers. A peer that is further behind
      *     gets a snapshot
      * @param keepEntries Number of recent entries that compaction keeps for lagging peers
-     * @param holdSize Maximum size of the entries kept for a peer while it receives a snapshot. If more is written
-     *     during the transfer, the peer needs another snapshot
+     * @param holdSize Maximum size of the entries kept for a peer while it receives a snapshot. If more than this is
+     *     written during the transfer, the peer needs another snapshot
      * @param holdEntries Maximum number of entries kept for a peer while it receives a snapshot
      */
     public record Log(
@@ -349,8 +350,8 @@ public record KvProperties(
 
     /**
      * @param total Memory budget of the process, as a size or as a percentage of the machine's memory (in a container,
-     *     of its limit). The state store gets what remains after the heap, the JVM and the log. If unset, the state
-     *     store uses 32 MiB of cache and 16 MiB of write buffers
+     *     of the container's memory limit). The state store gets what remains after the heap, the JVM and the log. If
+     *     unset, the state store uses 32 MiB of cache and 16 MiB of write buffers
      */
     public record Memory(@DefaultValue("") String total) {}
 
@@ -377,8 +378,8 @@ public record KvProperties(
             @DataSizeBetween(min = "1KB", max = "1GB") @DefaultValue("64MB") DataSize maxInFlightSize) {}
 
     /**
-     * @param minFree Free space to reserve on each data disk, capped at a tenth of the disk. Below it, writes that need
-     *     space are rejected
+     * @param minFree Free space to reserve on each data disk, capped at a tenth of the disk. When less space is free,
+     *     writes that need space are rejected
      * @param interval Time between free space checks
      */
     public record Disk(
@@ -402,7 +403,7 @@ public record KvProperties(
             @DataSizeBetween(min = "1KB", max = "10GB") @DefaultValue("16MB") DataSize scrubBytesPerSecond) {}
 
     /**
-     * @param maxAge How long history is kept. With few writes, it can last about ten seconds longer
+     * @param maxAge How long history is kept. If there are few writes, history can be kept about ten seconds longer
      * @param maxRevisions Maximum number of revisions to keep. It can be exceeded by 1%
      * @param interval Time between checks for history to compact
      */
@@ -417,7 +418,10 @@ public record KvProperties(
                     @DefaultValue("10s")
                     Duration interval) {}
 
-    /** @param tick Time between the leader's checks for expired leases. It adds up to this much delay to an expiry */
+    /**
+     * @param tick Time between the leader's checks for expired leases. A lease's expiry can be delayed by up to this
+     *     time
+     */
     public record Lease(
             @DurationMin(millis = 10, message = "must be from 10ms to 10s")
                     @DurationMax(seconds = 10, message = "must be from 10ms to 10s")
@@ -444,7 +448,8 @@ public record KvProperties(
      * @param bufferRevisions Maximum number of revisions buffered for one stream
      * @param maxBufferedSize Maximum size of all stream buffers together, counting shared data once. Above it, the
      *     slowest stream is closed
-     * @param progressInterval Time between progress events on a stream. They also detect disconnected clients
+     * @param progressInterval Time between progress events on a stream. The node also uses these events to detect
+     *     disconnected clients
      * @param maxWait Maximum wait time of a long poll
      */
     public record Watch(
@@ -474,8 +479,8 @@ public record KvProperties(
     public record Read(@Valid @DefaultValue ReadLease lease) {}
 
     /**
-     * @param enabled Whether to accept reads with consistency=lease. The lease is used only if a majority of the voters
-     *     enable this. Otherwise a quorum confirms each read, as for linearizable reads
+     * @param enabled Whether to accept reads with consistency=lease. Such reads rely on the leader's lease only if a
+     *     majority of the voters enable this setting. Otherwise a quorum confirms each read, as for linearizable reads
      * @param maxClockDrift Maximum drift between two nodes' monotonic clocks during one election timeout
      */
     public record ReadLease(
@@ -492,8 +497,8 @@ public record KvProperties(
             @DurationMin(seconds = 1, message = "must be at least 1s") @DefaultValue("30s") Duration stuckLimit) {}
 
     /**
-     * @param lameDuck How long a stopping node keeps serving before it refuses new connections. During this time, each
-     *     response closes its connection
+     * @param lameDuck How long a stopping node keeps serving before it refuses new connections. During this time, the
+     *     node closes each connection after its next response
      */
     public record Shutdown(
             @DurationMin(millis = 0, message = LAME_DUCK_RANGE) @DurationMax(seconds = 15, message = LAME_DUCK_RANGE)
@@ -504,10 +509,10 @@ public record KvProperties(
 
     /**
      * @param bytesPerSecond Rate limit for reading and sending a backup snapshot, or 0 for no limit
-     * @param maxDuration Time limit for downloading or verifying a snapshot. Its temporary copy uses disk space until
-     *     then
-     * @param maxVerifySize Maximum size of a snapshot to verify. Verification needs as much space as the snapshot on
-     *     the data disk
+     * @param maxDuration Time limit for downloading or verifying a snapshot. The snapshot's temporary copy uses disk
+     *     space for up to this long
+     * @param maxVerifySize Maximum size of a snapshot to verify. Verification needs free space on the data disk equal
+     *     to the snapshot's size
      */
     public record Backup(
             @Min(value = 0, message = "must be at least 0") @DefaultValue("0") long bytesPerSecond,
@@ -521,8 +526,8 @@ public record KvProperties(
     /**
      * @param authentication Whether requests need a token or a client certificate. Use the same value on all nodes. If
      *     it is off, the node may listen only on loopback
-     * @param insecure Allows listening on other addresses without authentication. Anyone who can reach the node then
-     *     has full access
+     * @param insecure Allows listening on addresses other than loopback without authentication. Anyone who can reach
+     *     the node then has full access
      * @param adminTokenFile File with the initial admin token, or with sha256: followed by the token's hash
      * @param auditEntries Number of recent audit entries kept in memory for GET /v1/audit
      * @param auditWrites Whether to also audit changes to keys, leases and locks

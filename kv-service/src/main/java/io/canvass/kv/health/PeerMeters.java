@@ -41,7 +41,8 @@ final class PeerMeters implements RaftListener {
                 .description("1 while there is a connection to this member")
                 .register(registry);
         this.lag = MultiGauge.builder("kv.peer.lag")
-                .description("Log entries that this member is behind the leader; NaN except on the leader")
+                .description("Number of log entries by which this member lags behind the leader; only the leader"
+                        + " reports it, other nodes report NaN")
                 .register(registry);
     }
 

@@ -28,7 +28,7 @@ final class QueueMeters implements MeterBinder {
         queue(registry, "apply", ReplicaQueues::apply);
         Gauge.builder("kv.raft.apply.waiting", raft, r -> r.queues().applyBytes())
                 .baseUnit("bytes")
-                .description("Committed entries in memory, waiting to be applied")
+                .description("Size of the committed entries that wait in memory to be applied")
                 .register(registry);
         Gauge.builder("kv.raft.snapshots.sending", raft, r -> r.queues().snapshotsSent())
                 .description("Snapshots that are being sent to peers")
@@ -40,7 +40,7 @@ final class QueueMeters implements MeterBinder {
     private void queue(MeterRegistry registry, String name, ToDoubleFunction<ReplicaQueues> depth) {
         Gauge.builder("kv.raft.queue", raft, r -> depth.applyAsDouble(r.queues()))
                 .tag("queue", name)
-                .description("Items waiting in the queue")
+                .description("Number of items waiting in the internal queue that the label names")
                 .register(registry);
     }
 

@@ -51,7 +51,7 @@ final class RaftMeters implements MeterBinder {
         sizes.bytes().keySet().forEach(store -> Gauge.builder("kv.storage.bytes", sizes, s -> s.bytes().getOrDefault(store, 0L))
                 .tag("store", store)
                 .baseUnit("bytes")
-                .description("Approximate size on disk")
+                .description("Approximate size on disk of the store that the label names")
                 .register(registry));
         peers.refusals().keySet().forEach(reason -> FunctionCounter.builder(
                         "kv.peer.refusals", peers, p -> p.refusals().getOrDefault(reason, 0L))

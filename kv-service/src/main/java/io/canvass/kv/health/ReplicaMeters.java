@@ -39,7 +39,8 @@ final class ReplicaMeters implements RaftListener {
                 registry, "kv.raft.read.index", "Time to obtain the read index for linearizable reads");
         leaderless = Buckets.timer(registry, "kv.raft.leaderless", "Duration of periods without a known leader,"
                 + " recorded when each ends");
-        batch = summary(registry, "kv.raft.append.batch", "Writes combined in one synced write");
+        batch = summary(registry, "kv.raft.append.batch", "Number of writes to the Raft store that were combined into"
+                + " one synced disk write");
         applied = summary(registry, "kv.raft.apply.batch", "Entries applied in one batch");
         for (Election.Cause cause : Election.Cause.values()) {
             elections.put(

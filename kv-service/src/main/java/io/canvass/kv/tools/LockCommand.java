@@ -28,7 +28,7 @@ final class LockCommand extends StoreCommand {
             paramLabel = "TIME",
             converter = TimeSpan.class,
             defaultValue = "10s",
-            description = "How long the lock outlives this process if it is killed. Default: ${DEFAULT-VALUE}.")
+            description = "How long the lock stays held if this process is killed. Default: ${DEFAULT-VALUE}.")
     private Duration ttl = Duration.ZERO;
 
     @Option(

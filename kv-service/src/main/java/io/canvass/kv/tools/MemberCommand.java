@@ -51,8 +51,8 @@ final class MemberCommand {
                     + " node's HTTP API.")
                     String url,
             @Option(names = "--directory-id", paramLabel = "UUID", defaultValue = "",
-                            description = "The required directory ID. Default: that of the first node to connect with"
-                                    + " this node ID.")
+                            description = "The directory ID that the node must have. Default: the directory ID of the"
+                                    + " first node to connect with this node ID.")
                     String directory,
             @Option(names = "--manual", description = "Keep the node an observer until it is promoted manually.") boolean manual) {
         Map<String, String> body = members("id", id, "address", address, "url", url, "directoryId", directory);
@@ -98,7 +98,8 @@ final class MemberCommand {
         return done(cluster, change, "POST", path(id, "/demote"), Map.of(), id + " is an observer");
     }
 
-    @Command(name = "remove", description = "Remove a member permanently. A leader transfers leadership first.")
+    @Command(name = "remove", description = "Remove a member permanently. If the member is the leader, it transfers"
+            + " leadership first.")
     int remove(
             @Mixin ClusterOptions cluster,
             @Mixin ChangeOptions change,

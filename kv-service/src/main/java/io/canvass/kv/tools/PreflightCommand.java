@@ -17,10 +17,11 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "preflight",
         description = {
-            "Check that the cluster is ready for a rolling upgrade. It needs a leader, no membership change in"
-                    + " progress and no alarms. All members must be in service, all voters caught up, and every"
-                    + " member must keep its replica. Versions may differ by one minor version. A missing, old or"
-                    + " foreign snapshot causes only a warning.",
+            "Check that the cluster is ready for a rolling upgrade. The cluster must have a leader, no membership"
+                    + " change in progress and no alarms. All members must be in service, all voters must be caught"
+                    + " up, and --replicas must leave a node for every member. Each member's version may differ from"
+                    + " --version by at most one minor version. A snapshot that is missing, old or from another"
+                    + " cluster causes only a warning.",
             "",
             "Exit status 0: ready. 1: not ready, see the FAILED lines. 3: no node responded."
         })
@@ -54,7 +55,7 @@ final class PreflightCommand implements Callable<Integer> {
     private int replicas;
 
     @Option(names = "--pods", paramLabel = "NAME", defaultValue = "", description = "Name of the Kubernetes"
-            + " StatefulSet. Fails if a member's pod is outside NAME-0 to NAME-(N-1) and would be deleted.")
+            + " StatefulSet. The check fails if a member's pod is outside NAME-0 to NAME-(N-1) and would be deleted.")
     private String pods = "";
 
     @Option(names = "--version", required = true, paramLabel = "X.Y.Z", description = "The version to roll out.")

@@ -26,7 +26,8 @@ import picocli.CommandLine.Spec;
                     + " that did not reach this node are lost.",
             "",
             "Without --i-accept-data-loss, this is a dry run. If several nodes survive, do a dry run on each. Choose"
-                    + " the node whose log ends in the highest epoch, then at the highest index."
+                    + " the node whose log ends in the highest epoch. If several do, choose the one with the highest"
+                    + " last index."
         })
 final class RecoverCommand implements Callable<Integer> {
     @Spec

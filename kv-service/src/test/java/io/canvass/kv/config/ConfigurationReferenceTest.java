@@ -214,8 +214,8 @@ class ConfigurationReferenceTest {
                 in a file. Most clusters need only `kv.node.id`, `kv.data-dir`, `kv.cluster.voters` and the [security settings](security.md).
 
                 - Files are read in this order of precedence: `--spring.config.additional-location`, then `config/application.yaml` and
-                  `application.yaml` in the working directory (`/` under systemd), then `application.yaml` next to the jar. The log lists them.
-                - Unknown names, invalid values and conflicting settings stop the start. Service variables of Kubernetes and Docker, such as
+                  `application.yaml` in the working directory (`/` under systemd), then `application.yaml` next to the jar. The node logs which files it read.
+                - Unknown names, invalid values and conflicting settings prevent startup. Service variables of Kubernetes and Docker, such as
                   `KV_SERVICE_HOST`, are ignored.
                 - Durations need a unit: `100ms`, `10s`, `5m`, `24h`. Sizes use powers of 1024: `64KB`, `16MB`, `1GB`.
                 - A host is a name (underscores are allowed), an IPv4 address, or an IPv6 address in brackets.

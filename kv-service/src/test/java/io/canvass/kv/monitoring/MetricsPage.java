@@ -17,7 +17,7 @@ final class MetricsPage {
                 # Metrics
 
                 See [monitoring](monitoring.md#scrape) for scraping. Histograms have buckets from 0.1 ms to 10 s. Histograms and summaries
-                also have `_count`, `_sum` and a recent `_max`. Proposals or reads that are handled together are timed once. A gauge is NaN
+                also have `_count`, `_sum` and `_max` (the recent maximum). Proposals or reads that are handled together count as one sample. A gauge is NaN
                 where it does not apply, such as `kv_peer_lag` on a follower.
 
                 | Metric | Type | Labels | Meaning |
@@ -39,11 +39,11 @@ final class MetricsPage {
                 - `kv_limit_refusals_total{limit}` counts requests that exceeded a [limit](api.md#limits).
                 - `kv_tls_certificate_expiry_days{bundle}` is the time until the first certificate in the chain expires.
 
-                The `queue` label is `inbox` (waiting for the core), `log_writer` (for the disk), `outbox` (messages waiting for a sync),
+                The `queue` label is `inbox` (waiting for the consensus loop), `log_writer` (waiting for the disk), `outbox` (messages waiting for a sync),
                 `proposals`, `reads` or `apply`. The `kind` of an alarm is `corrupt`, `states_differ`, `disk_low` or `other`.
 
                 Spring Boot adds `http_*`, `jvm_*`, `process_*`, `system_*`, `tomcat_*`, `logback_*`, `application_*` and `disk_*`. In
-                `http_server_requests_seconds`, `uri` is the route, never a key. `disk_*` describes the working directory, not the data.
+                `http_server_requests_seconds`, `uri` is the route, never a key. `disk_*` describes the working directory, not the data directory.
                 """).toString();
     }
 

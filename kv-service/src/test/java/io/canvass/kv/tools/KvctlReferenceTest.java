@@ -26,8 +26,8 @@ class KvctlReferenceTest {
         StringBuilder page = new StringBuilder("""
                 # kvctl
 
-                Run `bin/kvctl` in a checkout, or `java -jar canvass-kv-service.jar kvctl`. Without a URL, `bin/kvctl` looks for a node of
-                `bin/cluster`, then on ports 8080 to 8083. Every command has `--help`.
+                Run `bin/kvctl` in a checkout, or `java -jar canvass-kv-service.jar kvctl`. Without a URL, `bin/kvctl` looks for a node started by
+                `bin/cluster`, then for a local node on ports 8080 to 8083. Every command has `--help`.
 
                 | Exit status | Meaning |
                 |---|---|

@@ -57,12 +57,13 @@ public enum ProblemType {
     NOT_ACCEPTABLE("not-acceptable", 406, "The requested media type is not available", Outcome.NOT_APPLIED, false,
             "The Accept header excludes the media type of this URL. Values are application/octet-stream. Pages and"
                     + " ?format=json are application/json.",
-            "Accept that type, or */*."),
+            "Put the media type of this URL, or */*, in the Accept header."),
     REQUEST_TIMEOUT("request-timeout", 408, "The request did not arrive in time", Outcome.NOT_APPLIED, true,
             "The client stopped sending, or sent too slowly, before the whole value had arrived.",
             "Send the request again."),
     LOCK_HELD("lock-held", 409, "The lock or election is already held", Outcome.NOT_APPLIED, true,
-            "Another client holds the lock or election. 'holder' contains its name, fencing token and remaining time.",
+            "Another client holds the lock or election. 'holder' contains that client's name, fencing token and"
+                    + " remaining time.",
             "Retry after the Retry-After delay, or wait in the queue with ?wait=30s."),
     QUEUE_FULL("queue-full", 409, "The queue is full", Outcome.NOT_APPLIED, true,
             "The lock or election has the maximum number of waiters, given in 'limit'.",
@@ -72,7 +73,8 @@ public enum ProblemType {
             "This node is still busy with a request that has the same Idempotency-Key.",
             "Retry after the Retry-After delay to get the result of the first request."),
     NOT_A_NUMBER("not-a-number", 409, "The key's value is not a number", Outcome.NOT_APPLIED, false,
-            "A counter's value must be a decimal 64-bit number. This key has a different value, described in 'current'.",
+            "A counter's value must be a decimal 64-bit number. This key's value is not such a number, and 'current'"
+                    + " describes it.",
             "Use another name, or overwrite the key with a number."),
     OUT_OF_RANGE("out-of-range", 409, "The counter would leave its range", Outcome.NOT_APPLIED, false,
             "The sum would be below min, above max or too large for 64 bits. 'current' contains the counter's value.",
@@ -91,7 +93,7 @@ public enum ProblemType {
             "Delete the other registration first."),
     TOO_MANY_PRINCIPALS("too-many-principals", 409, "Too many roles, tokens or certificates", Outcome.NOT_APPLIED, false,
             "The cluster has the maximum number of roles, or of tokens and certificates. 'limit' contains the maximum.",
-            "Delete unused ones."),
+            "Delete unused roles, tokens or certificates."),
     CHANGE_PENDING("change-pending", 409, "Another membership change is in progress", Outcome.NOT_APPLIED, true,
             "Membership changes run one at a time. The change at the log index in 'pending' is not committed yet.",
             "Retry when that change is committed. If it stays pending, check GET /v1/cluster for unreachable voters."),
@@ -111,9 +113,10 @@ public enum ProblemType {
             "Retry when it has caught up. GET /v1/cluster shows its lag."),
     NOT_A_VOTER("not-a-voter", 409, "The member is not a voter", Outcome.NOT_APPLIED, false,
             "Only a voter can lead.",
-            "Promote it first, or name a voter."),
+            "Promote the member first, or choose a member that is a voter."),
     DIRECTORY_UNKNOWN("directory-unknown", 409, "The member's new directory is not known", Outcome.NOT_APPLIED, true,
-            "A replica is identified by its node ID and its data directory. The node has not yet connected with a new directory.",
+            "A replica is identified by its node ID and its data directory. The node has not yet connected from a new"
+                    + " data directory, so the new directory ID is unknown.",
             "Start the node with an empty directory and retry, or specify directoryId."),
     DIRECTORY_IN_USE("directory-in-use", 409, "The member's directory is in use", Outcome.NOT_APPLIED, false,
             "The replica that you want to replace is still connected, so its data is not lost.",
@@ -142,7 +145,8 @@ public enum ProblemType {
     VALUE_TOO_LARGE("value-too-large", 413, "The value is too large", Outcome.NOT_APPLIED, false,
             "The value exceeds the size limit. 'limit' is the maximum in bytes, 'actual' is the size sent (if known), and"
                     + " 'property' is the setting.",
-            "Store less, split it over several keys, or have the operator raise the setting on every node."),
+            "Store a smaller value, split the value over several keys, or have the operator raise the setting on"
+                    + " every node."),
     TOO_MANY_OPERATIONS("too-many-operations", 413, "The request is too large", Outcome.NOT_APPLIED, false,
             "The request has more operations, keys or bytes than fit in one log entry. 'limit' is the maximum, 'actual' is"
                     + " the requested amount, and 'property' is the setting, if there is one.",
@@ -186,8 +190,9 @@ public enum ProblemType {
             "Read the key before you retry a write. Give the requestId to the operator, who can find the cause in the log."),
     NOT_IMPLEMENTED("not-implemented", 501, "The request asks for something that is not implemented",
             Outcome.NOT_APPLIED, false,
-            "The request uses an unsupported HTTP feature, such as a transfer coding other than chunked.",
-            "Send the request without it."),
+            "The request uses an unsupported HTTP feature, such as a transfer coding other than chunked, or needs a"
+                    + " feature that some members are too old to support.",
+            "Send the request without that feature, or upgrade the members that are too old."),
     NO_QUORUM("no-quorum", 503, "No leader can be reached", Outcome.NOT_APPLIED, true,
             "Too few voters can reach each other, or this node is cut off from them. Reads with consistency=local still work.",
             "Retry after the Retry-After delay, on this node or another one."),
@@ -202,21 +207,22 @@ public enum ProblemType {
             "Retry after the Retry-After delay, or use another node."),
     DRAINING("draining", 503, "The node is stopping", Outcome.NOT_APPLIED, true,
             "The node is shutting down and takes no new requests.",
-            "Send the request to another node, or here again after the restart."),
+            "Send the request to another node, or to this node after it has restarted."),
     REPLICA_DAMAGED("replica-damaged", 503, "This node's data is damaged", Outcome.NOT_APPLIED, true,
             "This node's data is corrupt or differs from the other replicas. It rejects reads and writes until an operator"
                     + " repairs it. Other nodes are not affected.",
             "Send the request to another node."),
     TOO_STALE("too-stale", 503, "This node is further behind than allowed", Outcome.NONE, true,
-            "This node could not satisfy the read's max-staleness (time since it heard from the leader), max-lag (missing log"
-                    + " entries) or min-revision.",
+            "This node could not satisfy the read's max-staleness (time since it heard from the leader), max-lag"
+                    + " (committed log entries not yet applied) or min-revision.",
             "Retry, use another node, or relax the limit."),
     REMOVED("removed", 503, "The node was removed from its cluster", Outcome.NOT_APPLIED, true,
-            "A removed node accepts no writes, and its data is no longer updated.",
+            "This node was removed from the cluster. It accepts no writes, and its data is no longer updated.",
             "Send the request to a member of the cluster."),
     READ_ONLY_ALARM("read-only-alarm", 503, "The cluster is low on disk space", Outcome.NOT_APPLIED, true,
-            "Too few voters have enough free disk space to form a majority. GET /v1/alarms lists the affected nodes. Reads"
-                    + " and deletes still work. Writes resume automatically when space is available.",
+            "So many voters are low on disk space that the others do not form a majority. GET /v1/alarms lists the"
+                    + " affected nodes. Reads and deletes still work. Writes resume automatically when space is"
+                    + " available.",
             "Ask the operator to free disk space, and retry after a few seconds."),
     OUTCOME_UNKNOWN("outcome-unknown", 504, "It is not known whether the write happened", Outcome.UNKNOWN, false,
             "The write was submitted, but no result arrived in time. It may have been applied, may be applied later, or may never be.",

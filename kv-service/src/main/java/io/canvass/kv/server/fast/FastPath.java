@@ -50,7 +50,8 @@ public final class FastPath implements SmartLifecycle {
         this.routes = routes;
         this.tracing = spans.getIfAvailable(() -> Spans.OFF).areOn();
         meters.ifAvailable(registry -> FunctionCounter.builder("kv.http.fast.requests", requests, LongAdder::sum)
-                .description("Requests that took the fast path")
+                .description("Single-key requests served by the fast path, which bypasses Tomcat's parser and request"
+                        + " threads")
                 .register(registry));
     }
 
