@@ -30,6 +30,7 @@ public final class Launcher {
 
     static String tooOld(int java, String home) {
         return "Canvass needs Java " + OLDEST_JAVA + " or newer, and this is Java " + java + " (" + home
-                + "). Nothing was started. Install a newer one, or name it by its path: /path/to/jdk/bin/java -jar canvass.jar.";
+                + "). Nothing was started. Install a newer Java, or run one by its full path:"
+                + " /path/to/jdk/bin/java -jar canvass.jar.";
     }
 }

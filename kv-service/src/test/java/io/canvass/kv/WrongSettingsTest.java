@@ -113,7 +113,8 @@ class WrongSettingsTest {
                         + " kv-2 have the same address a:9080: give each voter a unique address."),
                 arguments("kv.cluster.voters=kv-0@a:9080,kv-2@b:9080", "kv.peer.advertise is \"\", but this node, kv-1, is not in"
                         + " kv.cluster.voters and needs an advertised address to join the cluster:"
-                        + " set it to host:port. If this node should be an initial voter, correct kv.node.id or the list."),
+                        + " set the address as host:port. If this node should be an initial voter, correct kv.node.id"
+                        + " or the list."),
                 arguments("kv.peer.advertise=kv-1", "kv.peer.advertise is \"kv-1\", but that is not host:port:"
                         + " use a value such as kv-3.example.net:9080."),
                 arguments("kv.node.url=kv-1:8080", "kv.node.url is \"kv-1:8080\", but that is not the base URL of an HTTP API:"
@@ -126,7 +127,7 @@ class WrongSettingsTest {
     void anAddressThatTheListContradictsIsRefused() {
         runner.withPropertyValues("kv.cluster.voters=kv-1@a:9080", "kv.peer.advertise=b:9080")
                 .run(context -> assertRefused(context, "kv.peer.advertise is \"b:9080\", but kv.cluster.voters lists kv-1 at a:9080:"
-                        + " leave it out, or correct the list on every node."));
+                        + " remove the setting, or correct the list on every node."));
     }
 
     @Test

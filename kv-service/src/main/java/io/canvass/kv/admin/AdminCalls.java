@@ -108,16 +108,16 @@ final class AdminCalls {
             case WOULD_LOSE_QUORUM -> of(ProblemType.WOULD_LOSE_QUORUM, reply, "Restart the unavailable voters, or first"
                     + " remove those that are permanently lost. ?force=true skips this check, but cannot remove the last"
                     + " voter.");
-            case ALREADY_A_MEMBER -> of(ProblemType.ALREADY_A_MEMBER, reply, "If it came back with an empty disk, replace it."
-                    + " Otherwise remove it first.");
+            case ALREADY_A_MEMBER -> of(ProblemType.ALREADY_A_MEMBER, reply, "If the node came back with an empty disk,"
+                    + " replace the member. Otherwise remove the member first.");
             case NOT_A_MEMBER -> of(ProblemType.MEMBER_NOT_FOUND, reply, "GET /v1/cluster/members lists the members.");
             case NOTHING_TO_DO -> of(ProblemType.NOTHING_TO_DO, reply, "");
-            case TOO_FAR_BEHIND -> of(ProblemType.MEMBER_BEHIND, reply, "Wait until it has caught up.");
+            case TOO_FAR_BEHIND -> of(ProblemType.MEMBER_BEHIND, reply, "Wait until the member has caught up.");
             case DIRECTORY_UNKNOWN -> of(ProblemType.DIRECTORY_UNKNOWN, reply, "Start the node with an empty directory, or"
                     + " specify 'directoryId'.");
             case DIRECTORY_IN_USE -> of(ProblemType.DIRECTORY_IN_USE, reply, "Stop the node first, or add ?force=true to skip"
                     + " this check.");
-            case NOT_A_VOTER -> of(ProblemType.NOT_A_VOTER, reply, "Promote it first, or name a voter.");
+            case NOT_A_VOTER -> of(ProblemType.NOT_A_VOTER, reply, "Promote the observer first, or name a voter.");
             case TRANSFER_FAILED -> of(ProblemType.TRANSFER_FAILED, reply, "Retry, or choose another voter.");
             case NOT_SAFE -> Problem.of(ProblemType.NOT_SAFE_TO_STOP, reply.getDetail() + ".");
             case TOO_MANY_MEMBERS -> of(ProblemType.TOO_MANY_MEMBERS, reply, "Remove a member first.");

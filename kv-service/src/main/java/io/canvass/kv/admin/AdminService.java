@@ -67,7 +67,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase {
             return refused(Refusal.OUTCOME_UNKNOWN, "The leader stopped before the request finished");
         } catch (RuntimeException e) {
             LOG.error("An admin request failed", e);
-            return refused(Refusal.OUTCOME_UNKNOWN, "The leader failed; its log says why");
+            return refused(Refusal.OUTCOME_UNKNOWN, "The request failed on the leader; the leader's log has the cause");
         }
     }
 

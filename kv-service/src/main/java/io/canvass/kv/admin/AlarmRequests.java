@@ -36,7 +36,7 @@ final class AlarmRequests implements Endpoints {
 
     private void list(HttpServletRequest request, HttpServletResponse response) throws IOException {
         MemberRequestParser.requireNoParameters(request);
-        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
         List<Member> members = calls.alarms(false);
         send(request, response, KvJson.object(json -> {
             alarms(json, "alarms", members, Member::alarms);

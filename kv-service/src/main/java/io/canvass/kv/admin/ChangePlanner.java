@@ -93,7 +93,8 @@ final class ChangePlanner {
         if (self || (connected && asked == Force.NO)) {
             throw new RefusedException(
                     Refusal.DIRECTORY_IN_USE,
-                    replace.getId() + (self ? " leads" : " is connected") + " with its directory " + lost.key().directoryId());
+                    replace.getId() + (self ? " is the leader" : " is connected") + " and still uses its directory "
+                            + lost.key().directoryId());
         }
         String address = replace.hasAddress() ? replace.getAddress() : lost.address();
         requireFreeAddress(replace.getId(), address);

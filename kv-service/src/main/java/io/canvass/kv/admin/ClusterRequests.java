@@ -29,7 +29,7 @@ import org.springframework.stereotype.Component;
 /** {@code /v1/cluster}: shows and changes the membership, and transfers leadership. */
 @Component
 final class ClusterRequests implements Endpoints {
-    private static final String ACCEPT_ADVICE = "Accept it or */*.";
+    private static final String ACCEPT_ADVICE = "Accept that type or */*.";
     private final AdminCalls calls;
 
     ClusterRequests(AdminCalls calls) {

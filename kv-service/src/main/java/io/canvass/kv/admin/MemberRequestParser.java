@@ -151,7 +151,7 @@ final class MemberRequestParser {
 
     /** An empty string removes the URL. */
     private static Optional<String> url(JsonBody body) {
-        return body.text(URL, "the base URL of its HTTP API, such as http://kv-4.example.net:8080",
+        return body.text(URL, "the base URL of the node's HTTP API, such as http://kv-4.example.net:8080",
                         text -> text.isEmpty() || MemberSyntax.baseUrl(text).isPresent())
                 .map(text -> MemberSyntax.baseUrl(text).orElse(""));
     }

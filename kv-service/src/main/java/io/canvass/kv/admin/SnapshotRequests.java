@@ -69,7 +69,7 @@ final class SnapshotRequests implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(Consistency.PARAMETER));
         Consistency consistency = Consistency.of(query);
-        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_OCTET_STREAM_VALUE, "Accept it or */*.");
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_OCTET_STREAM_VALUE, "Accept that type or */*.");
         Consistency had = cluster.awaitFreshness(consistency);
         // Authorize again, because the caller's rights may have changed while this node caught up.
         security.require(Callers.of(request, security), RequiredPermission.of(Right.BACKUP));
@@ -182,8 +182,8 @@ final class SnapshotRequests implements Endpoints {
     }
 
     private static ProblemException running(BackupRunningException e) {
-        return Problem.of(ProblemType.SNAPSHOT_RUNNING, e.getMessage() + " Nothing was started. Wait until it has finished,"
-                + " or use another node.").asException();
+        return Problem.of(ProblemType.SNAPSHOT_RUNNING, e.getMessage() + " Nothing was started. Wait until that snapshot has"
+                + " finished, or use another node.").asException();
     }
 
     private static ProblemException invalid(String what) {

@@ -38,7 +38,7 @@ final class VersionRequests implements Endpoints {
 
     private void version(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
-        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
         Replies.stamp(request, response, calls.view());
         Replies.mustRevalidate(response);
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {

@@ -40,7 +40,7 @@ record VoterHealth(Duration electionTimeout, long maxLag) {
         }
         int needed = configuration.majority();
         String left = (votes ? "stopping " + stopping + " leaves " : "without " + stopping + ", which does not vote, there are ")
-                + current.size() + " of " + configuration.voters().size() + " voters current"
+                + current.size() + " of " + configuration.voters().size() + " voters up to date"
                 + (current.isEmpty() ? "" : " (" + String.join(", ", current) + ")") + ", and " + needed
                 + (needed == 1 ? " is" : " are") + " needed";
         if (current.size() >= needed) {
@@ -97,7 +97,7 @@ record VoterHealth(Duration electionTimeout, long maxLag) {
     /** Explains which of these voters are unreachable. Used to refuse a membership change that would lose the quorum. */
     String missing(RaftStatus status, List<String> voters) {
         if (voters.isEmpty()) {
-            return "It is the last voter, and a cluster needs at least one";
+            return "This member is the last voter, and a cluster needs at least one";
         }
         List<String> silent = silent(status, voters);
         int needed = voters.size() / 2 + 1;

@@ -85,7 +85,7 @@ final class BackupReader {
         ByteBuffer fixed = ByteBuffer.wrap(read(2 * Integer.BYTES, "its version"));
         int version = fixed.getInt();
         if (version != SnapshotFormat.VERSION) {
-            throw new InvalidSnapshotException("it has format " + version + "; this version reads format "
+            throw new InvalidSnapshotException("it has format " + version + "; this version of Canvass reads format "
                     + SnapshotFormat.VERSION + " only");
         }
         int length = fixed.getInt();

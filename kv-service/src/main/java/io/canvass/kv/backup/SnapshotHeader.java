@@ -155,7 +155,7 @@ public record SnapshotHeader(
         Configuration members = Configuration.decode(Bytes.wrap(takeBytes(in, in.getInt())));
         int count = in.getInt();
         if (count < 0 || count > SnapshotPaths.MAX_FILES) {
-            throw new IllegalArgumentException(count + " files");
+            throw new IllegalArgumentException("the file count " + count + " is out of range");
         }
         List<File> files = new ArrayList<>();
         for (int i = 0; i < count; i++) {

@@ -62,7 +62,8 @@ public record ClusterPlan(
                 items.isEmpty() ? List.of(nodeId + "@" + PeerAddresses.LOOPBACK + ":" + PeerAddresses.DEFAULT_PEER_PORT) : items;
         Map<String, Voter> voters = new TreeMap<>(parse(listed));
         if (!voters.containsKey(nodeId)) {
-            throw refused(listed, "the node id " + nodeId + " is not in the list", "add it, or name another node");
+            throw refused(listed, "the node id " + nodeId + " is not in the list",
+                    "add this node to the list, or name a node that is in it");
         }
         List<Member> members = new ArrayList<>();
         for (Voter voter : voters.values()) {

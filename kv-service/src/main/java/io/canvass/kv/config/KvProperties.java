@@ -214,9 +214,9 @@ public record KvProperties(
     /**
      * @param bundle Name of the spring.ssl.bundle with this node's certificate and its peers' CAs. Without it,
      *     connections between nodes are not encrypted
-     * @param mode With require, all connections use TLS. With dial, incoming connections may be plaintext. With accept,
-     *     incoming connections may be plaintext and outgoing connections always are. Use accept and dial only to move a
-     *     running cluster to TLS
+     * @param mode In `require` mode, all connections use TLS. In `dial` mode, incoming connections may be plaintext. In
+     *     `accept` mode, incoming connections may be plaintext and outgoing connections always are. Use `accept` and
+     *     `dial` only to move a running cluster to TLS
      * @param identity Patterns for the node's name in its certificate. Each starts with dns: or uri: and contains {id}.
      *     A certificate must match at least one
      */

@@ -32,7 +32,7 @@ record PeerAddresses(String bindHost, int bindPort, String address, String url) 
         if (!advertised.isEmpty() && !advertised.equals(self.address())) {
             throw new InvalidSettingException(
                     ADVERTISE, advertised, Voter.PROPERTY + " lists " + self.id() + " at " + self.address(),
-                    "leave it out, or correct the list on every node");
+                    "remove the setting, or correct the list on every node");
         }
         String host = properties.peer().host();
         Integer port = properties.peer().port();
@@ -77,7 +77,7 @@ record PeerAddresses(String bindHost, int bindPort, String address, String url) 
         throw new InvalidSettingException(
                 ADVERTISE, "", "this node, " + properties.node().id() + ", is not in " + Voter.PROPERTY + " and needs"
                         + " an advertised address to join the cluster",
-                "set it to host:port. If this node should be an initial voter, correct kv.node.id or the list");
+                "set the address as host:port. If this node should be an initial voter, correct kv.node.id or the list");
     }
 
     private static int requireKnown(int port) {

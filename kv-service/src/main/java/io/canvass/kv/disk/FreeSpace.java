@@ -108,7 +108,7 @@ public final class FreeSpace implements AutoCloseable {
 
     private static String describe(Disk disk) {
         return "the disk that holds " + disk.directory() + " has " + disk.freeBytes() + " of " + disk.totalBytes()
-                + " bytes free, less than the reserve of " + disk.reserveBytes() + " (kv.disk.min-free)";
+                + " bytes free, less than the reserve of " + disk.reserveBytes() + " bytes (kv.disk.min-free)";
     }
 
     private void run() {

@@ -103,7 +103,7 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
 
     String behind() {
         return "The node is catching up after its start: it has applied index " + status.log().appliedIndex()
-                + " and must reach at least " + status.log().commitIndex();
+                + " and must reach at least index " + status.log().commitIndex();
     }
 
     boolean isWriteStuck() {

@@ -62,7 +62,7 @@ final class CounterRequests implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Bytes key = key(request);
         QueryParameters.parse(request.getQueryString(), List.of());
-        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
         cluster.awaitFreshness(Consistency.LINEARIZABLE);
         KvReader.Lookup lookup = queries.get(key);
         Replies.stamp(request, response, cluster.view());
@@ -74,7 +74,7 @@ final class CounterRequests implements Endpoints {
         OptionalLong value = Counters.parse(UnsafeByteOperations.unsafeWrap(entry.value().array()));
         if (value.isEmpty()) {
             throw Problem.of(ProblemType.NOT_A_NUMBER, "The key's value is not a decimal 64-bit number. Nothing was read."
-                            + " Read it under " + KeyPath.TEXT_ROOT + ".")
+                            + " Read the value under " + KeyPath.TEXT_ROOT + ".")
                     .asException();
         }
         Replies.describe(response, entry);

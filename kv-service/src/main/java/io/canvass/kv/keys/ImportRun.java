@@ -162,7 +162,7 @@ final class ImportRun {
     }
 
     private void add(Put put) {
-        protection.require(Bytes.wrap(put.getKey().toByteArray()), "Write it in a transaction that compares the key.");
+        protection.require(Bytes.wrap(put.getKey().toByteArray()), "Write the key in a transaction that compares it.");
         // Authorize each line now, so that the error can name it. A later check would reject the whole transaction.
         cluster.requireAllowed(Command.newBuilder().setPut(put).build());
         int bytes = put.getKey().size() + put.getValue().size();

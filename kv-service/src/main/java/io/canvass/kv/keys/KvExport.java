@@ -50,7 +50,7 @@ final class KvExport implements Endpoints {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
         KeySpan span = KeySpans.of(query);
         ReadOptions options = ReadOptions.of(query, plain);
-        RequestHeaders.requireAccepts(request, NdjsonFormats.MEDIA_TYPE, "Accept it or */*.");
+        RequestHeaders.requireAccepts(request, NdjsonFormats.MEDIA_TYPE, "Accept that type or */*.");
         Freshness freshness = cluster.awaitFreshness(request, options);
         RangeQuery first = RangeQuery.of(span, Pages.MAX_ITEMS, Pages.MAX_BYTES);
         OptionalLong revision = options.revision();

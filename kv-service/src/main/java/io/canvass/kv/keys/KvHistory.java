@@ -39,7 +39,7 @@ final class KvHistory {
         query.requireAbsent("a history is always JSON", "format");
         query.requireAbsent("use 'before' to choose where the history starts", ReadOptions.REVISION);
         int limit = Pages.limit(query);
-        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
         Freshness freshness = cluster.awaitFreshness(request, options);
         KvQueries.History history = reader.history(key, query.number(BEFORE, 1), limit, Pages.MAX_BYTES);

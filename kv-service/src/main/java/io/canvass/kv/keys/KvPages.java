@@ -73,7 +73,7 @@ final class KvPages implements Endpoints {
             return;
         }
         RequestHeaders.requireAccepts(
-                request, MediaType.APPLICATION_JSON_VALUE, "Accept it, " + NdjsonFormats.MEDIA_TYPE + " or */*.");
+                request, MediaType.APPLICATION_JSON_VALUE, "Accept that type, " + NdjsonFormats.MEDIA_TYPE + " or */*.");
         if (range.content() == RangeQuery.Content.COUNT) {
             count(query, range, options, request, response);
         } else {

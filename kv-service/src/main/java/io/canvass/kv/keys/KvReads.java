@@ -175,7 +175,7 @@ final class KvReads implements Endpoints {
 
     private static ProblemException notFound(long revision) {
         return Problem.of(ProblemType.KEY_NOT_FOUND, "There is no such key at revision " + revision
-                + " of the store. Nothing was read. Create it with PUT, or list the keys with GET /v1/kv?prefix=.")
+                + " of the store. Nothing was read. Create the key with PUT, or list the keys with GET /v1/kv?prefix=.")
                 // A long poll can use this tag to wait for the key to be created.
                 .withHeader("ETag", EntityTags.format(0))
                 .asException();
@@ -186,8 +186,8 @@ final class KvReads implements Endpoints {
     }
 
     private enum Format {
-        RAW(MediaType.APPLICATION_OCTET_STREAM_VALUE, "Accept it or */*, or add format=json for application/json."),
-        JSON(MediaType.APPLICATION_JSON_VALUE, "Accept it or */*, or leave format=json out for the value itself.");
+        RAW(MediaType.APPLICATION_OCTET_STREAM_VALUE, "Accept that type or */*, or add format=json for application/json."),
+        JSON(MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*, or omit format=json to get the raw value.");
 
         private final String mediaType;
         private final String advice;

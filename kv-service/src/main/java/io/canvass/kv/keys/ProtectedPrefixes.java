@@ -48,7 +48,7 @@ final class ProtectedPrefixes {
         for (KeySpan prefix : prefixes) {
             if (meet(prefix, span)) {
                 throw refusal("The range overlaps a prefix that " + PROPERTY + " lists",
-                        "Delete its keys one by one, each with If-Match, or in a transaction that compares them.");
+                        "Delete the range's keys one by one, each with If-Match, or in a transaction that compares them.");
             }
         }
     }

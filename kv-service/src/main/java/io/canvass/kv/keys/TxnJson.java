@@ -99,7 +99,7 @@ final class TxnJson {
         }
         json.object(RELATIONS, relation -> {
             if (compare.getRelation() != Relation.UNKNOWN) {
-                throw json.invalid("is a second relation; put each comparison in its own array element");
+                throw json.invalid("is a second comparison operator; put each comparison in its own array element");
             }
             compare.setRelation(relation(relation));
             switch (name) {

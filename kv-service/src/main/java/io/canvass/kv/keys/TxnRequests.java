@@ -104,7 +104,7 @@ final class TxnRequests implements Endpoints {
         Optional<String> onFail = query.text(ON_FAIL);
         if (onFail.isPresent() && !onFail.get().equals("412")) {
             throw QueryParameters.invalid("The query parameter '" + ON_FAIL + "' is '" + Excerpt.of(onFail.get())
-                    + "'. It must be 412. Without it, the status is 200 even if a comparison fails.");
+                    + "'. It must be 412. Without the parameter, the status is 200 even if a comparison fails.");
         }
         return onFail.isPresent();
     }

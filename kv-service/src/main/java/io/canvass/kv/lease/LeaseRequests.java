@@ -181,7 +181,7 @@ final class LeaseRequests implements Endpoints {
         int limit = Pages.limit(query);
         Optional<Bytes> after = query.text(CURSOR).map(PageCursors::key);
         Consistency consistency = Consistency.of(query);
-        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
         cluster.awaitFreshness(consistency);
         LeaseInfo lease = reader.lease(id)
@@ -211,7 +211,7 @@ final class LeaseRequests implements Endpoints {
         int limit = (int) query.count(LIMIT, Pages.DEFAULT_ITEMS, Math.min(Pages.MAX_ITEMS, LeaseDeadlines.MAX_LEASES));
         long after = query.text(CURSOR).map(PageCursors::number).orElse(0L);
         Consistency consistency = Consistency.of(query);
-        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
         cluster.awaitFreshness(consistency);
         KvQueries.LeasePage page = reader.leases(after, limit);

@@ -74,7 +74,8 @@ final class QueueProblems {
 
     static Problem notHolder(QueueKind kind, Ticket holder, Map<Long, Long> left) {
         return Problem.of(ProblemType.PRECONDITION_FAILED, "The token is not in the queue of the " + kind.noun()
-                + ", which has another holder. Nothing was released. If you held it, you have lost it: stop the work that it protects.")
+                + ", which has another holder. Nothing was released. If you held the " + kind.noun()
+                + ", you have lost it: stop the work that it protects.")
                 .withHeader("ETag", EntityTags.format(holder.getToken()))
                 .withMembers(json -> QueueJson.holder(json, kind, holder, left));
     }

@@ -94,7 +94,7 @@ final class QueueRequests implements Endpoints {
                 QueryParameters.parse(request.getQueryString(), List.of(LIMIT, Consistency.PARAMETER));
         int limit = Pages.limit(query);
         Consistency consistency = Consistency.of(query);
-        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept it or */*.");
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
         cluster.awaitFreshness(consistency);
         LockQueue queue = reader.lock(kind.space(), name, limit);

@@ -121,7 +121,8 @@ final class QueueWait {
     private ProblemException notTaken(Result result) {
         if (result.hasLockQueued()) {
             // The lock was acquired, but its lease expired before the next command.
-            return QueueProblems.outcomeUnknown(claim.kind(), "Its lease expired, and it is waiting again.").asException();
+            return QueueProblems.outcomeUnknown(claim.kind(),
+                    "The lease expired, and the " + claim.kind().claimant() + " is waiting again.").asException();
         }
         if (!result.hasRefused()) {
             throw new IllegalStateException("Unexpected result of a lock command: " + result.getOutcomeCase());
@@ -258,7 +259,7 @@ final class QueueWait {
             return LeaseProblems.notFound(claim.lease().getAsLong()).asException();
         }
         return QueueProblems.held(claim.kind(), holder, left(holder),
-                        "The place in the queue was removed: it was released by its token, or its lease was revoked or expired.")
+                        "The request lost its place in the queue: its token was released, or its lease was revoked or expired.")
                 .asException();
     }
 

@@ -32,20 +32,23 @@ final class BootstrapMessages {
             case BootstrapRefusal.DifferentClusterId(String nodeId, Optional<UUID> theirs) ->
                 new InvalidSettingException(
                         CLUSTER_ID, settings.clusterId().map(UUID::toString).orElse(""),
-                        nodeId + theirs.map(id -> " has " + id).orElse(" has none"), "set the same id on all nodes, or on none");
+                        nodeId + theirs.map(id -> " has the cluster ID " + id).orElse(" has no cluster ID set"),
+                        "set the same id on all nodes, or on none");
             case BootstrapRefusal.TwoClusters two ->
                 new InvalidSettingException(
                         VOTERS, ours,
-                        two.first() + " belongs to cluster " + two.firstCluster() + " and " + two.second() + " to " + two.secondCluster(),
+                        two.first() + " belongs to cluster " + two.firstCluster() + " and " + two.second()
+                                + " to cluster " + two.secondCluster(),
                         "list the nodes of one cluster only; stop the nodes of the old cluster and empty their data directories");
             case BootstrapRefusal.OtherCluster(String nodeId, UUID clusterId) ->
                 new InvalidSettingException(
                         CLUSTER_ID, settings.clusterId().map(UUID::toString).orElse(""),
-                        nodeId + " belongs to cluster " + clusterId, "correct it, or leave it out to join that cluster");
+                        nodeId + " belongs to cluster " + clusterId, "correct the setting, or leave it out to join that cluster");
             case BootstrapRefusal.OnlyVoterLost(UUID clusterId) ->
                 new InvalidSettingException(
                         "kv.node.id", settings.nodeId(),
-                        "it was the only voter of cluster " + clusterId + ", which cannot continue without this node's data",
+                        "this node was the only voter of cluster " + clusterId
+                                + ", which cannot continue without the node's data",
                         "put its data directory back, or restore a backup");
             case BootstrapRefusal.MemberOfOldCluster(Greeting heard) ->
                 new InvalidSettingException(
@@ -56,7 +59,7 @@ final class BootstrapMessages {
                         "if a volume is not mounted, mount it; if the data is lost, set " + VOTERS + " to "
                                 + heard.from().nodeId() + " or another running member, so that this node joins that cluster;"
                                 + " if this is to be a new cluster, first run `kvctl member remove " + settings.nodeId()
-                                + "` there, or stop the old members");
+                                + "` in the old cluster, or stop the old members");
             case BootstrapRefusal.Unconfirmed _ ->
                 new InvalidSettingException(
                         DATA_DIR, dataDirectory.toString(),
@@ -64,7 +67,7 @@ final class BootstrapMessages {
                                 + " and can be reached from other machines, so it may belong to an existing cluster. No"
                                 + " cluster was formed",
                         "if this is a new cluster, start this node once with kv.cluster.confirm-new=true; if its data is"
-                                + " missing, mount the volume; if it is lost, set " + VOTERS
+                                + " missing, mount the volume; if the data is lost, set " + VOTERS
                                 + " to a running member, so that this node joins the existing cluster");
         };
     }

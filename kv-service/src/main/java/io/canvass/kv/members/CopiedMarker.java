@@ -29,7 +29,7 @@ final class CopiedMarker implements RaftListener {
         try {
             DurableFile.write(file, why + ".\n");
         } catch (IOException e) {
-            LOG.error("{} cannot be written. Do not start this node again on this data directory", file, e);
+            LOG.error("The marker file {} cannot be written. Do not start this node again on this data directory", file, e);
         }
     }
 
@@ -38,7 +38,7 @@ final class CopiedMarker implements RaftListener {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new InvalidSettingException(
                     "kv.data-dir", dataDirectory.toString(),
-                    "the members refused it, because another process ran as " + nodeId + " on a copy of it",
+                    "the members refused this directory, because another process ran as " + nodeId + " on a copy of it",
                     "delete this directory. To keep it instead, stop the other process permanently, run `kvctl alarms --disarm`,"
                             + " delete the file " + file.getFileName() + " in this directory, and start this node");
         }

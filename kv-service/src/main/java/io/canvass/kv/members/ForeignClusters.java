@@ -65,8 +65,8 @@ final class ForeignClusters {
         CompletableFuture<?> _ = ask.apply(address, self).thenAccept(answer -> {
             if (answer.nodeId().equals(member.key().nodeId()) && isForeign(answer, status)) {
                 see(answer.nodeId(), "Node " + answer.replica() + " at " + address + " belongs to another cluster, "
-                        + id(answer) + ", but has the node ID of a member of this one. Stop it and empty its data directory, or"
-                        + " remove it from this cluster");
+                        + id(answer) + ", but has the node ID of a member of this one. Stop that node and empty its data"
+                        + " directory, or remove it from this cluster");
             }
         });
     }
@@ -111,8 +111,8 @@ final class ForeignClusters {
                     .map(member -> other.nodeId() + "@" + member.address())
                     .orElse(other.nodeId());
             return Optional.of("This node formed cluster " + status.clusterId() + " on an empty data directory, but its old cluster "
-                    + id(other) + " is still running. It rejects all requests. To rejoin the old cluster, move its data directory"
-                    + " away, set kv.cluster.voters to " + leader + ", and restart it");
+                    + id(other) + " is still running. This node rejects all requests. To rejoin the old cluster, move"
+                    + " this node's data directory away, set kv.cluster.voters to " + leader + ", and restart the node");
         }
         see(other.nodeId(), "Node " + other.replica() + " of cluster " + id(other) + " lists this node as its member "
                 + meant.get() + ". Stop the members of the unwanted cluster, and empty their data directories");

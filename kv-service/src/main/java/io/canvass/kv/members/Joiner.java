@@ -104,7 +104,7 @@ final class Joiner {
         long silence = status.leaderContactAgeMillis();
         boolean isSentTheLog = status.log().lastIndex() > 0 && silence >= 0 && silence < SILENCE.toMillis();
         if (isSentTheLog) {
-            heard("it is receiving the log");
+            heard("this node is receiving the log");
         }
         return !isSentTheLog;
     }
@@ -165,7 +165,7 @@ final class Joiner {
 
     private static String told(String by, JoinReply reply) {
         return switch (reply.getAnswer()) {
-            case ACCEPTED -> "the leader at " + by + " is adding it: " + reply.getDetail();
+            case ACCEPTED -> "the leader at " + by + " is adding this node: " + reply.getDetail();
             case NOT_LEADER -> reply.getDetail();
             case WAITS -> "the leader at " + by + " is waiting: " + reply.getDetail();
             case REFUSED -> "refused by " + by + ": " + reply.getDetail();

@@ -34,14 +34,14 @@ final class MemberMessages {
     static String why(Refusal refusal) {
         return switch (refusal) {
             case CHANGE_PENDING -> "another membership change is not committed yet";
-            case NO_COMMIT_IN_EPOCH -> "the leader has committed nothing yet";
+            case NO_COMMIT_IN_EPOCH -> "the leader has not committed an entry in its epoch yet";
             case WOULD_LOSE_QUORUM -> "no majority of the resulting voters is responding";
             case ALREADY_A_MEMBER -> "a node with this ID is already a member";
-            case NOT_A_MEMBER -> "it is not a member";
+            case NOT_A_MEMBER -> "the node is not a member";
             case NOTHING_TO_DO -> "nothing would change";
-            case TOO_FAR_BEHIND -> "it is too far behind";
+            case TOO_FAR_BEHIND -> "the member is too far behind";
             case TOO_MANY_MEMBERS -> "the cluster has the maximum number of members";
-            case OLD_VERSION -> "some members run an older version that may not support it";
+            case OLD_VERSION -> "some members run an older version that may not support the change";
             case TRANSFERRING -> "leadership is being handed over";
         };
     }

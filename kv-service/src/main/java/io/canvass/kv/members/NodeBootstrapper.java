@@ -114,7 +114,8 @@ final class NodeBootstrapper implements Bootstrapper {
             Thread.currentThread().interrupt();
             throw new InvalidSettingException(
                     "kv.cluster.voters", String.join(",", Bootstrap.list(plan.bootstrap())),
-                    "startup was interrupted before all of them answered", "start this node again, and the others");
+                    "startup was interrupted before all of these nodes answered",
+                    "start this node again, and start the other nodes");
         } catch (ExecutionException e) {
             throw new IllegalStateException("The other nodes could not be asked", e.getCause());
         }

@@ -201,14 +201,14 @@ final class PendingJoins {
             return Optional.empty();
         }
         if (status.hasNamed(request.key())) {
-            return Optional.of("it was removed from the cluster: an operator must add it");
+            return Optional.of("the node was removed from the cluster: an operator must add it");
         }
         boolean holdsAll = request.lastIndex() == 0 || status.log().firstIndex() <= request.committedIndex() + 1;
         return holdsAll
                 ? Optional.empty()
-                : Optional.of("its log ends at index " + request.lastIndex() + " (committed up to " + request.committedIndex()
-                        + "), but the leader's log begins at index " + status.log().firstIndex()
-                        + ", so the missing entries may have removed it from the cluster. An operator must add it");
+                : Optional.of("the node's log ends at index " + request.lastIndex() + " (committed up to "
+                        + request.committedIndex() + "), but the leader's log begins at index " + status.log().firstIndex()
+                        + ", so the missing entries may have removed the node from the cluster. An operator must add it");
     }
 
     /**
@@ -265,7 +265,8 @@ final class PendingJoins {
                     .orElseGet(() -> CompletableFuture.completedFuture(Optional.empty()));
             CompletableFuture<?> _ = ask.apply(request.address()).whenComplete((info, failure) -> {
                 if (failure != null) {
-                    told(request, false, "it does not answer at " + request.address() + ": " + MemberCalls.reason(failure));
+                    told(request, false, "the joining node does not answer at " + request.address() + ": "
+                            + MemberCalls.reason(failure));
                 } else if (!info.replica().equals(request.key())) {
                     told(request, false, "a different node, " + info.replica() + ", answers at " + request.address());
                 } else {

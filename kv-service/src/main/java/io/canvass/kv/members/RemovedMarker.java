@@ -29,8 +29,9 @@ final class RemovedMarker {
         if (Files.exists(file)) {
             throw new InvalidSettingException(
                     "kv.data-dir", dataDirectory.toString(),
-                    "it says that " + nodeId + " was removed from its cluster (" + content() + ")",
-                    "run `kvctl member rejoin --wipe` to empty it, so that this node can join again; or use another directory");
+                    "a marker file in that directory says that " + nodeId + " was removed from its cluster (" + content() + ")",
+                    "run `kvctl member rejoin --wipe` to empty the directory, so that this node can join again;"
+                            + " or use another directory");
         }
     }
 

@@ -98,7 +98,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             // Parse as strictly as the state machine, because an invalid entry would halt every replica.
             command = Commands.parse(bytes);
         } catch (IllegalArgumentException e) {
-            ended(refused(request, Refusal.TOO_NEW, "The leader's version cannot apply it: " + Failures.messageOf(e)), work, ResultMemory.NOTHING);
+            ended(refused(request, Refusal.TOO_NEW, "The leader's version cannot apply the write: " + Failures.messageOf(e)),
+                    work, ResultMemory.NOTHING);
             return;
         }
         if (needsDisk(command)) {

@@ -63,7 +63,7 @@ final class LeasePromise {
                     "kv.data-dir",
                     String.valueOf(file.toAbsolutePath().getParent()),
                     "the file " + file + ", which lease reads need, cannot be read or written (" + e + ")",
-                    "correct that, and start the node again");
+                    "make the file readable and writable, and start the node again");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("Interrupted during startup", e);
@@ -83,7 +83,7 @@ final class LeasePromise {
                 return promised;
             }
         } catch (NumberFormatException e) {
-            LOG.debug("The file does not contain a number", e);
+            LOG.debug("The leader lease file does not contain a number", e);
         }
         LOG.warn("The file {} is invalid; assuming the longest possible leader lease", file);
         return LONGEST;

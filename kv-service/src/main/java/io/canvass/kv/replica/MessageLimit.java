@@ -48,7 +48,8 @@ final class MessageLimit {
         try {
             return Files.exists(file) ? Integer.parseInt(Files.readString(file, StandardCharsets.US_ASCII).strip()) : DEFAULT_BYTES;
         } catch (IOException | NumberFormatException e) {
-            LOG.warn("{} cannot be read ({}); {} bytes are assumed", file, e.toString(), DEFAULT_BYTES);
+            LOG.warn("The file {} cannot be read ({}); assuming that the previous message size limit was {} bytes",
+                    file, e.toString(), DEFAULT_BYTES);
             return DEFAULT_BYTES;
         }
     }
@@ -59,7 +60,7 @@ final class MessageLimit {
             Files.writeString(unfinished, bytes + "\n", StandardCharsets.US_ASCII);
             Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
         } catch (IOException e) {
-            LOG.warn("{} cannot be written: {}", file, e.toString());
+            LOG.warn("Cannot record the message size limit in the file {}: {}", file, e.toString());
         }
     }
 }

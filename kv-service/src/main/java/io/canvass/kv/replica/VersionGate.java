@@ -65,8 +65,8 @@ public final class VersionGate {
         String who = older.stream()
                 .map(member -> member.key().nodeId() + " (" + member.maxVersion() + ")")
                 .collect(Collectors.joining(", "));
-        String why = "It needs protocol version " + required + " on all members, and these are not known to support it: " + who
-                + ".";
+        String why = "The request needs protocol version " + required + " on all members, and these members are not known"
+                + " to support it: " + who + ".";
         return Optional.of(new Refusal(why, older.stream().allMatch(member -> member.maxVersion() == UNKNOWN)));
     }
 }

@@ -71,7 +71,7 @@ final class CarrierThreads implements AutoCloseable {
         int now = scheduler.getParallelism();
         int more = Math.min(2 * now, limit);
         if (more > now) {
-            LOG.info("All request threads are busy or waiting for the disk. Increasing them from {} to {}", now, more);
+            LOG.info("All request threads are busy or waiting for the disk. Increasing their number from {} to {}", now, more);
             scheduler.setParallelism(more);
         }
         // The scheduler starts a carrier only when work enters an empty queue. Each platform thread has its own queue, and

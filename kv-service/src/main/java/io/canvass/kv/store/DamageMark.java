@@ -58,8 +58,8 @@ final class DamageMark {
     private void remove(String found) throws IOException {
         Files.delete(file);
         syncParent();
-        LOG.warn("Removed the mark {}: an earlier release could not apply a log entry, and the state is intact. The mark said: {}",
-                file, found);
+        LOG.warn("Removed the damage marker file {}: an earlier release could not apply a log entry, and the state is intact."
+                + " The file said: {}", file, found);
     }
 
     Optional<String> finding() {
@@ -100,7 +100,7 @@ final class DamageMark {
             channel.force(true);
             syncParent();
         } catch (IOException e) {
-            LOG.warn("Could not write {}. After a restart the node must detect the damage again", file, e);
+            LOG.warn("Could not write the damage marker file {}. After a restart the node must detect the damage again", file, e);
         }
     }
 

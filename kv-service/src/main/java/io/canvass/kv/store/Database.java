@@ -151,9 +151,9 @@ final class Database implements AutoCloseable {
         Optional<Long> format = readFormat(directory);
         if (format.isPresent() && (format.get() < KeyLayout.OLDEST_FORMAT || format.get() > KeyLayout.FORMAT)) {
             throw new StoreException("The state store in " + directory + " has format " + format.get()
-                    + "; this version knows format " + KeyLayout.FORMAT + " and those down to "
-                    + KeyLayout.OLDEST_FORMAT + ". Nothing was changed. Start the version"
-                    + " that wrote it, or a newer one.");
+                    + "; this version of Canvass reads formats " + KeyLayout.OLDEST_FORMAT + " to "
+                    + KeyLayout.FORMAT + ". Nothing was changed. Start the version"
+                    + " that wrote the store, or a newer one.");
         }
         return format;
     }

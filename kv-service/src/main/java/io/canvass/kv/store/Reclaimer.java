@@ -89,8 +89,9 @@ final class Reclaimer {
         removeChanges(from, Math.min(end, target - 1));
         boolean whole = end == target;
         boolean done = whole && removeSamples();
-        // If time samples remain to be deleted, record the previous revision, so that another step runs. Processing a
-        // revision twice is harmless.
+        // Recording the target revision would mark the work as finished. If the step reached the target but some time samples
+        // are not deleted yet, record the revision before the target, so that another step runs and deletes them. That step
+        // processes the target revision again, which is harmless.
         byte[] reached = KeyLayout.number(whole && !done ? end - 1 : end);
         writes.put(database.meta(), KeyLayout.RECLAIMED_KEY, reached);
         // An earlier release may have stopped mid-step. The base is then valid only after a complete pass.

@@ -69,7 +69,7 @@ final class Scrub {
                 }
             }
         } catch (IOException e) {
-            throw new StoreException("The copy in " + directory + " could not be verified: " + e, e);
+            throw new StoreException("The copy of the state in " + directory + " could not be verified: " + e, e);
         }
     }
 

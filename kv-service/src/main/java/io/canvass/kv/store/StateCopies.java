@@ -136,7 +136,8 @@ public final class StateCopies {
             Files.move(copy, directories.first(), StandardCopyOption.ATOMIC_MOVE);
             StateDirectories.sync(stateDirectory);
         } catch (IOException e) {
-            throw new StoreException("The copy in " + copy + " could not be moved to " + stateDirectory + ": " + e, e);
+            throw new StoreException("The copy of the state in " + copy + " could not be moved to " + stateDirectory
+                    + ": " + e, e);
         }
         directories.activate(directories.first());
     }

@@ -86,8 +86,9 @@ final class StateDirectories {
     private void requireNothingButFirst() {
         for (Path state : states()) {
             if (!state.equals(first())) {
-                throw new StoreException("The file " + root.resolve(ACTIVE) + " is missing, so " + state.getFileName()
-                        + " may be incomplete. Nothing was changed. Restore the file, or remove this node's data and let it join again.");
+                throw new StoreException("The file " + root.resolve(ACTIVE) + " is missing, so the state directory "
+                        + state.getFileName() + " may be incomplete. Nothing was changed. Restore the file, or remove"
+                        + " this node's data and let it join again.");
             }
         }
     }
@@ -107,7 +108,8 @@ final class StateDirectories {
             sync(root);
         } catch (IOException e) {
             StoreException failed = new StoreException(
-                    "The copy in " + source + " could not be moved to " + target + "; the state is unchanged: " + e, e);
+                    "The copy of the state in " + source + " could not be moved to " + target
+                            + "; the state is unchanged: " + e, e);
             try {
                 remove(target);
             } catch (StoreException leftOver) {

@@ -97,8 +97,8 @@ final class ClusterClient implements AutoCloseable {
             return new Answer(response.statusCode(), response.body(), parsed(response.body()));
         } catch (ConnectException | HttpConnectTimeoutException e) {
             throw new ToolException(
-                    ExitStatus.UNAVAILABLE, "No node answers at " + root + ". Nothing was done. Check that it is"
-                            + " running, or choose another with --url or KVCTL_URL.");
+                    ExitStatus.UNAVAILABLE, "No node answers at " + root + ". Nothing was done. Check that the node is"
+                            + " running, or choose another node with --url or KVCTL_URL.");
         } catch (SSLException e) {
             throw new ToolException(ExitStatus.UNAVAILABLE, "No secure connection to " + root + " ("
                     + e.getMessage() + "). Nothing was done. Set the nodes' CA with --ca and, if required, a client"

@@ -33,7 +33,7 @@ import picocli.CommandLine.Spec;
                     + " replace the node as if it had lost its disk."
         })
 final class HealCommand implements Callable<Integer> {
-    private static final String REPLACE = " To replace it, first check that the other voters form a healthy majority."
+    private static final String REPLACE = " To replace the node, first check that the other voters form a healthy majority."
             + " Then move the whole data directory aside, start the node, and run 'kvctl member replace'.";
 
     private static final DateTimeFormatter NAME = DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'").withZone(ZoneOffset.UTC);
@@ -74,7 +74,7 @@ final class HealCommand implements Callable<Integer> {
         Path state = data.resolve(KvProperties.STATE);
         Path aside = data.resolve(KvProperties.STATE + ".damaged-" + NAME.format(Instant.now()));
         if (dryRun) {
-            out.println("Nothing was changed. " + state + " would be moved to " + aside + ".");
+            out.println("Nothing was changed. The state directory " + state + " would be moved to " + aside + ".");
             return ExitStatus.DONE;
         }
         setAside(data, state, aside, fromPeer, out);
@@ -93,9 +93,10 @@ final class HealCommand implements Callable<Integer> {
             if (Files.exists(state, LinkOption.NOFOLLOW_LINKS)) {
                 Files.move(state, aside, StandardCopyOption.ATOMIC_MOVE);
                 sync(data);
-                out.println(state + " was moved to " + aside + ". Delete it when you no longer need it for analysis.");
+                out.println("The state directory " + state + " was moved to " + aside
+                        + ". Delete it when you no longer need it for analysis.");
             } else {
-                out.println("There is no " + state + ".");
+                out.println("The state directory " + state + " does not exist, so nothing was moved.");
             }
             if (fromPeer) {
                 Files.writeString(

@@ -45,7 +45,7 @@ final class NodeStates implements AutoCloseable {
             throw new IOException(url + " did not return a valid response (" + e.getMessage() + ")", e);
         }
         if (response.statusCode() != 200 && response.statusCode() != 503) {
-            throw new IOException(url + " answered " + response.statusCode());
+            throw new IOException(url + " answered with status " + response.statusCode());
         }
         try {
             return JsonMapper.shared().readTree(response.body());

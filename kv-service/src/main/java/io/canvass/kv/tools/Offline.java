@@ -18,7 +18,7 @@ final class Offline {
         try {
             return task.call();
         } catch (InvalidSnapshotException e) {
-            throw refused("The snapshot is invalid: " + e.what() + ". Nothing was written. Use another one.");
+            throw refused("The snapshot is invalid: " + e.what() + ". Nothing was written. Use another snapshot.");
         } catch (StorageException | StoreException | InvalidSettingException | IllegalArgumentException e) {
             throw refused(String.valueOf(e.getMessage()));
         } catch (NoSuchFileException e) {

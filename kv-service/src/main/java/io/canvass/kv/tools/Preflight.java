@@ -123,7 +123,7 @@ final class Preflight {
     private void replicas(JsonNode cluster) {
         int members = cluster.path("members").size();
         List<String> leaving = membersWithDeletedPods(cluster.path("members"));
-        String counts = limits.replicas() + " for " + members + " members";
+        String counts = limits.replicas() + " planned for " + members + " members";
         if (!leaving.isEmpty()) {
             add(Verdict.FAILED, "replicas", counts + "; a pod that would be deleted is still a member. First run:"
                     + " kvctl member remove " + String.join(", then kvctl member remove ", leaving));
@@ -257,11 +257,11 @@ final class Preflight {
             if (bytes == header.totalBytes()) {
                 age(header, clusterId);
             } else {
-                add(Verdict.WARNING, "snapshot", "it is broken: it is " + bytes + " bytes long, but its header declares "
+                add(Verdict.WARNING, "snapshot", "the file is invalid: it is " + bytes + " bytes long, but its header declares "
                         + header.totalBytes());
             }
         } catch (InvalidSnapshotException e) {
-            add(Verdict.WARNING, "snapshot", "it is broken: " + e.what());
+            add(Verdict.WARNING, "snapshot", "the file is invalid: " + e.what());
         } catch (NoSuchFileException e) {
             add(Verdict.WARNING, "snapshot", "there is no file " + file);
         } catch (IOException e) {
@@ -275,7 +275,7 @@ final class Preflight {
             add(Verdict.WARNING, "snapshot", "it belongs to a different cluster, " + header.clusterId());
         } else if (age.compareTo(limits.maxSnapshotAge()) > 0) {
             add(Verdict.WARNING, "snapshot", age.toHours() + " hours old; the limit is "
-                    + limits.maxSnapshotAge().toHours());
+                    + limits.maxSnapshotAge().toHours() + " hours");
         } else if (age.compareTo(CLOCKS_DIFFER) < 0) {
             add(Verdict.WARNING, "snapshot", "made " + header.createdAt() + ", which is in the future, so its age is unknown");
         } else {

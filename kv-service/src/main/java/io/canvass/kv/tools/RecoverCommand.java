@@ -91,7 +91,7 @@ final class RecoverCommand implements Callable<Integer> {
         LogPosition end = found.log().logEnd();
         out.println();
         out.println("WARNING: recovery voids the old cluster's guarantees.");
-        out.printf("- Lost: every write after index %d of epoch %d, acknowledged or not. Their number is unknown.%n",
+        out.printf("- Lost: every write after index %d of epoch %d, acknowledged or not. The number of lost writes is unknown.%n",
                 end.index(), end.epoch());
         if (found.undecidedEntries() > 0) {
             out.printf("- Committed: entries %d to %d. This may include writes that were never acknowledged to clients.%n",
@@ -99,7 +99,8 @@ final class RecoverCommand implements Callable<Integer> {
         }
         List<Configuration.Member> abandoned = found.abandoned();
         if (!abandoned.isEmpty()) {
-            out.printf("- Abandoned: %s. Stop them first: if a majority is still running, the old cluster keeps working.%n", names(abandoned));
+            out.printf("- Abandoned: %s. Stop these nodes first: if a majority is still running, the old cluster keeps"
+                    + " working.%n", names(abandoned));
             out.println("  This node will reject them, because they have the old cluster id. Wipe their data"
                     + " directories before they join again.");
         }

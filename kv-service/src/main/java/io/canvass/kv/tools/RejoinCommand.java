@@ -93,7 +93,7 @@ final class RejoinCommand implements Callable<Integer> {
             // A node in this JVM holds the lock.
         }
         throw new ToolException(
-                ExitStatus.REFUSED, "A running node uses " + directory + ". Nothing was deleted. Stop it first, then"
+                ExitStatus.REFUSED, "A running node uses " + directory + ". Nothing was deleted. Stop the node first, then"
                         + " try again.");
     }
 }

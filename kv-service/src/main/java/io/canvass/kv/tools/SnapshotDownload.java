@@ -117,7 +117,7 @@ final class SnapshotDownload {
     private static ToolException refusal(int status, InputStream body) throws IOException {
         String problem = new String(body.readNBytes(MAX_PROBLEM_BYTES), StandardCharsets.UTF_8).strip();
         int exit = status >= 500 ? ExitStatus.UNAVAILABLE : ExitStatus.REFUSED;
-        return new ToolException(exit, "The node answered " + status + ": " + problem);
+        return new ToolException(exit, "The node answered with status " + status + ": " + problem);
     }
 
     private static String header(HttpResponse<?> response, String name) {

@@ -114,7 +114,7 @@ final class StateHealing {
             throw new StorageException("The state could not be healed: " + e + ". Check the disk and start the node again.", e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new StorageException("The node stopped before its state was healed. Start it again.", e);
+            throw new StorageException("The node stopped before its state was healed. Start the node again.", e);
         }
     }
 
@@ -137,7 +137,7 @@ final class StateHealing {
         if (log.installing() != null) {
             throw new StorageException("The state was not healed: the log in " + properties.raftDirectory()
                     + " needs a state up to log position " + log.installing() + ", which is missing from "
-                    + properties.stateDirectory() + ". Nothing was changed. If it was moved, put it back. Otherwise start"
+                    + properties.stateDirectory() + ". Nothing was changed. If the state was moved, put it back. Otherwise start"
                     + " this node on an empty data directory and run `kvctl member replace`.");
         }
     }

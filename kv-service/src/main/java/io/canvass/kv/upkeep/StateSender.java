@@ -127,7 +127,8 @@ final class StateSender {
         try {
             StateFiles.delete(directory);
         } catch (IOException e) {
-            LOG.warn("{} could not be removed and takes up space until the next copy", directory, e);
+            LOG.warn("The directory {} could not be removed and takes up space until the state is next copied for a peer",
+                    directory, e);
         }
     }
 }

@@ -146,7 +146,7 @@ record WatchRequest(
             Bytes first = start.orElse(Bytes.EMPTY);
             KeySpan span = end.map(last -> KeySpan.between(first, last)).orElseGet(() -> KeySpan.from(first));
             if (span.isEmpty()) {
-                throw QueryParameters.invalid("The end is not after the start, so no key could be between them.");
+                throw QueryParameters.invalid("The range's end is not after its start, so the range is empty.");
             }
             return span;
         }

@@ -162,7 +162,7 @@ class LeaderAdminTest {
             AdminReply reply = ask(request(AdminRequest.KindCase.SAFE_TO_STOP, "kv-2"));
             assertThat(reply.getRefusal()).isEqualTo(Refusal.NOT_SAFE);
             assertThat(reply.getDetail())
-                    .isEqualTo(fault + "; stopping kv-2 leaves 1 of 3 voters current (kv-1), and 2 are needed");
+                    .isEqualTo(fault + "; stopping kv-2 leaves 1 of 3 voters up to date (kv-1), and 2 are needed");
             assertThat(ask(request(AdminRequest.KindCase.SAFE_TO_STOP, "kv-0")).getRefusal()).isEqualTo(Refusal.NONE);
         });
     }

@@ -19,7 +19,7 @@ class VoterHealthTest {
         VoterHealth.Judgement judgement = HEALTH.ifStopped(Situations.leader(), "kv-2", Map.of());
         assertThat(judgement.safe()).isTrue();
         assertThat(judgement.reason())
-                .isEqualTo("Stopping kv-2 leaves 2 of 3 voters current (kv-0, kv-1), and 2 are needed");
+                .isEqualTo("Stopping kv-2 leaves 2 of 3 voters up to date (kv-0, kv-1), and 2 are needed");
     }
 
     @Test
@@ -33,7 +33,7 @@ class VoterHealthTest {
         VoterHealth.Judgement judgement = HEALTH.ifStopped(status, "kv-2", Map.of());
         assertThat(judgement.safe()).isFalse();
         assertThat(judgement.reason()).isEqualTo("kv-0 is 1200 entries behind, and the limit is 1000; stopping kv-2 leaves 1 of 3"
-                + " voters current (kv-1), and 2 are needed");
+                + " voters up to date (kv-1), and 2 are needed");
         assertThat(HEALTH.ifStopped(status, "kv-0", Map.of()).safe()).isTrue();
         assertThat(HEALTH.ifStopped(Situations.leader(peer(0, 4120), peer(2, 5120)), "kv-2", Map.of()).safe())
                 .as("1000 behind")
@@ -62,13 +62,13 @@ class VoterHealthTest {
     void theOnlyVoterMayNotStop() {
         VoterHealth.Judgement judgement = HEALTH.ifStopped(Situations.alone(), "kv-1", Map.of());
         assertThat(judgement.safe()).isFalse();
-        assertThat(judgement.reason()).isEqualTo("Stopping kv-1 leaves 0 of 1 voters current, and 1 is needed");
+        assertThat(judgement.reason()).isEqualTo("Stopping kv-1 leaves 0 of 1 voters up to date, and 1 is needed");
     }
 
     @Test
     void anObserverMayStopIfAMajorityOfVotersIsHealthy() {
         assertThat(HEALTH.ifStopped(Situations.leader(), "kv-4", Map.of()).reason())
-                .isEqualTo("Without kv-4, which does not vote, there are 3 of 3 voters current (kv-0, kv-1, kv-2), and 2 are"
+                .isEqualTo("Without kv-4, which does not vote, there are 3 of 3 voters up to date (kv-0, kv-1, kv-2), and 2 are"
                         + " needed");
         assertThat(HEALTH.ifStopped(Situations.leader(lost(0), lost(2)), "kv-4", Map.of()).safe()).isFalse();
     }
@@ -78,6 +78,6 @@ class VoterHealthTest {
         assertThat(HEALTH.missing(Situations.leader(peer(0, 5120), lost(2)), List.of("kv-1", "kv-2")))
                 .isEqualTo("After the change the voters would be kv-1, kv-2, of which 2 must answer; but kv-2 is not connected (Connection"
                         + " refused)");
-        assertThat(HEALTH.missing(Situations.alone(), List.of())).startsWith("It is the last voter");
+        assertThat(HEALTH.missing(Situations.alone(), List.of())).startsWith("This member is the last voter");
     }
 }

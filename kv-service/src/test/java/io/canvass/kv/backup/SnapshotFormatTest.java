@@ -146,7 +146,7 @@ class SnapshotFormatTest {
     @Test
     void anUnknownVersionIsDistinguishedFromAForeignFile() {
         byte[] newer = {(byte) 0x89, 'C', 'V', 'S', 'N', 'A', 'P', '\n', 0, 0, 0, 2, 0, 0, 0, 0};
-        assertThatThrownBy(() -> extract(newer, NO_LIMIT)).hasMessage("it has format 2; this version reads format 1"
+        assertThatThrownBy(() -> extract(newer, NO_LIMIT)).hasMessage("it has format 2; this version of Canvass reads format 1"
                 + " only");
         assertThatThrownBy(() -> extract("<html>".getBytes(StandardCharsets.UTF_8), NO_LIMIT))
                 .hasMessageContaining("is not a Canvass snapshot");

@@ -168,7 +168,10 @@ public final class Fuzz {
         return loads;
     }
 
-    /** A node's resource usage, from its metrics. The JVM itself limits heap and direct memory. */
+    /**
+     * A node's resource usage, read from its metrics. Only threads and open files are checked for growth. Heap and direct
+     * memory need no such check, because the JVM enforces its own limits on them.
+     */
     private record Load(double threads, double files, double heapMiB) {
         static Load of(Node node) throws IOException {
             String metrics = Plain.get(node.httpPort(), "/actuator/prometheus").map(Answer::body).orElse("");

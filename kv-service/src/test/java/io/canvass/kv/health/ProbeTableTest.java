@@ -124,7 +124,7 @@ class ProbeTableTest {
         NodeHealth health = health(new FakeRaft(Statuses.follower().behind().get()), Gates.open(), DEFAULTS);
         assertThat(health.readiness().getDetails()).containsExactly(Map.entry(
                 "reason", "The node is catching up after its start: it has applied index 5120"
-                        + " and must reach at least 5120"));
+                        + " and must reach at least index 5120"));
     }
 
     @Test

@@ -121,7 +121,7 @@ class JoinerTest {
         raft.status(blank().log(ENTRIES).leader(replica(0), Joiner.SILENCE.toMillis() - 1));
         joiner.tick();
         assertThat(asked).as("the leader is still responding").isEmpty();
-        assertThat(joiner.answer()).isEqualTo("it is receiving the log");
+        assertThat(joiner.answer()).isEqualTo("this node is receiving the log");
         raft.status(blank().log(ENTRIES).noLeader(Joiner.SILENCE.toMillis()));
         joiner.tick();
         assertThat(requests).singleElement().satisfies(request -> {

@@ -61,7 +61,7 @@ class MembersNodeTest {
     void aNonMemberIsJoiningAndReportsTheLastResponse() {
         node(Statuses.follower().configuration(WITHOUT, 4, true).get(), folder).tick();
         assertThat(membership.state()).isInstanceOfSatisfying(
-                MemberState.Joining.class, joining -> assertThat(joining.answer()).isEqualTo("it is receiving the log"));
+                MemberState.Joining.class, joining -> assertThat(joining.answer()).isEqualTo("this node is receiving the log"));
         assertThat(membership.removed()).isEmpty();
     }
 

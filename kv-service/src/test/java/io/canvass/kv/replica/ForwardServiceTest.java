@@ -59,7 +59,7 @@ class ForwardServiceTest {
         raft.status(Statuses.leader().configuration(Statuses.speaking(2, 2, 1), 5, true));
         requests.onNext(request(1, LONG_MILLIS));
         assertThat(answers.first().getRefusal()).isEqualTo(Refusal.TOO_NEW);
-        assertThat(answers.first().getDetail()).startsWith("It needs protocol version 2 on all members");
+        assertThat(answers.first().getDetail()).startsWith("The request needs protocol version 2 on all members");
         assertThat(raft.proposed()).isEmpty();
     }
 

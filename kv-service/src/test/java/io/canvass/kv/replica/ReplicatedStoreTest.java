@@ -62,8 +62,8 @@ class ReplicatedStoreTest {
     void aLeaderRejectsACommandThatAMemberDoesNotSupport() {
         requiredVersion = 2;
         raft.status(Statuses.leader().configuration(Statuses.speaking(0, 2, 1), 5, true));
-        assertFailed(write(), Reason.UNSUPPORTED, "It needs protocol version 2 on all members, and these are not known"
-                + " to support it: kv-0 (0), kv-2 (1).");
+        assertFailed(write(), Reason.UNSUPPORTED, "The request needs protocol version 2 on all members, and these members"
+                + " are not known to support it: kv-0 (0), kv-2 (1).");
         assertThat(raft.proposed()).isEmpty();
         assertThat(outcomes.count(Reason.UNSUPPORTED)).isEqualTo(1);
         assertThat(delays.waiting()).as("deadlines that are still scheduled").isZero();
@@ -108,7 +108,7 @@ class ReplicatedStoreTest {
         CompletableFuture<Result> write = write();
         delays.pass(TIMEOUT);
         assertFailed(write, Reason.UNSUPPORTED,
-                "It needs protocol version 2 on all members, and these are not known to support it: kv-2 (0).");
+                "The request needs protocol version 2 on all members, and these members are not known to support it: kv-2 (0).");
         assertThat(raft.proposed()).isEmpty();
         assertThat(outcomes.count(Reason.UNSUPPORTED)).isEqualTo(1);
     }

@@ -76,7 +76,8 @@ class UnknownFieldTest {
         follower.fails(new RaftException.NotLeader(Statuses.replica(0), 7));
         ReplicationException refused = failureOf(write(follower, command));
         assertThat(refused.reason()).isEqualTo(Reason.UNSUPPORTED);
-        assertThat(refused).hasMessageStartingWith("The leader's version cannot apply it: ").hasMessageContaining("unknown");
+        assertThat(refused).hasMessageStartingWith("The leader's version cannot apply the write: ")
+                .hasMessageContaining("unknown");
         assertThat(leader.proposed()).isEmpty();
     }
 

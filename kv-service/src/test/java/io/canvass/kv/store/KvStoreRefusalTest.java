@@ -137,7 +137,8 @@ class KvStoreRefusalTest {
 
         assertThatThrownBy(() -> KvStore.open(directory, SMALL))
                 .isInstanceOf(StoreException.class)
-                .hasMessageContaining("has format " + (KeyLayout.FORMAT + 1) + "; this version knows format " + KeyLayout.FORMAT)
+                .hasMessageContaining("has format " + (KeyLayout.FORMAT + 1) + "; this version of Canvass reads formats "
+                        + KeyLayout.OLDEST_FORMAT + " to " + KeyLayout.FORMAT)
                 .hasMessageContaining("Nothing was changed");
 
         assertThat(StoreFiles.names(directory)).isEqualTo(before);

@@ -43,7 +43,7 @@ class HealCommandTest {
         assertThat(heal(node)).as("%s", err).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains(
                 "The log of kv-2 is intact: it begins after index 20 and ends at index 40. The node is in epoch 4.",
-                node.state() + " was moved to " + aside(node),
+                "The state directory " + node.state() + " was moved to " + aside(node),
                 "it fetches the state from a peer");
         assertThat(aside(node).resolve("DAMAGED")).hasContent("It is wrong.");
         assertThat(node.names()).contains("HEAL").doesNotContain("state");
@@ -104,7 +104,7 @@ class HealCommandTest {
         assertThat(heal(node)).isEqualTo(ExitStatus.DONE);
         List<String> before = node.names();
         assertThat(heal(node)).isEqualTo(ExitStatus.DONE);
-        assertThat(out.toString()).contains("There is no " + node.state());
+        assertThat(out.toString()).contains("The state directory " + node.state() + " does not exist");
         assertThat(node.names()).isEqualTo(before);
     }
 

@@ -105,7 +105,7 @@ class PreflightTest {
         assertThat(preflight()).as(out + "" + err).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains(
                 "OK        leader     n1 in epoch 4",
-                "OK        replicas   3 for 3 members",
+                "OK        replicas   3 planned for 3 members",
                 "OK        n2         voter, 3 entries behind",
                 "OK        n3         runs 1.3.2",
                 "WARNING   snapshot",
@@ -159,7 +159,8 @@ class PreflightTest {
     void anUnreachableLeaderFails() {
         answers.remove("/n1/v1/cluster");
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
-        assertThat(out.toString()).contains("FAILED    leader     " + url(1) + "/v1/cluster answered 404", "Do not begin the rollout.");
+        assertThat(out.toString()).contains("FAILED    leader     " + url(1) + "/v1/cluster answered with status 404",
+                "Do not begin the rollout.");
     }
 
     @Test
@@ -173,12 +174,12 @@ class PreflightTest {
     void snapshotProblemsAreOnlyWarnings() throws Exception {
         Path file = Files.write(folder.resolve("snapshot"), Copies.snapshot(folder, 2));
         assertThat(snapshot(file, "87600")).startsWith("OK        snapshot   made " + Copies.NOW);
-        assertThat(snapshot(file, "24")).matches("WARNING   snapshot   \\d+ hours old; the limit is 24");
+        assertThat(snapshot(file, "24")).matches("WARNING   snapshot   \\d+ hours old; the limit is 24 hours");
         assertThat(snapshot(folder.resolve("none"), "24")).isEqualTo("WARNING   snapshot   there is no file " + folder.resolve("none"));
         assertThat(snapshot(Files.write(folder.resolve("cut"), Copies.announcing(10)), "87600"))
-                .matches("WARNING   snapshot   it is broken: it is \\d+ bytes long, but its header declares \\d+");
+                .matches("WARNING   snapshot   the file is invalid: it is \\d+ bytes long, but its header declares \\d+");
         assertThat(snapshot(Files.writeString(folder.resolve("text"), "text"), "24"))
-                .startsWith("WARNING   snapshot   it is broken: it is not a Canvass snapshot");
+                .startsWith("WARNING   snapshot   the file is invalid: it is not a Canvass snapshot");
         answers.replaceAll((_, answer) -> answer.replace("-000000000007", "-000000000008"));
         assertThat(snapshot(file, "87600"))
                 .isEqualTo("WARNING   snapshot   it belongs to a different cluster, " + Copies.CLUSTER);
@@ -207,7 +208,7 @@ class PreflightTest {
         assertThat(preflight("--max-lag", "0")).as("n2 is 3 behind").isEqualTo(ExitStatus.REFUSED);
         answers.put("/n2/v1/cluster", "{\"clusterId\":\"x\",\"leader\":null,\"members\":[{},{},{},{}]}");
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
-        assertThat(out.toString()).contains("FAILED    leader     none is known", "FAILED    replicas   3 for 4"
+        assertThat(out.toString()).contains("FAILED    leader     none is known", "FAILED    replicas   3 planned for 4"
                 + " members");
     }
 
@@ -223,8 +224,8 @@ class PreflightTest {
         assertThat(preflight()).as("nodes outside Kubernetes: " + out).isEqualTo(ExitStatus.DONE);
         assertThat(preflight("--pods", "other")).as("others' pods").isEqualTo(ExitStatus.DONE);
         assertThat(preflight("--pods", "n")).isEqualTo(ExitStatus.REFUSED);
-        assertThat(out.toString()).contains("FAILED    replicas   3 for 3 members; a pod that would be deleted is still a member. First run:"
-                + " kvctl member remove n-14, then kvctl member remove n-3");
+        assertThat(out.toString()).contains("FAILED    replicas   3 planned for 3 members; a pod that would be deleted"
+                + " is still a member. First run: kvctl member remove n-14, then kvctl member remove n-3");
     }
 
     /** cert-manager creates the certificate during the upgrade, after the preflight has run. */
@@ -244,7 +245,7 @@ class PreflightTest {
     void anUnreachableClusterHasItsOwnExitStatus() {
         answers.remove("/n2/v1/cluster");
         assertThat(preflight()).isEqualTo(ExitStatus.UNAVAILABLE);
-        assertThat(err.toString()).contains("answered 404");
+        assertThat(err.toString()).contains("answered with status 404");
         answers.put("/n2/v1/cluster", "{\"detail\":\"The node starts\"}");
         assertThat(preflight()).isEqualTo(ExitStatus.UNAVAILABLE);
         assertThat(err.toString()).contains("did not return the member list: The node starts. Try another node.");

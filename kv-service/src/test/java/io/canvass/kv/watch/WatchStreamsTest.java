@@ -285,7 +285,7 @@ class WatchStreamsTest {
     @ParameterizedTest
     @CsvSource({
         "'', not specified", "key=a&prefix=b, in several ways", "key=, is empty", "prefix=a&prefix64=YQ, Both 'prefix'",
-        "start=b&end=b, not after the start", "prefix64=*, not base64url", "prefix=&events=gone, It must be 'put'",
+        "start=b&end=b, not after its start", "prefix64=*, not base64url", "prefix=&events=gone, It must be 'put'",
         "prefix=&from-revision=0, from 1", "prefix=&from-revision=3&initial=true, Both initial",
         "prefix=&initial=maybe, true or false", "prefix=&revision=4, is not known",
         "prefix=&consistency=strong, 'linearizable, lease or local'", "prefix=&min-revision=0, from 1",

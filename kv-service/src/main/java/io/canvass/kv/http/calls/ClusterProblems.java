@@ -72,7 +72,7 @@ public final class ClusterProblems {
 
     private static String adviceIfUnknown(Attempt attempt) {
         return switch (attempt) {
-            case WRITE -> "Read the key to find out, or repeat the write with a precondition.";
+            case WRITE -> "Read the key to see whether it changed, or repeat the write with a precondition.";
             case ADMIN -> "Check GET /v1/cluster, or retry: a change that is already done returns 409 or 404.";
             case REPEATABLE_WRITE, READ, WAIT -> "Send the same request again: it is not applied twice.";
         };

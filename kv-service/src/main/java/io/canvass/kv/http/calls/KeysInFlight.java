@@ -61,7 +61,8 @@ public final class KeysInFlight {
         if (!keys.add(held)) {
             room.release();
             throw Problem.of(ProblemType.IDEMPOTENCY_IN_FLIGHT, "This node is still busy with a request that has the same"
-                            + " Idempotency-Key. This one was not applied; the other may be. Send it again after a second.")
+                            + " Idempotency-Key. This request was not applied; the other one may be."
+                            + " Send this request again after a second.")
                     .withHeader("Retry-After", RETRY_AFTER_SECONDS)
                     .asException();
         }

@@ -97,7 +97,7 @@ public record Problem(
         return switch (denied.why()) {
             case UNAUTHENTICATED -> of(ProblemType.UNAUTHENTICATED, detail + " Send a token with Authorization: Bearer.")
                     .withHeader("WWW-Authenticate", "Bearer realm=\"canvass\"");
-            case FORBIDDEN -> of(ProblemType.FORBIDDEN, detail + " Have an admin add it to one of your roles.");
+            case FORBIDDEN -> of(ProblemType.FORBIDDEN, detail + " Ask an admin to add the required right to one of your roles.");
         };
     }
 }
