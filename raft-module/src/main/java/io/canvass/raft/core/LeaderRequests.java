@@ -234,7 +234,8 @@ final class LeaderRequests {
     void onInstalled(LogBase base) {
         Installing done = installing;
         if (done == null || !done.base().equals(base)) {
-            throw new IllegalStateException("The snapshot up to " + base.position() + " was not requested");
+            throw new IllegalStateException("The snapshot up to entry " + base.position()
+                    + " was installed, but the core did not request that installation");
         }
         installing = null;
         state.log.installed(base);

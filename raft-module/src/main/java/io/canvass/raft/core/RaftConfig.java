@@ -116,7 +116,8 @@ public record RaftConfig(
                 || maxUncommittedBytes <= 0
                 || maxPendingReads <= 0
                 || maxTailBytes <= 0) {
-            throw new IllegalArgumentException("Every limit must be above zero");
+            throw new IllegalArgumentException("maxAppendBytes, maxInflightAppends, maxInflightBytes, maxUncommittedBytes,"
+                    + " maxPendingReads and maxTailBytes must all be above zero");
         }
         if (protocolVersion < 0 || protocolVersion > NEWEST_VERSION) {
             throw new IllegalArgumentException("Unknown protocol version: " + protocolVersion);

@@ -274,8 +274,8 @@ final class ReplicaLog {
 
     private void requireCommittedIsHeld(LogPosition snapshot) {
         if (snapshot.index() <= commitIndex && !holds(snapshot)) {
-            throw new IllegalStateException("The snapshot up to " + snapshot + " contradicts the log, which has "
-                    + position(snapshot.index()) + " and is committed up to " + commitIndex);
+            throw new IllegalStateException("The snapshot up to entry " + snapshot + " contradicts the log, which has entry "
+                    + position(snapshot.index()) + " and is committed up to index " + commitIndex);
         }
     }
 

@@ -443,7 +443,8 @@ final class CoreLoop implements Runnable {
         compactIfDue();
         boolean stalled = writer.stalledNanos() > diskStallNanos;
         if (stalled && !stallReported && core.role() instanceof Role.Leader) {
-            LOG.warn("A write has been waiting for the disk for {} ms; resigning", writer.stalledNanos() / 1_000_000);
+            LOG.warn("A write has been waiting for the disk for {} ms, so this node resigns as leader",
+                    writer.stalledNanos() / 1_000_000);
             step(new Input.Resign(now, ResignReason.DISK_STALLED));
             flush();
         }

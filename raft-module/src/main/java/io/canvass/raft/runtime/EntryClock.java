@@ -80,8 +80,9 @@ final class EntryClock {
         reported = true;
         reportedNanos = now;
         LOG.warn(
-                "This node's wall clock is {} {} the time in the log. The log's time approaches it slowly. This is normal after the"
-                        + " whole cluster was stopped or suspended. Otherwise check the clocks of all nodes",
+                "This node's wall clock is {} {} the timestamps in the Raft log. The timestamps of new entries will slowly"
+                        + " converge on the wall clock. This is normal after the whole cluster was stopped or suspended."
+                        + " Otherwise check the clocks of all nodes",
                 Duration.ofSeconds(TimeUnit.MICROSECONDS.toSeconds(Math.abs(aheadMicros))),
                 aheadMicros > 0 ? "ahead of" : "behind");
     }

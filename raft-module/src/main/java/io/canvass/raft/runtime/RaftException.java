@@ -33,7 +33,9 @@ public abstract sealed class RaftException extends RuntimeException {
         private final long epoch;
 
         public NotLeader(ReplicaKey leader, long epoch) {
-            super(leader.isNone() ? "No leader is known in epoch " + epoch : leader.nodeId() + " leads epoch " + epoch);
+            super(leader.isNone()
+                    ? "No leader is known in epoch " + epoch
+                    : "The request must go to the leader; " + leader.nodeId() + " is the leader in epoch " + epoch);
             this.leader = leader;
             this.epoch = epoch;
         }

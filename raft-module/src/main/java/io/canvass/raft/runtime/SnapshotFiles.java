@@ -111,8 +111,8 @@ final class SnapshotFiles {
     static void prepareEmpty(Path directory) throws IOException {
         if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)
                 && !Files.isDirectory(directory, LinkOption.NOFOLLOW_LINKS)) {
-            throw new IOException(directory + " is reserved for temporary snapshots but is not a directory. Nothing was"
-                    + " removed. Move it away.");
+            throw new IOException(directory + " is reserved for temporary snapshots but is not a directory. Move this file"
+                    + " elsewhere. Nothing was removed.");
         }
         delete(directory);
         Files.createDirectories(directory);

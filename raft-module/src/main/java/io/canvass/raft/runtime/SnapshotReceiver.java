@@ -232,7 +232,7 @@ final class SnapshotReceiver implements AutoCloseable {
     /** Refuses the rest of the session. Keeps the received data, so that a new session can resume. */
     private Verdict refused(SnapshotRequest request, String why) {
         broken |= standing.isOf(request);
-        LOG.warn("Stopped receiving the snapshot up to {}: {}", request.base().position(), why);
+        LOG.warn("Stopped receiving the snapshot up to log entry {}: {}", request.base().position(), why);
         return new Verdict.Refused(why);
     }
 
@@ -260,7 +260,7 @@ final class SnapshotReceiver implements AutoCloseable {
         long room = Files.getFileStore(directory).getUsableSpace();
         if (manifest.totalBytes() > room) {
             throw new IOException("The snapshot needs " + manifest.totalBytes() + " bytes, but the disk that holds " + directory
-                    + " has only " + room + " available. Free some disk space");
+                    + " has only " + room + " bytes available. Free some disk space");
         }
     }
 

@@ -275,7 +275,7 @@ final class SnapshotSender {
             throw new IOException("The peer reports " + position + " bytes received, but the snapshot is only " + total
                     + " bytes long");
         }
-        LOG.info("Sending {} a snapshot up to {}: {} bytes in {} files, {} bytes already transferred",
+        LOG.info("Sending {} a snapshot up to log entry {}: {} bytes in {} files, {} bytes already transferred",
                 recipient.to(), checkpoint.base().position(), total, manifest.files().size(), position);
         try (SnapshotReader reader = new SnapshotReader(checkpoint.directory(), manifest, position)) {
             progress = new Progress(position, total);

@@ -104,7 +104,7 @@ final class SnapshotTraffic {
             throw new IllegalStateException("Cannot install a snapshot: no snapshot directory is configured");
         }
         installing = true;
-        LOG.info("Installing the snapshot up to {}", base.position());
+        LOG.info("Installing the snapshot up to log entry {}", base.position());
         Snapshots from = snapshots;
         Runnable then = () -> inbox.offer(new Event.Installed(base));
         noteToWrite =
@@ -120,7 +120,7 @@ final class SnapshotTraffic {
     }
 
     void installed(LogBase base) {
-        LOG.info("Installed the snapshot up to {}", base.position());
+        LOG.info("Installed the snapshot up to log entry {}", base.position());
         if (snapshots != null) {
             snapshots.installed();
         }

@@ -19,7 +19,7 @@ final class DirectoryCheck {
             throw DirectoryErrors.of(directory, "the data of node \"" + found.nodeId() + "\"",
                     "the data of node \"" + formation.nodeId() + "\"",
                     "Give each node its own directory, or start this node as \"" + found.nodeId()
-                            + "\". Never copy a directory to make a second node of it.");
+                            + "\". Never copy a directory to create another node.");
         }
         UUID required = formation.requiredCluster().orElse(found.clusterId());
         if (!found.clusterId().equals(required)) {

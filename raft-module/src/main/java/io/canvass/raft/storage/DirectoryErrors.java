@@ -33,7 +33,7 @@ final class DirectoryErrors {
         return of(directory, "a file system or RocksDB error (" + e.getMessage() + ")",
                 "a database that opens",
                 "Check the disk, free space, permissions and the limit of open files, then start this node again."
-                        + " If files are lost: " + UnreadableException.REPLACE,
+                        + " If database files are lost, replace this replica as follows. " + UnreadableException.REPLACE,
                 e);
     }
 

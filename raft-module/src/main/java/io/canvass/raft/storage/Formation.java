@@ -34,8 +34,8 @@ public sealed interface Formation {
         public Founding {
             Set<String> members = nodeIds(bootstrap.members());
             if (!members.contains(nodeId)) {
-                throw new IllegalArgumentException("Node \"" + nodeId + "\" is not in the list of members of its"
-                        + " cluster, " + members + ". Use a node id from this list, or add the node to the list on every"
+                throw new IllegalArgumentException("Node \"" + nodeId + "\" is not in its cluster's"
+                        + " member list " + members + ". Use a node id from this list, or add the node to the list on every"
                         + " node.");
             }
         }

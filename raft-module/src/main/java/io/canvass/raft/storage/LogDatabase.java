@@ -87,8 +87,8 @@ final class LogDatabase implements AutoCloseable {
         long found = database.db.getLatestSequenceNumber();
         if (found < expected) {
             database.close();
-            throw UnreadableException.damaged("a database that ends at sequence number " + found + ", although " + expected
-                    + " was acknowledged");
+            throw UnreadableException.damaged("a database that ends at sequence number " + found
+                    + ", although sequence number " + expected + " was acknowledged");
         }
         return database;
     }

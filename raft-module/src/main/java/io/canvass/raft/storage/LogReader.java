@@ -32,7 +32,7 @@ final class LogReader {
     List<Entry> read(long from, long to, int maxBytes) {
         if (from < 1 || to < from || maxBytes < 1) {
             throw new IllegalArgumentException(
-                    "Invalid log range: " + from + " to " + to + ", at most " + maxBytes + " bytes");
+                    "Invalid request to read log entries " + from + " to " + to + " with a limit of " + maxBytes + " bytes");
         }
         if (from <= dropped) {
             return List.of();
@@ -40,14 +40,14 @@ final class LogReader {
         try {
             return readStored(from, to, maxBytes);
         } catch (UnreadableException e) {
-            throw new DamagedLogException("Cannot read the log in " + directory + " from " + from + " to " + to + "."
+            throw new DamagedLogException("Cannot read log entries " + from + " to " + to + " in " + directory + "."
                     + " Found: " + e.what() + ". " + e.whatToDo(), e);
         } catch (RocksDBException e) {
             if (DirectoryErrors.codeOf(e) == Status.Code.Corruption) {
-                throw new DamagedLogException("Cannot read the log in " + directory + " from " + from + " to " + to
+                throw new DamagedLogException("Cannot read log entries " + from + " to " + to + " in " + directory
                         + ". Found: damage (" + e.getMessage() + "). " + UnreadableException.REPLACE, e);
             }
-            throw new StorageException("Cannot read the log in " + directory + " from " + from + " to " + to + ": "
+            throw new StorageException("Cannot read log entries " + from + " to " + to + " in " + directory + ": "
                     + e.getMessage() + ". Check the disk, then restart this node to verify its whole log.", e);
         }
     }
@@ -81,7 +81,7 @@ final class LogReader {
                 return List.of();
             }
             throw new StorageException("Log entry " + next + " cannot be read from " + directory + ": the log ends"
-                    + " before it. If it was truncated meanwhile, read again up to the new end.");
+                    + " before that entry. If the log was truncated during the read, read again up to its new end.");
         }
     }
 

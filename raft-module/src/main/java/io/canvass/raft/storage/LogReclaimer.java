@@ -69,8 +69,8 @@ final class LogReclaimer implements AutoCloseable {
                 return;
             }
             database.db().compactRange(database.log(), EntryCodec.key(0), EntryCodec.key(last), options);
-            LOG.info("Compacted log entries up to {} used {} bytes in {}, and now use {}", last, before, directory,
-                    bytesUpTo(last));
+            LOG.info("Reclaimed disk space: the compacted log entries up to index {} used {} bytes in {} and now use {} bytes",
+                    last, before, directory, bytesUpTo(last));
         } catch (RocksDBException e) {
             // No data is lost. If the disk is faulty, the next write fails and halts the replica.
             if (!options.canceled()) {

@@ -159,8 +159,8 @@ record MergedWrite(
         boolean voteKept = before.epoch() < after.epoch()
                 || before.vote().isNone()
                 || before.vote().matches(after.vote());
-        require(voteKept ? "" : "a vote for " + after.vote() + " in epoch " + after.epoch() + ", after a vote for "
-                + before.vote() + " in that epoch");
+        require(voteKept ? "" : "it changes the vote in epoch " + after.epoch() + " from " + before.vote()
+                + " to " + after.vote());
     }
 
     private static void require(String objection) {

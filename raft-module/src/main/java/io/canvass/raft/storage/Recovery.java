@@ -89,9 +89,9 @@ final class Recovery {
         LogBase base = found.base();
         long dropped = base == null ? 0 : base.position().index();
         if (appliedIndex < dropped) {
-            throw DirectoryErrors.of(directory, "a log that begins after index " + dropped, "one that begins at index "
-                    + (appliedIndex + 1) + " or before, because this node's state machine has applied the log up to"
-                    + " index " + appliedIndex + " only", "The state is missing or outdated, and the log entries needed to rebuild"
+            throw DirectoryErrors.of(directory, "a log that begins after index " + dropped, "a log that begins at index "
+                    + (appliedIndex + 1) + " or earlier, because this node's state machine has applied the log only up to"
+                    + " index " + appliedIndex, "The state is missing or outdated, and the log entries needed to rebuild"
                     + " it were compacted. If the state's directory was moved, put it back. If not, " + remedy());
         }
         if (appliedIndex < 0 || appliedIndex > lastIndex) {
@@ -108,7 +108,7 @@ final class Recovery {
     private String remedy() {
         return interrupted == null
                 ? "run: kvctl heal --data-dir " + directory.getParent() + " - then start this node while another member"
-                        + " is running. It fetches the state from that member and keeps its log, epoch and vote."
+                        + " is running. This node then fetches the state from that member and keeps its log, epoch and vote."
                 : "replace this node as if it had lost its disk, because a snapshot installation was interrupted. "
                         + UnreadableException.REPLACE;
     }

@@ -43,7 +43,8 @@ public final class RocksManifest {
                 if (block.hasHeader(at)
                         && (block.isOneBitFromValid(at) || !block.hasKnownType(at))
                         && !isZeroFrom(file, begin + at)) {
-                    return Optional.of("a damaged list of files, " + manifest.getFileName() + ", at byte " + (begin + at));
+                    return Optional.of("damage at byte " + (begin + at) + " of " + manifest.getFileName()
+                            + ", RocksDB's list of database files");
                 }
             }
             return Optional.empty();

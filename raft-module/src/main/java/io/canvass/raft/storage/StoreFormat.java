@@ -39,11 +39,11 @@ record StoreFormat(int number, String writtenBy) {
     /** @throws UnreadableException if this release does not know the format */
     void requireKnown() throws UnreadableException {
         if (number > NEWEST) {
-            throw UnreadableException.newer("a newer format, " + number + ", written by " + writtenBy
+            throw UnreadableException.newer("the newer storage format " + number + ", written by " + writtenBy
                     + "; this version reads formats " + WHOLE_LOG + " to " + NEWEST + " only");
         }
         if (number < WHOLE_LOG) {
-            throw UnreadableException.damaged("format " + number + ", which no version has written");
+            throw UnreadableException.damaged("storage format " + number + ", which no version has written");
         }
     }
 }

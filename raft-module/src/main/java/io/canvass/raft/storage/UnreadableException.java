@@ -14,7 +14,7 @@ final class UnreadableException extends Exception {
             + " another voter is down or behind: a voter that has lost its log could help to elect a leader that lacks"
             + " committed entries.";
 
-    private static final String UPGRADE = "Start this node with that version of Canvass, or a newer one.";
+    private static final String UPGRADE = "Start this node with the version of Canvass that wrote this data, or a newer one.";
 
     private final String whatToDo;
 

@@ -44,8 +44,8 @@ final class WriteAheadLog {
         }
         long last = files.stream().mapToLong(WalFile::next).max().orElse(WalFile.NONE) - 1;
         if (last >= 0 && last < acknowledged) {
-            throw UnreadableException.damaged("a write-ahead log that ends at sequence number " + last + ", although "
-                    + acknowledged + " was acknowledged");
+            throw UnreadableException.damaged("a write-ahead log that ends at sequence number " + last
+                    + ", although sequence number " + acknowledged + " was acknowledged");
         }
         return Math.max(last, acknowledged);
     }
@@ -61,14 +61,14 @@ final class WriteAheadLog {
             return;
         }
         requireUnproven(file, hasRecords && acknowledged >= file.next() ? "it was acknowledged" : "");
-        LOG.info("Removed an unfinished write from the end of {}, after {} bytes", file.path(), file.end());
+        LOG.info("Removed an unfinished write from the end of {}; the file now ends at byte {}", file.path(), file.end());
         file.cut();
     }
 
     private static void requireUnproven(WalFile file, String proof) throws UnreadableException {
         if (!proof.isEmpty()) {
-            throw UnreadableException.damaged("a write-ahead log, " + file.path().getFileName() + ", with damage to the record at byte "
-                    + file.end() + ", which was written completely: " + proof);
+            throw UnreadableException.damaged("a damaged record at byte " + file.end() + " of the write-ahead log "
+                    + file.path().getFileName() + ". The record is not an unfinished write, because " + proof);
         }
     }
 

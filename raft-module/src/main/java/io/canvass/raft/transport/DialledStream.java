@@ -98,8 +98,8 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
                 context.table().disputed(rival);
                 refuse(
                         RefusalReason.REFUSED_BY_PEER,
-                        "Another process with this replica's data directory id is or was connected to the peer: "
-                                + Long.toHexString(rival));
+                        "Another process (" + Long.toHexString(rival) + ") with this replica's data directory id is or was"
+                                + " connected to the peer");
             }
             case AckVerdict.Copied c -> {
                 refuse(RefusalReason.REFUSED_BY_PEER, "This replica's data directory was copied");

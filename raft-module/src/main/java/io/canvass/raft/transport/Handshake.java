@@ -160,7 +160,8 @@ final class Handshake {
                     && !from.matches(to);
             return otherDisk
                     ? new AckVerdict.RefusedByPeer(
-                            "The peer has a different data directory: it is " + from + ", but " + to + " is the member",
+                            "The peer has a different data directory: it identifies itself as " + from
+                                    + ", but the configuration lists " + to,
                             Optional.of(seen(ack, from)))
                     : new AckVerdict.RefusedByPeer(why, Optional.empty());
         } catch (MalformedFrameException e) {

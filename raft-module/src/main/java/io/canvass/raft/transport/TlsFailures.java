@@ -31,7 +31,7 @@ final class TlsFailures {
                 return "No TLS connection: the other end does not use TLS";
             }
             if (cause instanceof ClosedChannelException) {
-                return "No TLS connection: it was closed during the handshake";
+                return "No TLS connection: the connection was closed during the handshake";
             }
             String message = cause.getMessage();
             reason = message == null || message.isBlank() ? reason : message;

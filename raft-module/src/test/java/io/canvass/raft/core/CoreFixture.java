@@ -17,9 +17,15 @@ final class CoreFixture {
     static final long HEARTBEAT = 100;
     /** The default random value. */
     static final long DRAW = 199;
-    /** The default duration of a timer drawn from (T, 2T]. */
+    /**
+     * How long an election timer lasts unless a test scripts the random values. The core picks a random duration that is
+     * longer than the election timeout T and at most twice as long.
+     */
     static final long FULL = T + 1 + DRAW;
-    /** The default duration of a timer drawn from (T/2, T]. */
+    /**
+     * Like {@link #FULL}, for the shorter timer that followers other than the preferred successor use after the leader
+     * resigns. The core picks a random duration that is longer than half of T and at most T.
+     */
     static final long SHORT = T / 2 + 1 + DRAW;
 
     static final ReplicaKey N1 = replica(1);

@@ -56,7 +56,7 @@ class RaftConfigTest {
             assertThatIllegalArgumentException()
                     .as(Arrays.toString(bounds))
                     .isThrownBy(() -> bounded(bounds))
-                    .withMessage("Every limit must be above zero");
+                    .withMessageEndingWith("maxTailBytes must all be above zero");
         }
     }
 

@@ -87,7 +87,7 @@ class CompactedLogTest {
         try (RocksRaftStore store = Stores.open(directory())) {
             store.write(List.of(Stores.replace(Stores.epoch(4), base)));
             assertThat(store.read(6, 7, 1)).isEmpty();
-            assertThatThrownBy(() -> store.read(7, 7, 1)).hasMessageContaining("the log ends before it");
+            assertThatThrownBy(() -> store.read(7, 7, 1)).hasMessageContaining("the log ends before that entry");
             store.write(List.of(Stores.append(Stores.epoch(4), Stores.command(7, 4, "new"))));
             assertThat(store.read(7, 7, 1)).containsExactly(Stores.command(7, 4, "new"));
         }
@@ -134,7 +134,7 @@ class CompactedLogTest {
             assertThat(store.recovered(4).appliedIndex()).isEqualTo(4);
             assertThatThrownBy(() -> store.recovered(3)).isInstanceOf(StorageException.class)
                     .hasMessageContainingAll(directory().toString(), "a log that begins after index 4",
-                            "up to index 3 only", "The state is missing", "put it back",
+                            "only up to index 3", "The state is missing", "put it back",
                             "kvctl heal --data-dir " + directory().getParent() + " ");
             assertThatThrownBy(() -> store.recovered(LAST + 1)).hasMessageContaining("ends at index 8");
         }

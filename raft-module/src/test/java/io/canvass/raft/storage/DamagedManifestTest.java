@@ -58,7 +58,7 @@ class DamagedManifestTest {
         flip(6 * Byte.SIZE + 2);
         assertThatThrownBy(() -> Stores.open(parent.resolve("raft")))
                 .isInstanceOf(StorageException.class)
-                .hasMessageContainingAll("a damaged list of files", "Keep this directory as it is");
+                .hasMessageContainingAll("RocksDB's list of database files", "Keep this directory as it is");
     }
 
     @Test

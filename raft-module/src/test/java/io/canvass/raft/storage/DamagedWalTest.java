@@ -108,7 +108,7 @@ class DamagedWalTest {
             assertThatThrownBy(() -> WriteAheadLog.check(database))
                     .as("bit %d of the header at %d of %d", bit, record, written.length)
                     .isInstanceOf(UnreadableException.class)
-                    .hasMessageContaining("which was written completely");
+                    .hasMessageContaining("is not an unfinished write");
         }
     }
 
@@ -132,7 +132,7 @@ class DamagedWalTest {
                 WriteAheadLog.check(database);
                 assertThat(bit / Byte.SIZE % WalBlock.MAX_BYTES).as("only the unused end of a block").isGreaterThan(WalBlock.MAX_BYTES - 7);
             } catch (UnreadableException e) {
-                assertThat(e.what()).contains("which was written completely");
+                assertThat(e.what()).contains("is not an unfinished write");
             }
         }
     }

@@ -97,9 +97,9 @@ class MergedWriteTest {
         HardState forB = new HardState(3, ReplicaKey.ofNode("b"), ReplicaKey.NONE);
         HardState forC = new HardState(3, ReplicaKey.ofNode("c"), ReplicaKey.NONE);
 
-        assertThatThrownBy(() -> merge(Stores.append(forB), Stores.append(forC))).hasMessageContaining("vote for c");
+        assertThatThrownBy(() -> merge(Stores.append(forB), Stores.append(forC))).hasMessageContaining("from b to c");
         assertThatThrownBy(() -> merge(Stores.append(forB), Stores.append(Stores.epoch(3))))
-                .hasMessageContaining("vote for none");
+                .hasMessageContaining("from b to none");
         assertThat(merge(Stores.append(forB), Stores.append(Stores.epoch(4))).state()).isEqualTo(Stores.epoch(4));
     }
 

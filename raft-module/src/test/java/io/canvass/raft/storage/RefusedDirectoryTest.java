@@ -85,7 +85,7 @@ class RefusedDirectoryTest {
             database.db().put(database.meta(), MetaKey.FORMAT.bytes(),
                     MetaCodec.format(new StoreFormat(4, "Canvass 9.1")));
         }
-        assertRefused(Stores.formation(), "newer format, 4, written by Canvass 9.1", "Start this node with");
+        assertRefused(Stores.formation(), "newer storage format 4, written by Canvass 9.1", "Start this node with");
     }
 
     @Test
@@ -96,7 +96,7 @@ class RefusedDirectoryTest {
             database.db().put(database.meta(), MetaKey.FORMAT.bytes(),
                     MetaCodec.format(new StoreFormat(4, "Canvass 9.1")));
         }
-        assertRefused(Stores.formation(), "newer format, 4, written by Canvass 9.1", "Start this node with");
+        assertRefused(Stores.formation(), "newer storage format 4, written by Canvass 9.1", "Start this node with");
     }
 
     @Test

@@ -86,7 +86,7 @@ class RocksRaftStoreTest {
             assertThat(Stores.logOf(store, 3)).containsExactly(
                     Stores.bootstrapEntry(), Stores.command(2, 1, "a"), Stores.command(3, 2, "B"));
             assertThatThrownBy(() -> store.read(3, 4, Stores.NO_LIMIT)).isInstanceOf(StorageException.class)
-                    .hasMessageContaining("Log entry 4").hasMessageContaining("ends before it");
+                    .hasMessageContaining("Log entry 4").hasMessageContaining("ends before that entry");
         }
     }
 

@@ -80,10 +80,12 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Pref
             }
             Optional<Map<String, String>> saved = new Fallback(prefix.binder, prefix.name).read();
             if (saved.isEmpty() && !prefix.optional) {
-                throw new IllegalStateException("Could not import " + prefix + ", and " + Fallback.SETTING
-                        + " has no copy of it. To start without it, import optional:" + prefix + ". " + e.getMessage(), e);
+                throw new IllegalStateException("Could not import the configuration " + prefix + ", and no fallback copy was"
+                        + " found (see " + Fallback.SETTING + "). To start without this configuration, import optional:"
+                        + prefix + ". " + e.getMessage(), e);
             }
-            log.warn("Starting " + (saved.isPresent() ? "with the saved copy of " : "without ") + prefix + ". " + e.getMessage());
+            log.warn("Starting " + (saved.isPresent() ? "with the fallback copy of " : "without ") + "the configuration "
+                    + prefix + ". " + e.getMessage());
             return saved.orElse(Map.of());
         }
     }

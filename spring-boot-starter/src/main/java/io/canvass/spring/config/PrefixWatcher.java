@@ -80,14 +80,15 @@ final class PrefixWatcher implements Runnable {
         try {
             fallback.write(keys);
         } catch (IOException e) {
-            LOG.warn("Could not save canvass:" + prefix + " in " + Fallback.SETTING + ": " + e);
+            LOG.warn("Could not save a fallback copy of the configuration canvass:" + prefix + " in the directory set by "
+                    + Fallback.SETTING + ": " + e);
         }
         try {
             if (!changed.isEmpty()) {
                 context.publishEvent(new ConfigChangedEvent(prefix, revision, changed));
             }
         } catch (RuntimeException e) {
-            LOG.error("A listener failed at revision " + revision + " of canvass:" + prefix, e);
+            LOG.error("A ConfigChangedEvent listener failed while handling revision " + revision + " of canvass:" + prefix, e);
         }
     }
 

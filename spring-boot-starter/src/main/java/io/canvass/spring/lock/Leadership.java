@@ -66,7 +66,7 @@ public final class Leadership implements Context {
                     lead(election.acquire(ChronoUnit.FOREVER.getDuration()).orElseThrow());
                 } catch (RuntimeException e) {
                     Thread.sleep(RETRY_MILLIS);
-                    LOG.warn("The election \"" + role + "\" or one of its listeners failed, trying again", e);
+                    LOG.warn("The leader election for role \"" + role + "\" or one of its listeners failed, trying again", e);
                 }
             }
         } catch (InterruptedException e) {
@@ -88,7 +88,8 @@ public final class Leadership implements Context {
                 events.publishEvent(new OnRevokedEvent(this, this, role));
             } catch (RuntimeException e) {
                 // A listener's exception must not replace the InterruptedException that ends the campaign.
-                LOG.error("A listener failed when the leadership of \"" + role + "\" ended", e);
+                LOG.error("An OnRevokedEvent listener failed when this application's leadership of role \"" + role
+                        + "\" ended", e);
             } finally {
                 Releases.release(role, held::close);
             }
