@@ -44,7 +44,7 @@ final class AlarmsCommand implements Callable<Integer> {
 
     private static void print(PrintWriter out, JsonNode json) {
         for (JsonNode alarm : json.path("disarmed")) {
-            out.println("Cleared: " + line(alarm));
+            out.println("Forgotten: " + line(alarm));
         }
         for (JsonNode alarm : json.path("alarms")) {
             out.println(line(alarm));

@@ -8,7 +8,7 @@ public final class NodeLog {
     private static final Pattern LEVEL = Pattern.compile("^\\S+ (?:WARN|ERROR) ");
 
     /** Occasional warnings about rejected peer connections are expected. */
-    private static final Pattern EXPECTED = Pattern.compile("^\\S+ WARN  Refusals: Refused from ");
+    private static final Pattern EXPECTED = Pattern.compile("^\\S+ WARN  Refusals: Traffic with ");
 
     private NodeLog() {}
 

@@ -142,7 +142,7 @@ class ClusterCommandsTest {
                 "No alarms.",
                 "kv-2 DISK_LOW: It is full.",
                 "kv-3 did not respond: It did not answer in time.",
-                "Cleared: kv-1 STRANGE_MESSAGES: 3 came.",
+                "Forgotten: kv-1 STRANGE_MESSAGES: 3 came.",
                 "No alarms.");
     }
 

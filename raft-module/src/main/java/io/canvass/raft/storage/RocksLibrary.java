@@ -39,8 +39,9 @@ public final class RocksLibrary {
             }
             RocksDB.loadLibrary();
         } catch (RuntimeException | UnsatisfiedLinkError e) {
+            String directory = System.getenv().getOrDefault(OWN_DIRECTORY, System.getProperty("java.io.tmpdir", "java.io.tmpdir"));
             throw new StorageException("RocksDB's native library was not loaded (" + e + "). It is unpacked into "
-                    + System.getProperty("java.io.tmpdir", "the directory java.io.tmpdir") + ", which must be writable"
+                    + directory + ", which must be writable"
                     + " and not mounted noexec. Set " + OWN_DIRECTORY + " to use another directory.", e);
         }
     }

@@ -32,7 +32,7 @@ final class Refusals {
         if (limiter != null) {
             limiter.tryPass()
                     .ifPresent(heldBack -> LOG.atLevel(level(reason)).log(
-                            "Refused a connection or message from {}: {} ({}; {} similar messages suppressed)",
+                            "Traffic with {} was refused: {} ({}; {} similar messages suppressed)",
                             who,
                             what,
                             reason,
