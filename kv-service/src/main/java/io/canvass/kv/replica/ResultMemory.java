@@ -40,7 +40,7 @@ public final class ResultMemory {
         free = new Semaphore(units, true);
     }
 
-    /** One write's reservation. Close it after sending the response. A second call does nothing. */
+    /** The memory reserved for one write's result. Close it after sending the response. Closing it again does nothing. */
     public static final class Hold implements AutoCloseable {
         private final Semaphore from;
         private final AtomicInteger held;

@@ -44,10 +44,10 @@ public final class AdminFile {
     }
 
     /**
-     * Accepts a missing file, because operators remove it after they create an admin token in the cluster. That token
-     * cannot be looked up here, since the log may not be fully applied yet.
+     * Accepts a missing file, because operators remove it after they create an admin token in the cluster. This method
+     * cannot check that such a token exists, since the log may not be fully applied yet.
      *
-     * @throws IOException if the file is unreadable or malformed; the message is part of a sentence
+     * @throws IOException if the file is unreadable or malformed; its message is a clause for the caller to use in a sentence
      */
     public static AdminFile open(Path file) throws IOException {
         return open(file, System::nanoTime);

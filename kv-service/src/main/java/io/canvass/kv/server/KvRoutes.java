@@ -202,9 +202,8 @@ final class KvRoutes implements PendingReply.Handler {
     }
 
     private static ProblemException notFound() {
-        return Problem.of(ProblemType.NOT_FOUND, "Nothing is served under this path. Only keys and names may be"
-                + " percent-encoded. Nothing was done. Keys are under " + KeyPath.TEXT_ROOT
-                + "{key}.").asException();
+        return Problem.of(ProblemType.NOT_FOUND, "Nothing is served under this path. Nothing was done. Keys are under "
+                + KeyPath.TEXT_ROOT + "{key}. Do not percent-encode the fixed parts of a path.").asException();
     }
 
     private Optional<Endpoint> find(String path, HttpServletRequest request) {

@@ -8,8 +8,8 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Entry;
 
 /**
- * Applies entries to one batch for as long as the memory limit allows. A small entry can return 8 MiB or delete 10,000 keys, so
- * the size of the entries doesn't limit what a batch holds.
+ * Applies entries in a single batch until the batch reaches its memory limit. Entry size does not predict memory use: a small
+ * entry can return 8 MiB or delete 10,000 keys.
  */
 final class ApplyRun {
     /**
