@@ -2,13 +2,17 @@ package io.canvass.kv.members;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 
 import io.canvass.kv.replica.RaftAccess;
+import io.canvass.raft.core.Configuration;
 import io.canvass.raft.runtime.RaftStatus;
 
 /**
@@ -19,6 +23,9 @@ import io.canvass.raft.runtime.RaftStatus;
 final class RemovalInquiry {
     /** How long the leader must be silent, and also the interval between inquiries. */
     static final Duration AFTER = Duration.ofSeconds(10);
+
+    /** The most addresses that one inquiry asks. */
+    private static final int MAX_ASKED = 100;
 
     private final RaftAccess raft;
     private final Function<String, CompletableFuture<NodeInfo>> ask;
@@ -53,22 +60,36 @@ final class RemovalInquiry {
             silentSince = Optional.of(now);
         } else if (now - silentSince.get() >= AFTER.toNanos()) {
             silentSince = Optional.of(now);
-            status.peers().forEach(peer -> inquire(peer.address()));
+            inquire(status.peers().stream().map(peer -> peer.address()).toList());
         }
         return found.get();
     }
 
-    private void inquire(String address) {
+    /** The leader may have joined after this node left, so the members that a peer lists are asked too. */
+    private void inquire(List<String> addresses) {
+        Set<String> asked = ConcurrentHashMap.newKeySet();
+        asked.addAll(addresses);
+        addresses.forEach(address -> inquire(address, asked));
+    }
+
+    private void inquire(String address, Set<String> asked) {
         CompletableFuture<?> _ = ask.apply(address).thenAccept(info -> {
             RaftStatus status = raft.status();
             boolean ours = info.clusterId().filter(status.clusterId()::equals).isPresent();
-            if (ours
+            if (!(ours
                     && info.state() instanceof NodeInfo.Formed formed
-                    && formed.leads()
-                    && formed.committed()
                     && formed.index() > status.configurationIndex()
-                    && formed.configuration().members().stream().noneMatch(member -> member.key().matches(status.self()))) {
+                    && formed.configuration().members().stream().noneMatch(member -> member.key().matches(status.self())))) {
+                return;
+            }
+            if (formed.leads() && formed.committed()) {
                 found.set(Optional.of(new Removal(Instant.now(), status.epoch(), formed.index())));
+                return;
+            }
+            for (Configuration.Member member : formed.configuration().members()) {
+                if (asked.size() < MAX_ASKED && asked.add(member.address())) {
+                    inquire(member.address(), asked);
+                }
             }
         });
     }

@@ -64,6 +64,17 @@ class RemovalInquiryTest {
     }
 
     @Test
+    void aLeaderThatJoinedAfterTheRemovalIsAskedToo() {
+        Configuration later = Configuration.ofVoters(List.of(ZERO, described(replica(3))));
+        told.says(FakeMembers.formed(replica(0), later, 9, true, false));
+        told.says(FakeMembers.formed(replica(3), later, 9, false, true));
+        inquiry.tick();
+        now.addAndGet(RemovalInquiry.AFTER.toNanos());
+        inquiry.tick();
+        assertThat(inquiry.tick()).isPresent();
+    }
+
+    @Test
     void aNodeWithALeaderSendsNoInquiry() {
         told.says(FakeMembers.formed(replica(0), WITHOUT, 8, true, true));
         inquiry.tick();

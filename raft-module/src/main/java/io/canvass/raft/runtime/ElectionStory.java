@@ -31,7 +31,9 @@ public final class ElectionStory {
         String by = election.by();
         return switch (election.cause()) {
             case STARTED -> election.self() + " started, in epoch " + election.formerEpoch();
-            case LEADER_SILENT -> led + "was not heard for " + length(election.contactAgeMillis());
+            case LEADER_SILENT -> election.contactAgeMillis() < 0
+                    ? led + "was named by another node but never heard"
+                    : led + "was not heard for " + length(election.contactAgeMillis());
             case LEADER_RESIGNED -> led + "resigned";
             case TRANSFER_ORDERED -> led + "ordered " + election.self() + " to take over";
             case OTHER_TAKES_OVER -> led + "ordered " + by + " to take over, and that node asked for votes";

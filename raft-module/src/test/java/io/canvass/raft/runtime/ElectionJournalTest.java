@@ -79,6 +79,14 @@ class ElectionJournalTest {
     }
 
     @Test
+    void aLeaderThatWasNeverHeardHasNoAge() {
+        follow(40, KV_1, 7);
+        step(1300, new Input.TimeReached(ms(1300)), -1, role(RoleName.PROSPECTIVE, 7), asks(3, KV_1, true), asks(3, KV_3, true));
+        follow(1400, KV_1, 7);
+        assertThat(ended.getLast().story()).contains("kv-1, leader of epoch 7, was named by another node but never heard.");
+    }
+
+    @Test
     void aVoterRefusesBecauseItsLeaderIsAliveAndTheSameLeaderIsHeardAgain() {
         follow(40, KV_1, 7);
         step(1300, new Input.TimeReached(ms(1300)), 40, role(RoleName.PROSPECTIVE, 7), asks(3, KV_1, true), asks(3, KV_3, true));
