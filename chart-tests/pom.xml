@@ -14,6 +14,7 @@
   <properties>
     <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.install.skip>true</maven.install.skip>
     <!-- The latest version for which all the models below are on Maven Central. -->
     <fabric8.version>7.4.0</fabric8.version>
   </properties>

@@ -15,6 +15,7 @@
   <properties>
     <!-- This module is not a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
+    <maven.install.skip>true</maven.install.skip>
   </properties>
 
   <modules>

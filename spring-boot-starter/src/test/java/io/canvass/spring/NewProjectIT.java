@@ -55,12 +55,28 @@ class NewProjectIT {
     @TempDir
     private Path folder;
 
+    private Path repository() {
+        return Path.of(System.getProperty("new-project.repository", folder.resolve("repository").toString()));
+    }
+
+    private Path cloneLastCommit() throws Exception {
+        run(folder, "git", "clone", "--depth=1", Path.of("..").toRealPath().toUri().toString(), "canvass");
+        return folder.resolve("canvass");
+    }
+
+    @Test
+    void allLibrariesCanBeInstalledFromAClone() throws Exception {
+        run(cloneLastCommit(), "mvn", "-B", "-Dmaven.repo.local=" + repository(), "-Prelease", "-DskipTests", "install");
+        for (String library : List.of("canvass-raft", "canvass-test")) {
+            assertThat(repository().resolve("io/canvass").resolve(library)).isDirectoryRecursivelyContaining("glob:**-javadoc.jar");
+        }
+    }
+
     @Test
     void theReadmeWorksInANewProject(CanvassServer server) throws Exception {
-        Path repository = Path.of(System.getProperty("new-project.repository", folder.resolve("repository").toString()));
+        Path repository = repository();
         String useRepository = "-Dmaven.repo.local=" + repository;
-        run(folder, "git", "clone", "--depth=1", Path.of("..").toRealPath().toUri().toString(), "canvass");
-        Path clone = folder.resolve("canvass");
+        Path clone = cloneLastCommit();
         String readme = Files.readString(clone.resolve("README.md")).split("## Spring Boot\n", 2)[1];
         run(clone, "sh", "-c", block(readme, "bash") + " \"$0\"", useRepository);
         for (String library : List.of("canvass-client", "canvass-spring-boot-starter")) {
