@@ -41,6 +41,7 @@ public class CanvassException extends RuntimeException {
                     type, detail, problem.object("current").orElse(JsonObject.EMPTY).number("revision"));
             case "revision-compacted" -> new RevisionCompactedException(type, detail, problem.number("compactRevision"));
             case "unauthenticated" -> new DeniedException(type, detail + Hints.TOKEN);
+            case "not-found" -> new CanvassException(type, detail + " A node's URL must not end in /v1." + Hints.NODES, outcome, null);
             case "forbidden" -> new DeniedException(type, detail);
             default -> reply.status() >= 500
                     ? new UnavailableException(type, detail, outcome, null)

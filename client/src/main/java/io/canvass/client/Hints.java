@@ -1,6 +1,9 @@
 package io.canvass.client;
 
+import java.net.ConnectException;
+import java.net.ProtocolException;
 import java.net.URI;
+import java.nio.channels.UnresolvedAddressException;
 import java.security.cert.CertificateException;
 
 import javax.net.ssl.SSLException;
@@ -16,7 +19,20 @@ final class Hints {
     private Hints() {}
 
     static String describe(URI node, @Nullable Throwable failure) {
-        return node + ": " + failure + "." + (hasCause(failure, SSLException.class) ? TLS : NODES);
+        return node + ": " + reason(failure) + "." + (hasCause(failure, SSLException.class) ? TLS : NODES);
+    }
+
+    private static String reason(@Nullable Throwable failure) {
+        if (hasCause(failure, UnresolvedAddressException.class)) {
+            return "unknown host";
+        }
+        if (failure instanceof ConnectException && failure.getMessage() == null) {
+            return "could not connect";
+        }
+        // The JDK quotes the bytes that it received, which may be binary.
+        return failure instanceof ProtocolException
+                ? "the response is not HTTP/1.1. Use the node's HTTP port, not its peer port"
+                : String.valueOf(failure);
     }
 
     /** Whether this client rejected the node's certificate. A retry would fail too. */

@@ -1,5 +1,7 @@
 package io.canvass.client;
 
+import java.net.ProtocolException;
+import java.net.URI;
 import java.time.Duration;
 
 import org.junit.jupiter.api.Test;
@@ -29,6 +31,21 @@ class BadSettingsTest {
                 CanvassClient client = CanvassClient.builder().nodes(node.url()).token("top\nsecret").build()) {
             assertThatThrownBy(() -> client.get("k")).hasMessageContaining("Builder.token").hasMessageNotContaining("secret");
         }
+    }
+
+    @Test
+    void aUrlWithAWrongPathNamesTheSetting() {
+        try (FakeNode node = new FakeNode(FakeNode.answers(404, "{\"type\":\"/problems/not-found\",\"detail\":\"No.\"}"));
+                CanvassClient client = CanvassClient.of(node.url() + "/v1")) {
+            assertThatThrownBy(() -> client.get("k")).hasMessageContaining("must not end in /v1").hasMessageContaining("Builder.nodes");
+        }
+    }
+
+    @Test
+    void aBinaryResponseIsNotPrinted() {
+        assertThat(Hints.describe(URI.create("http://kv-1:9080"), new ProtocolException("status line, receiving [\0\0]")))
+                .contains("peer port", "Builder.nodes")
+                .doesNotContain("\0");
     }
 
     @Test

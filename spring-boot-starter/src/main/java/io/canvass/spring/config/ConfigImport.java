@@ -80,9 +80,9 @@ final class ConfigImport implements ConfigDataLocationResolver<ConfigImport.Pref
             }
             Optional<Map<String, String>> saved = new Fallback(prefix.binder, prefix.name).read();
             if (saved.isEmpty() && !prefix.optional) {
-                throw new IllegalStateException("Could not import the configuration " + prefix + ", and no fallback copy was"
-                        + " found (see " + Fallback.SETTING + "). To start without this configuration, import optional:"
-                        + prefix + ". " + e.getMessage(), e);
+                throw new IllegalStateException("Could not import the configuration " + prefix + ". " + e.getMessage()
+                        + " To start while Canvass is down, set " + Fallback.SETTING + " so that a copy is kept, or import optional:"
+                        + prefix + ".", e);
             }
             log.warn("Starting " + (saved.isPresent() ? "with the fallback copy of " : "without ") + "the configuration "
                     + prefix + ". " + e.getMessage());
