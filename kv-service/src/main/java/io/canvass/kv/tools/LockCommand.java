@@ -44,7 +44,8 @@ final class LockCommand extends StoreCommand {
         HeldLock lock = client.lock(name)
                 .ttl(ttl)
                 .acquire(wait)
-                .orElseThrow(() -> new ToolException(ExitStatus.REFUSED, "Another owner holds the lock '" + name + "'."));
+                .orElseThrow(() -> new ToolException(
+                        ExitStatus.REFUSED, "Another owner holds the lock '" + name + "'. Use --wait to set how long to wait for it."));
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("CANVASS_FENCING_TOKEN", Long.toString(lock.token()));
         Process process = start(builder);
