@@ -102,10 +102,13 @@ public final class CanvassClient implements AutoCloseable {
             HttpClient.Builder http = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(Nodes.PATIENCE.multipliedBy(2));
+            Nodes cluster = new Nodes(nodes);
             if (sslContext != null) {
                 http.sslContext(sslContext);
+            } else if (!cluster.anyUsesHttps()) {
+                DeferredTls.applyTo(http);
             }
-            return new CanvassClient(new Calls(http, new Nodes(nodes), token, timeout, observer));
+            return new CanvassClient(new Calls(http, cluster, token, timeout, observer));
         }
     }
 

@@ -54,6 +54,10 @@ final class Nodes {
         return urls.size();
     }
 
+    boolean anyUsesHttps() {
+        return urls.stream().anyMatch(url -> url.getScheme().equals("https"));
+    }
+
     /** All nodes, the preferred one first. */
     List<URI> inOrder() {
         List<URI> ordered = new ArrayList<>(urls);
