@@ -2,6 +2,8 @@ package io.canvass.kv.config;
 
 import java.util.stream.Stream;
 
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
@@ -12,6 +14,8 @@ import org.springframework.core.env.Environment;
 @Configuration(proxyBeanMethods = false)
 @EnableConfigurationProperties(KvProperties.class)
 public class ConfigConfiguration {
+    private static final Logger LOG = LoggerFactory.getLogger(Capacity.class);
+
     /** Static, because the check runs before other beans are created. */
     @Bean
     static SettingsCheck settingsCheck(ConfigurableEnvironment environment) {
@@ -40,6 +44,17 @@ public class ConfigConfiguration {
         boolean configured = Stream.of("bundle", "key-store", "certificate")
                 .anyMatch(name -> !environment.getProperty("server.ssl." + name, "").isEmpty());
         return configured && environment.getProperty("server.ssl.enabled", Boolean.class, true);
+    }
+
+    @Bean
+    Capacity capacity(KvProperties properties, Environment environment) {
+        int connections = environment.getProperty(
+                "server.tomcat.max-connections", Integer.class, Capacity.Port.DEFAULT.maxConnections());
+        CapacityReport report =
+                new CapacityReport(properties, new Capacity.Port(connections, usesTls(environment)), Resources.ofThisProcess());
+        LOG.info("{}", report.limits());
+        report.lowered().ifPresent(lowered -> LOG.info("{}", lowered));
+        return report.capacity();
     }
 
     @Bean

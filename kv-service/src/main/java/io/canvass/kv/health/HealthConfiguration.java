@@ -2,6 +2,7 @@ package io.canvass.kv.health;
 
 import java.nio.file.Path;
 
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.Exposure;
 import io.canvass.kv.config.KvProperties;
@@ -77,6 +78,11 @@ public class HealthConfiguration {
     @Bean
     MeterBinder raftMeters(RaftAccess raft, NodeHealth node, PeerAccess peers, WriteOutcomes writes, StorageSizes sizes) {
         return new RaftMeters(raft, node, peers, writes, sizes);
+    }
+
+    @Bean
+    MeterBinder capacityMeters(Capacity capacity) {
+        return new CapacityMeters(capacity);
     }
 
     @Bean

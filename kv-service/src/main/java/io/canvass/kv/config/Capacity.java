@@ -1,0 +1,122 @@
+package io.canvass.kv.config;
+
+/**
+ * The limits that this node enforces. They are the settings, lowered where the heap or the limit on open files could not
+ * serve them all at once. docs/sizing.md explains the shares.
+ *
+ * @param watches open watch streams and long polls
+ * @param waiters requests that wait for a lock, an election or a revision, and streams of locks and elections
+ * @param bodyBytes request bodies in memory, each counted once
+ * @param resultBytes responses in memory, each counted once
+ * @param watchBufferBytes changes buffered for all watch streams
+ * @param activeRequests requests that hold a thread and Tomcat's full buffers
+ * @param connections open connections on the HTTP port; always more than can wait
+ * @param logBytes uncommitted log entries on a leader, and forwarded writes in flight on a follower
+ * @param files the descriptors that clients of the HTTP port cannot take
+ */
+public record Capacity(
+        int watches,
+        int waiters,
+        long bodyBytes,
+        long resultBytes,
+        long watchBufferBytes,
+        int activeRequests,
+        int connections,
+        long logBytes,
+        FileShares files) {
+    private static final long KIB = 1 << 10;
+    private static final long MIB = 1 << 20;
+
+    /** The heap of an idle node, including the store's cache of recent keys. */
+    static final long BASE_BYTES = 40 * MIB;
+    /** Heap for an idle connection. */
+    static final long CONNECTION_BYTES = 2 * KIB;
+    /** Heap for a waiting request, in addition to its connection. */
+    static final long WAITING_BYTES = 12 * KIB;
+    /** Heap for a request on a thread, without its body and result. */
+    static final long ACTIVE_BYTES = 64 * KIB;
+    /** Additional heap for a connection with TLS. */
+    static final long TLS_BYTES = 72 * KIB;
+
+    /** A body is copied into the command and into the log entry. */
+    static final int BODY_COPIES = 3;
+    /** A result is read from the store and then encoded. */
+    static final int RESULT_COPIES = 2;
+    /** Uncommitted entries, half as much waiting to be applied, and half as much in the cache of recent entries. */
+    static final int LOG_COPIES = 2;
+
+    /** The maximum share of the heap for connections and waiting requests. */
+    private static final int CONNECTIONS_PERCENT = 48;
+
+    // Shares of the remaining heap, including all copies. The rest is free space for the garbage collector.
+    private static final int ACTIVE_PERCENT = 18;
+    private static final int BODY_PERCENT = 22;
+    private static final int RESULT_PERCENT = 20;
+    private static final int LOG_PERCENT = 22;
+    private static final int WATCH_BUFFER_PERCENT = 8;
+
+    /** One connection in this many is kept from waiting requests. */
+    private static final int FREE_CONNECTION_SHARE = 5;
+    /** If not all waiting requests fit, watches come first, but waiters keep one place in this many. */
+    private static final int WAITER_SHARE = 5;
+
+    private static final long LEAST_SHARED_BYTES = 16 * MIB;
+    private static final int LEAST_ACTIVE_REQUESTS = 32;
+
+    /**
+     * The settings of the HTTP port.
+     *
+     * @param maxConnections {@code server.tomcat.max-connections}; negative for no limit
+     */
+    public record Port(int maxConnections, boolean tls) {
+        public static final Port DEFAULT = new Port(10_000, false);
+
+        int wantedConnections() {
+            return maxConnections < 0 ? Integer.MAX_VALUE : maxConnections;
+        }
+    }
+
+    /** The capacity of this process, with a plain HTTP port of the default size. */
+    public static Capacity of(KvProperties settings) {
+        return of(settings, Port.DEFAULT, Resources.ofThisProcess());
+    }
+
+    public static Capacity of(KvProperties settings, Port port, Resources resources) {
+        FileShares files = FileShares.of(resources.openFiles());
+        long shared = Math.max(resources.heapBytes() - BASE_BYTES, LEAST_SHARED_BYTES);
+        long connectionBytes = CONNECTION_BYTES + (port.tls() ? TLS_BYTES : 0);
+        int wantedWatches = settings.watch().maxStreams();
+        int wantedWaiters = settings.lock().maxWaiting();
+
+        long room = percent(shared, CONNECTIONS_PERCENT);
+        long open = Math.min(port.wantedConnections(), files.clients());
+        // Each waiting request also pays for its part of the connections that stay free.
+        long perWaiting = WAITING_BYTES + connectionBytes * FREE_CONNECTION_SHARE / (FREE_CONNECTION_SHARE - 1);
+        long waiting = Math.min(room / perWaiting, open - Math.ceilDiv(open, FREE_CONNECTION_SHARE));
+        int waiters = Math.clamp(Math.max(waiting - wantedWatches, waiting / WAITER_SHARE), 1, wantedWaiters);
+        int watches = Math.clamp(waiting - waiters, 1, wantedWatches);
+        long waitingBytes = (watches + waiters) * WAITING_BYTES;
+        int connections = (int) Math.min(open, (room - waitingBytes) / connectionBytes);
+
+        long rest = shared - waitingBytes - connections * connectionBytes;
+        long largest = Math.max(settings.value().maxSize().toBytes(), settings.request().maxSize().toBytes());
+        long active = Math.max(percent(rest, ACTIVE_PERCENT) / ACTIVE_BYTES, LEAST_ACTIVE_REQUESTS);
+        return new Capacity(
+                watches,
+                waiters,
+                Math.max(percent(rest, BODY_PERCENT) / BODY_COPIES, 2 * largest),
+                Math.max(percent(rest, RESULT_PERCENT) / RESULT_COPIES, 2 * largest),
+                Math.clamp(
+                        percent(rest, WATCH_BUFFER_PERCENT),
+                        settings.watch().bufferSize().toBytes(),
+                        settings.watch().maxBufferedSize().toBytes()),
+                (int) Math.min(active, open),
+                connections,
+                Math.max(percent(rest, LOG_PERCENT) / LOG_COPIES, 2 * largest),
+                files);
+    }
+
+    private static long percent(long bytes, int share) {
+        return bytes / 100 * share;
+    }
+}
