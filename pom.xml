@@ -60,8 +60,8 @@
     <picocli.version>4.7.7</picocli.version>
     <springdoc.version>3.2.0</springdoc.version>
 
-    <!-- Tests that are too slow for every build. Run them with -Dexcluded.tags=none. -->
-    <excluded.tags>long</excluded.tags>
+    <!-- The tags of the second and third tier (docs/testing.md). -Dexcluded.tags=none runs all three tiers. -->
+    <excluded.tags>promise,long</excluded.tags>
     <!-- Time limit for one unit test. Raise it for long runs. -->
     <hang.timeout>10m</hang.timeout>
     <!-- Test JVMs run in parallel, each with its own port range (see the test class Ports). The fork number is
@@ -360,6 +360,67 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- A test that is selected by name runs even if it is in the second tier. -->
+      <id>named-unit-tests</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excluded.tags>long</excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <id>named-integration-tests</id>
+      <activation>
+        <property>
+          <name>it.test</name>
+        </property>
+      </activation>
+      <properties>
+        <excluded.tags>long</excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the second tier. -->
+      <id>promises</id>
+      <properties>
+        <groups>promise</groups>
+        <excluded.tags>long</excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Only the third tier. -->
+      <id>long</id>
+      <properties>
+        <groups>long</groups>
+        <excluded.tags>none</excluded.tags>
+      </properties>
+    </profile>
+    <profile>
+      <!-- Tests the classes of the previous build, so that a later tier compiles nothing again. -->
+      <id>compiled</id>
+      <properties>
+        <spotless.check.skip>true</spotless.check.skip>
+        <codegen.skip>true</codegen.skip>
+      </properties>
+      <build>
+        <pluginManagement>
+          <plugins>
+            <plugin>
+              <groupId>org.apache.maven.plugins</groupId>
+              <artifactId>maven-compiler-plugin</artifactId>
+              <configuration>
+                <skipMain>true</skipMain>
+                <skip>true</skip>
+              </configuration>
+            </plugin>
+          </plugins>
+        </pluginManagement>
+      </build>
+    </profile>
     <profile>
       <!-- For bin/bench raft. It downloads Apache Ratis and SOFAJRaft. -->
       <id>raft-benchmarks</id>

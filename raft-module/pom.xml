@@ -130,6 +130,9 @@
       <!-- Mutation testing of the core (docs/testing.md). Bound to a phase before the tests, so that they do not
            run a second time: mvn -Pmutation -pl proto,raft-module process-test-classes -->
       <id>mutation</id>
+      <properties>
+        <excluded.tags>long</excluded.tags>
+      </properties>
       <build>
         <plugins>
           <plugin>

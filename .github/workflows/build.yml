@@ -14,13 +14,16 @@ jobs:
     timeout-minutes: ${{ github.event_name == 'schedule' && 180 || 45 }}
     steps:
       - uses: actions/checkout@v5
+        with:
+          # The upgrade tests build earlier releases from the history.
+          fetch-depth: 0
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
           java-version: 25
           cache: maven
-      # The nightly build also runs the tests tagged "long".
-      - run: .ci/run ${{ github.event_name == 'schedule' && '-Dexcluded.tags=none' || '' }}
+      # The nightly build also runs the long tier.
+      - run: .ci/run ${{ github.event_name == 'schedule' && '--long' || '' }}
       - if: failure()
         uses: actions/upload-artifact@v4
         with:

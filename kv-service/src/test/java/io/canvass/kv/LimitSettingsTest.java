@@ -3,6 +3,7 @@ package io.canvass.kv;
 import java.util.Optional;
 
 import io.canvass.kv.config.ConfigConfiguration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.boot.diagnostics.FailureAnalysis;
@@ -11,6 +12,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** For each limit in {@code docs/api.md}, a node starts with the boundary value and rejects the first value beyond it. */
+@Tag("promise")
 class LimitSettingsTest {
     /** Sets {@code server.address} to its default from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

@@ -10,6 +10,7 @@ import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.runtime.RaftException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.SpringApplication;
@@ -23,6 +24,7 @@ import org.springframework.context.support.GenericApplicationContext;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The shutdown order: transfer leadership, drain requests, then reject writes. */
+@Tag("promise")
 class ShutdownTest {
     @Test
     void shutdownTransfersLeadershipThenDrainsThenRefusesWrites() {

@@ -12,6 +12,7 @@ import io.canvass.spring.config.ConfigChangedEvent;
 import io.canvass.spring.config.LiveProperties;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -37,6 +38,7 @@ import static org.awaitility.Awaitility.await;
 
 @CanvassTest
 @Timeout(120)
+@Tag("promise")
 class ConfigImportIT {
     private final String prefix = UUID.randomUUID() + "/";
     private final String imported = "spring.config.import=canvass:" + prefix;

@@ -28,6 +28,7 @@ import io.canvass.test.CanvassTest;
 import net.javacrumbs.shedlock.core.LockConfiguration;
 import net.javacrumbs.shedlock.core.LockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.context.ApplicationContext;
@@ -42,6 +43,7 @@ import static org.awaitility.Awaitility.await;
 
 @CanvassTest
 @Timeout(120)
+@Tag("promise")
 class LocksIT {
     private final CanvassClient client = CanvassServer.shared().client();
     private final String name = UUID.randomUUID().toString();

@@ -20,9 +20,9 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Follows the README: clones the last commit, installs the starter, and uses it in a new project. The project runs on this JVM and on the
  * {@code java} of the PATH. Maven downloads into an empty local repository, unless {@code -Dnew-project.repository} names one.
  */
-@Tag("long")
 @CanvassTest
 @Timeout(1200)
+@Tag("promise")
 class NewProjectIT {
     private static final String POM = """
             <project>
@@ -65,6 +65,7 @@ class NewProjectIT {
     }
 
     @Test
+    @Tag("long")
     void allLibrariesCanBeInstalledFromAClone() throws Exception {
         run(cloneLastCommit(), "mvn", "-B", "-Dmaven.repo.local=" + repository(), "-Prelease", "-DskipTests", "install");
         for (String library : List.of("canvass-raft", "canvass-test")) {

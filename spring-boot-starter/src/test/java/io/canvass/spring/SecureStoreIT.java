@@ -18,8 +18,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** A separate node, with HTTPS and authentication. */
-@Tag("long")
 @Timeout(300)
+@Tag("promise")
 class SecureStoreIT {
     static class App {}
 

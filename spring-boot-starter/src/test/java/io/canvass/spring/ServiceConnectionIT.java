@@ -7,6 +7,7 @@ import java.util.function.Function;
 
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.beans.BeanUtils;
@@ -34,6 +35,7 @@ import static org.awaitility.Awaitility.await;
  */
 @CanvassTest
 @Timeout(120)
+@Tag("promise")
 class ServiceConnectionIT {
     private static int mapped(Object containerPort) {
         assertThat(containerPort).isEqualTo(8080);

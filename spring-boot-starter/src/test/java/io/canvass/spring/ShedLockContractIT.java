@@ -18,7 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs ShedLock's standard tests for lock providers. They sleep and depend on the machine's speed, so the everyday build leaves
  * them out.
  */
-@Tag("long")
+@Tag("promise")
 class ShedLockContractIT extends AbstractExtensibleLockProviderIntegrationTest {
     private final CanvassClient client = CanvassServer.shared().client();
     private final String prefix = UUID.randomUUID() + "/";

@@ -16,6 +16,7 @@ import io.canvass.raft.transport.TestAuthority;
 import io.canvass.raft.transport.TestAuthority.Issued;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,6 +28,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Replaces the HTTP certificate while clients are connected. {@code TlsIT} covers the peer port. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("promise")
 class HttpCertificateRenewalTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 

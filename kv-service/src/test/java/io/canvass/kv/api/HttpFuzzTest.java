@@ -6,6 +6,7 @@ import java.util.Random;
 
 import io.canvass.kv.fuzz.HttpFuzz;
 import io.canvass.kv.fuzz.NodeLog;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.springframework.boot.test.system.CapturedOutput;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * replays one connection.
  */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("promise")
 class HttpFuzzTest extends ApiTest {
     private static final long REQUESTS = Long.getLong("canvass.fuzz.requests", 1500);
     private static final long SEED = Long.getLong("canvass.fuzz.seed", 1);

@@ -14,12 +14,14 @@ import java.util.jar.JarOutputStream;
 
 import io.canvass.kv.CanvassApplication;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Starts a node from a jar outside its working directory. An invalid setting makes each process exit immediately. */
+@Tag("promise")
 class ConfigurationFilesTest {
     private static final String MAIN = CanvassApplication.class.getName().replace('.', '/') + ".class";
     private static final long LIMIT_SECONDS = 120;

@@ -36,7 +36,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Snapshot, restore and recovery on real nodes, using kvctl. */
 @Timeout(300)
-@Tag("long")
+@Tag("promise")
 class BackupIT {
     /** Makes a snapshot take seconds, so that the test can interrupt it. */
     private static final int BYTES_PER_SECOND = 200_000;
@@ -160,6 +160,7 @@ class BackupIT {
 
     @Test
     @Timeout(600)
+    @Tag("long")
     void aRecoveredClusterAcceptsNewVotersAndRejectsOldNodes() throws Exception {
         LocalNode survivor = survivor();
         cluster.nodes().forEach(LocalNode::kill);
@@ -229,6 +230,7 @@ class BackupIT {
     }
 
     @Test
+    @Tag("long")
     void anInterruptedSnapshotLeavesNoFiles() throws Exception {
         LocalNode leader = cluster.awaitLeader();
         Random random = new Random(1);

@@ -20,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@code bin/cluster} as a user would. */
 @Timeout(300)
+@Tag("promise")
 class ClusterScriptIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
     private static final int BAD_USAGE = 2;

@@ -13,7 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Reads with freshness requirements, on stale nodes. */
 @Timeout(600)
-@Tag("long")
+@Tag("promise")
 class FreshReadsIT {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int WRITES = 100;

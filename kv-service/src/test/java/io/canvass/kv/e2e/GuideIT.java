@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs the examples of the API guide in a shell. Requires curl and jq. */
 @Timeout(300)
+@Tag("promise")
 class GuideIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
 

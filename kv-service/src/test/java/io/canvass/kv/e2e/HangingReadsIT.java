@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledIf;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Requests that need no disk still succeed when more reads hang than there are processors. */
 @Timeout(300)
 @EnabledIf(value = "canCompile", disabledReason = "the layer that makes reads hang is compiled by cc, on Linux only")
+@Tag("promise")
 class HangingReadsIT {
     private static final HangingReads FAULTS = new HangingReads();
     private static final int READS = 2 * Runtime.getRuntime().availableProcessors() + 2;

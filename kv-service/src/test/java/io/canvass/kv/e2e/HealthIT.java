@@ -12,6 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 @Timeout(300)
+@Tag("promise")
 class HealthIT {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 

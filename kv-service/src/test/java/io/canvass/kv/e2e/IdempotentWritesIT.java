@@ -13,6 +13,7 @@ import static org.awaitility.Awaitility.await;
 
 /** A write with an Idempotency-Key is applied once and keeps its first result, despite node failures. */
 @Timeout(600)
+@Tag("promise")
 class IdempotentWritesIT {
     private static final String[] KEY = {"Idempotency-Key", "\"4f1c9b\""};
     private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -22,7 +23,6 @@ class IdempotentWritesIT {
             3, "--kv.raft.log.compact-entries=200", "--kv.raft.log.keep-entries=50", "--kv.request.timeout=3s");
 
     @Test
-    @Tag("long")
     void anIncrementRetriedAfterAnUnknownOutcomeIsAppliedOnce() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         List<LocalNode> others = cluster.others(leader).toList();
@@ -48,7 +48,6 @@ class IdempotentWritesIT {
     }
 
     @Test
-    @Tag("long")
     void theStoredResultSurvivesSnapshotsAndRestarts() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         LocalNode away = cluster.others(leader).findFirst().orElseThrow();

@@ -22,6 +22,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests the Java client while each node in turn is paused or killed. */
 @Timeout(600)
+@Tag("promise")
 class JavaClientIT {
     private static final int ROUNDS = Integer.getInteger("canvass.client.rounds", 1);
     private static final Duration LIMIT = Duration.ofMinutes(2);
@@ -30,7 +31,6 @@ class JavaClientIT {
     private final LocalCluster cluster = LocalCluster.of(3);
 
     @Test
-    @Tag("long")
     void additionsCountOnceAWatchMissesNothingAndALockStaysHeld() throws Exception {
         List<Long> seen = new CopyOnWriteArrayList<>();
         List<CanvassException> ends = new CopyOnWriteArrayList<>();

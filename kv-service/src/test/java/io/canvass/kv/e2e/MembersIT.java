@@ -21,6 +21,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Bootstrap, joining and removal of real nodes (docs/members.md). */
 @Timeout(600)
+@Tag("promise")
 class MembersIT {
     private static final Duration LIMIT = Duration.ofSeconds(90);
     /** Long enough for several bootstrap rounds and an election. */

@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.canvass.kv.api.Wire;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Guards performance by counting the leader's work under a fixed load. Nothing here is timed. */
 @EnabledOnOs(OS.LINUX)
+@Tag("promise")
 class RequestCostIT {
     private static final int CONNECTIONS = 64;
     private static final int ROUNDS = 100;

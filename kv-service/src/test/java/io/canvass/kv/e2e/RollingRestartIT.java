@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Restarts each node in turn with SIGTERM, under load on all nodes. */
 @Timeout(900)
-@Tag("long")
+@Tag("promise")
 class RollingRestartIT {
     private static final int NODES = 5;
 

@@ -10,6 +10,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Runs the runbooks' curl commands against nodes with authentication, in a shell set up as in docs/runbooks/README.md.
  */
 @Timeout(300)
+@Tag("promise")
 class RunbooksIT {
     private static final String ADMIN = "the-first-admin-of-this-cluster-0123456789";
     private static final Duration LIMIT = Duration.ofMinutes(1);

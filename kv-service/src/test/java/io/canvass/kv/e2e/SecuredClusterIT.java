@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Follows docs/secure-cluster.md, with local names, ports and folders. */
 @Timeout(600)
-@Tag("long")
+@Tag("promise")
 class SecuredClusterIT {
     private static final Duration LIMIT = Duration.ofMinutes(2);
     private static final int NODES = 3;

@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Token authentication on three real nodes. */
+@Tag("promise")
 class SecurityIT {
     private static final String ADMIN = "the-first-admin-of-this-cluster-0123456789";
     private static final Duration LIMIT = Duration.ofMinutes(2);

@@ -11,6 +11,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Sends SIGTERM to a leader with many clients, and checks their responses and that no shutdown step times out. */
 @Timeout(900)
+@Tag("promise")
 class ShutdownIT {
     private static final int WATCHES = 100;
     private static final int WRITERS = 50;

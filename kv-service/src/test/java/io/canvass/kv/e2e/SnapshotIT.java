@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Uses low log limits, so that a returning node needs a snapshot. */
 @Timeout(300)
+@Tag("promise")
 class SnapshotIT {
     private static final int KEPT_ENTRIES = 50;
 
@@ -17,7 +18,6 @@ class SnapshotIT {
             3, "--kv.raft.log.compact-entries=200", "--kv.raft.log.keep-entries=" + KEPT_ENTRIES);
 
     @Test
-    @Tag("long")
     void aNodeFarBehindCatchesUpFromASnapshotUnderLoad() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode away = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();

@@ -35,7 +35,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Peer authentication and certificate rotation on three nodes that require TLS. */
 @Timeout(900)
-@Tag("long")
+@Tag("promise")
 class TlsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String RELOADED = "New connections between nodes use the reloaded certificate";

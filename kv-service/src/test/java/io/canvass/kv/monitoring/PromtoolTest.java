@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Checks the alert rules with promtool, if it is installed (Debian package {@code prometheus}). */
 @Timeout(120)
+@Tag("promise")
 class PromtoolTest {
     private static final Path MONITORING = monitoring();
 

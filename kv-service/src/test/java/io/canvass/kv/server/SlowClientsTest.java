@@ -18,6 +18,7 @@ import io.canvass.kv.http.request.BodyTime;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -33,6 +34,7 @@ import static org.awaitility.Awaitility.await;
 /** Clients that send nothing, or that send endlessly with pauses too short to time out. */
 @Timeout(120)
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("promise")
 class SlowClientsTest {
     private static final int BETWEEN_BYTES_MILLIS = 50;
     private static final int PATIENCE_MILLIS = 60_000;

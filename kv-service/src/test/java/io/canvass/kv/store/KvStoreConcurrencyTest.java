@@ -12,6 +12,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * One writer and several readers. Each batch sets all keys to its number or deletes them all, so the revision
  * determines every key's value.
  */
+@Tag("promise")
 class KvStoreConcurrencyTest {
     private static final int KEYS = 20;
     private static final int BATCHES = 400;

@@ -3,12 +3,14 @@ package io.canvass.kv.store;
 import java.nio.file.Path;
 
 import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static io.canvass.kv.store.TestLog.SMALL;
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("promise")
 class KvStoreRestartTest {
     @TempDir
     Path directory;

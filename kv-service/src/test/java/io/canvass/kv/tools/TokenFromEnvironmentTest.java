@@ -16,12 +16,14 @@ import com.sun.net.httpserver.HttpServer;
 import io.canvass.kv.CanvassApplication;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@code kvctl} as a separate process with a token in its environment. */
+@Tag("promise")
 class TokenFromEnvironmentTest {
     private static final String TOKEN = "cvt_ci.dnZw1IjDVLfzd3iMw29VGePTwA5Mle_VsJe-7RCcV8A";
     private static final String OF_THE_FILE = "cvt_ops.aGVsbG8gd29ybGQgaGVsbG8gd29ybGQgaGVsbG8gd29ybGQ";

@@ -21,6 +21,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.storage.StorageException;
 import io.canvass.raft.transport.PeerSecurity;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -32,6 +33,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Healing fetches the state from a peer. It survives a crash at any step, and keeps the node's vote and log. */
 @Timeout(120)
+@Tag("promise")
 class StateHealingTest {
     private static final long BEGIN = 20;
     private static final int IN_THE_MIDDLE = 4;

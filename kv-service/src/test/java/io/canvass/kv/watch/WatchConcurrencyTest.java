@@ -16,6 +16,7 @@ import io.canvass.kv.store.KvQueries.FeedPosition;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * revision of its range exactly once, complete and in order.
  */
 @Timeout(300)
+@Tag("promise")
 class WatchConcurrencyTest {
     private static final int STREAMS = 24;
     private static final int REVISIONS = 4000;

@@ -18,6 +18,7 @@ import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -29,6 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * time from a copy of the core, and checks that the matching tests in {@link FourLocksTest} fail. See
  * {@code docs/design/elections.md}.
  */
+@Tag("promise")
 class EachLockAloneTest {
     private static final Path CORE = Path.of("src/main/java/io/canvass/raft/core");
     private static final Path TESTS = Path.of("src/test/java/io/canvass/raft/core");

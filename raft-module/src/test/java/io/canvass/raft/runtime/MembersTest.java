@@ -21,6 +21,7 @@ import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Membership changes and leadership transfers on nodes with real stores and connections. */
 @Timeout(240)
+@Tag("promise")
 class MembersTest {
     private static final long MAX_LAG = 100;
 

@@ -2,11 +2,13 @@ package io.canvass.raft.simulation;
 
 import java.util.Set;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Shows that the simulator's checks can fail: the expected check must detect each injected fault. */
+@Tag("promise")
 class PlantedFaultsTest {
     private static final long SEEDS = 200;
 

@@ -9,6 +9,7 @@ import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.StoredState;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
  * process. The tests that count syncs show that they reach the disk.
  */
 @Timeout(300)
+@Tag("promise")
 class CrashedProcessTest {
     private static final int ROUNDS = 4;
     private static final int ACKNOWLEDGED_PER_ROUND = 60;

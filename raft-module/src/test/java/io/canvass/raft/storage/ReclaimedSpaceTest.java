@@ -9,6 +9,7 @@ import java.util.stream.Stream;
 import io.canvass.raft.core.Effect.Persist;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.LogPosition;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 /** Compacted entries use no disk space and no startup time. The timeout only stops a test that hangs. */
 @Timeout(300)
+@Tag("promise")
 class ReclaimedSpaceTest {
     private static final int MIB = 1 << 20;
     private static final int ENTRY_BYTES = MIB - 200;

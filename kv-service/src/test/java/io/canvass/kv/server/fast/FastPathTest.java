@@ -22,6 +22,7 @@ import io.canvass.raft.transport.TestAuthority;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -35,6 +36,7 @@ import static org.awaitility.Awaitility.await;
  * Compares a server that has the fast path with a server that does not. {@code -Dfast.rounds} sets the number of rounds, and
  * {@code -Dfast.seed} the seed.
  */
+@Tag("promise")
 class FastPathTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String GET = request("GET /v1/kv/a", "");

@@ -1,0 +1,59 @@
+# shellcheck shell=bash
+# Provides what the tests need. Source this file after bin/lib/common.sh, in the repository's root.
+
+APT_IS_CURRENT=""
+
+has() { command -v "$1" >/dev/null 2>&1; }
+
+as_root() {
+    if [ "$(id -u)" -eq 0 ]; then "$@"; else sudo "$@"; fi
+}
+
+update_apt() {
+    has apt-get || fail "missing: $*. This is not Debian or Ubuntu, so install them by hand."
+    [ -n "$APT_IS_CURRENT" ] || as_root apt-get update -qq
+    APT_IS_CURRENT=yes
+}
+
+# Unpacks only the program, because installing the package prometheus would start a server.
+unpack_promtool() {
+    local package=prometheus folder
+    update_apt promtool
+    # Newer distributions have a separate package.
+    if apt-cache show promtool 2>/dev/null | grep '^Package:' >/dev/null; then
+        package=promtool
+    fi
+    folder=$(mktemp -d)
+    (cd "$folder" && apt-get download -qq "$package" && dpkg-deb -x ./*.deb .)
+    mkdir -p target/tools
+    mv "$folder/usr/bin/promtool" target/tools/
+    rm -rf "$folder"
+}
+
+install_tools() {
+    local missing=()
+    has mvn || missing+=(maven)
+    has git || missing+=(git)
+    has curl || missing+=(curl ca-certificates)
+    has jq || missing+=(jq)
+    has openssl || missing+=(openssl)
+    has shellcheck || missing+=(shellcheck)
+    has cc || missing+=(gcc libc6-dev)
+    has ps || missing+=(procps)
+    has prlimit || missing+=(util-linux)
+    find_java_home >/dev/null || missing+=("openjdk-$NEEDED_JAVA-jdk-headless")
+    if [ ${#missing[@]} -gt 0 ]; then
+        update_apt "${missing[@]}"
+        as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}"
+    fi
+    PATH=$PATH:$PWD/target/tools
+    has promtool || unpack_promtool
+    echo "JDK for the project: $(require_java_home). Maven itself may run on an older one."
+}
+
+# The upgrade tests build earlier releases from their commits.
+fetch_history() {
+    if [ "$(git rev-parse --is-shallow-repository)" = true ]; then
+        git fetch --quiet --unshallow || echo "The history of this shallow clone could not be fetched. The upgrade tests need it." >&2
+    fi
+}

@@ -1,0 +1,29 @@
+# shellcheck shell=bash
+# Reads the test reports that Maven has written since a file was touched. Source this file in the repository's root.
+
+minutes() { printf '%d min %02d s' $(($1 / 60)) $(($1 % 60)); }
+
+reports_since() { find . -path '*/target/*-reports/TEST-*.xml' -newer "$1"; }
+
+# Prints the seconds, the number of tests, the number of skipped tests and the name of each class.
+test_classes() {
+    local report
+    reports_since "$1" | while IFS= read -r report; do
+        awk '
+            function attribute(name) {
+                match($0, " " name "=\"[^\"]*")
+                return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
+            }
+            /<testsuite / { print attribute("time"), attribute("tests"), attribute("skipped"), attribute("name"); exit }' "$report"
+    done
+}
+
+skipped_tests() { test_classes "$1" | awk '$3 > 0 { print "SKIPPED: " $3 " of " $2 " tests in " $4 }'; }
+
+summarize_tests() {
+    test_classes "$1" | sort -rn | awk '
+        { tests += $2 }
+        NR <= 15 { slowest = slowest sprintf("%7.1f s  %s\n", $1, $4) }
+        END { printf "%d tests in %d classes. The slowest:\n%s", tests, NR, slowest }'
+    skipped_tests "$1"
+}
