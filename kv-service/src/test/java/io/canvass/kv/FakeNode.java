@@ -1,7 +1,6 @@
 package io.canvass.kv;
 
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
@@ -65,11 +64,6 @@ class FakeNode {
             @Override
             public Lookup get(Bytes key) {
                 return new Lookup(1044, Optional.empty());
-            }
-
-            @Override
-            public Page range(Bytes prefix, int limit, long maxBytes) {
-                return new Page(1044, List.of(), false);
             }
 
             @Override

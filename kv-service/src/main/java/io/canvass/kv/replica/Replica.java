@@ -29,6 +29,7 @@ import io.canvass.raft.runtime.Applied;
 import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.Leadership;
 import io.canvass.raft.runtime.LogPolicy;
+import io.canvass.raft.runtime.RaftException;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.runtime.RaftNode;
 import io.canvass.raft.runtime.RaftNodeConfig;
@@ -221,7 +222,15 @@ public final class Replica implements RaftAccess, PeerAccess {
 
     @Override
     public CompletableFuture<Applied<Result>> propose(Bytes command) {
-        return node.propose(command);
+        return node.propose(command).thenApply(Replica::requireResult);
+    }
+
+    private static Applied<Result> requireResult(Applied<Result> applied) {
+        if (applied.result().getRevision() == KvStore.OUTCOME_UNKNOWN.getRevision()) {
+            throw new RaftException.OutcomeUnknown("Applying the command failed because of a fault in Canvass (log index "
+                    + applied.index() + "). The leader's log has the cause; please report it");
+        }
+        return applied;
     }
 
     @Override

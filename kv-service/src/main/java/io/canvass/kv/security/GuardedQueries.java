@@ -47,12 +47,6 @@ public final class GuardedQueries implements KvQueries {
     }
 
     @Override
-    public Page range(Bytes prefix, int limit, long maxBytes) {
-        require(RequiredPermission.on(Right.READ, KeySpan.prefix(prefix)));
-        return queries.range(prefix, limit, maxBytes);
-    }
-
-    @Override
     public RangePage range(RangeQuery query) {
         // A delete returns the number of keys, so permission to delete also allows counting.
         require(query.content() == RangeQuery.Content.COUNT

@@ -4,17 +4,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.NavigableMap;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
-import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -30,6 +28,10 @@ final class ApplyBatch implements AutoCloseable {
     /** A key's pending state and value. The value is empty for a deleted key. */
     record PendingKey(KeyState state, ByteString value) {
         static final PendingKey GONE = new PendingKey(KeyState.ABSENT, ByteString.EMPTY);
+
+        boolean exists() {
+            return state.exists();
+        }
     }
 
     private final Database database;
@@ -43,6 +45,7 @@ final class ApplyBatch implements AutoCloseable {
     private final List<LockName> changedLocks = new ArrayList<>();
     private final Optional<byte[]> systemBefore;
     private final SystemState system;
+    private final long indexBefore;
     /** Whether the store, including this batch's changes, is at format 2 or later. */
     private boolean hasSystemRows;
     /** The store's format, including this batch's changes; 0 until it is read or raised. */
@@ -51,6 +54,7 @@ final class ApplyBatch implements AutoCloseable {
     private long compactRevision;
     private long keyCount;
     private long stateHash;
+    private long skippedDeletions;
 
     ApplyBatch(Database database, StoreState before) {
         this.database = database;
@@ -58,6 +62,7 @@ final class ApplyBatch implements AutoCloseable {
         systemBefore = stored.map(SystemState::encode);
         system = stored.orElseGet(SystemState::new);
         hasSystemRows = stored.isPresent();
+        indexBefore = before.appliedIndex();
         revision = before.revision();
         compactRevision = before.compactRevision();
         keyCount = before.keyCount();
@@ -194,8 +199,7 @@ final class ApplyBatch implements AutoCloseable {
         changes.clear();
         if (hasSystemRows && system.timeMillis >= system.sampledMillis + SAMPLE_MILLIS) {
             system.sampledMillis = system.timeMillis;
-            writes.put(
-                    database.system(), SystemLayout.sample(system.timeMillis), KeyLayout.number(revision));
+            putRow(SystemLayout.sample(system.timeMillis), KeyLayout.number(revision));
         }
     }
 
@@ -234,47 +238,50 @@ final class ApplyBatch implements AutoCloseable {
 
     /** The first {@code limit} existing keys in the span, in ascending order, including pending changes. */
     List<byte[]> keysIn(KeySpan span, int limit) {
-        return span.isEmpty()
-                ? List.of()
-                : merged(database.index(), keys, pending -> pending.state().exists(), span, limit);
+        return merged(() -> database.keys(database.latest(), indexBefore, span), keys, PendingKey::exists, span, limit);
     }
 
     /** Like {@link #keysIn}, for system rows. */
     List<byte[]> rowsIn(KeySpan span, int limit) {
-        return span.isEmpty() ? List.of() : merged(database.system(), rows, Optional::isPresent, span, limit);
+        return merged(() -> database.rows(database.latest(), indexBefore, span), rows, Optional::isPresent, span, limit);
     }
 
     private <T> List<byte[]> merged(
-            ColumnFamilyHandle family,
-            NavigableMap<byte[], T> pendingRows,
-            Predicate<T> present,
-            KeySpan span,
-            int limit) {
-        byte[] start = span.start().array();
-        NavigableSet<byte[]> found = new TreeSet<>(Arrays::compareUnsigned);
-        NavigableMap<byte[], T> inSpan = span.end().isPresent()
-                ? pendingRows.subMap(start, true, span.end().get().array(), false)
-                : pendingRows.tailMap(start, true);
-        inSpan.forEach((key, state) -> {
-            if (present.test(state)) {
-                found.add(key);
-            }
-        });
-        try (RocksIterator stored = database.iterator(family, database.latest())) {
-            int taken = 0;
-            for (stored.seek(start); stored.isValid() && taken < limit; stored.next()) {
-                byte[] key = stored.key();
-                if (!span.endsAfter(key)) {
+            Supplier<Cursor> cursor, NavigableMap<byte[], T> pendingRows, Predicate<T> present, KeySpan span, int limit) {
+        if (span.isEmpty() || limit == 0) {
+            return List.of();
+        }
+        List<byte[]> found = new ArrayList<>();
+        Map.Entry<byte[], T> pending = pendingRows.ceilingEntry(span.start().array());
+        try (Cursor stored = cursor.get()) {
+            stored.first();
+            while (found.size() < limit) {
+                if (pending != null && span.endsAfter(pending.getKey())
+                        && (!stored.isValid() || Arrays.compareUnsigned(pending.getKey(), stored.key()) <= 0)) {
+                    if (present.test(pending.getValue())) {
+                        found.add(pending.getKey());
+                    } else {
+                        skippedDeletions++;
+                    }
+                    pending = pendingRows.higherEntry(pending.getKey());
+                } else if (stored.isValid()) {
+                    if (!pendingRows.containsKey(stored.key())) {
+                        found.add(stored.key());
+                    }
+                    // The search for a row that is not needed could step over many tombstones.
+                    if (found.size() < limit) {
+                        stored.next();
+                    }
+                } else {
                     break;
                 }
-                if (!inSpan.containsKey(key)) {
-                    found.add(key);
-                    taken++;
-                }
             }
-            Database.requireSound(stored);
         }
-        return found.stream().limit(limit).toList();
+        return found;
+    }
+
+    long skippedDeletions() {
+        return skippedDeletions;
     }
 
     long writtenBytes() {
@@ -290,6 +297,8 @@ final class ApplyBatch implements AutoCloseable {
         if (hasSystemRows && !systemBefore.filter(before -> Arrays.equals(before, systemAfter)).isPresent()) {
             writes.put(database.meta(), KeyLayout.SYSTEM_KEY, systemAfter);
         }
+        database.withoutKeys().beforeWrite(appliedIndex, keys, PendingKey::exists);
+        database.withoutRows().beforeWrite(appliedIndex, rows, Optional::isPresent);
         database.write(writes);
         database.recent().applied(keys, revision);
         if (hasSystemRows) {

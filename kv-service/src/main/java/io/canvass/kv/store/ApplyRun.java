@@ -18,6 +18,12 @@ final class ApplyRun {
      */
     static final long MAX_BYTES = 8L << 20;
 
+    /**
+     * A batch also ends once its scans have stepped over this many of its own deletions. Otherwise each further entry that
+     * deletes the same range would step over them again.
+     */
+    private static final long MAX_SKIPPED_DELETIONS = 1024;
+
     private ApplyRun() {}
 
     /**
@@ -31,7 +37,7 @@ final class ApplyRun {
             Result result = batch.apply(entry, awaited.test(entry.index()) ? Answer.AWAITED : Answer.UNWANTED);
             results.add(result);
             resultBytes += result.getSerializedSize();
-            if (resultBytes + batch.writtenBytes() >= MAX_BYTES) {
+            if (resultBytes + batch.writtenBytes() >= MAX_BYTES || batch.skippedDeletions() >= MAX_SKIPPED_DELETIONS) {
                 break;
             }
         }

@@ -13,7 +13,6 @@ import java.util.function.BiConsumer;
 import io.canvass.kv.store.Principal.Credential;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksIterator;
 
 /**
  * Encodes roles and principals as rows. Each variable-length field has a 2-byte length prefix, and strings are UTF-8.
@@ -45,11 +44,10 @@ final class AuthRows {
     }
 
     private static void rows(Database database, ReadOptions options, byte kind, BiConsumer<String, byte[]> use) {
-        try (RocksIterator rows = database.iterator(database.system(), options)) {
-            for (rows.seek(SystemLayout.auth(kind, "")); rows.isValid() && rows.key()[0] == kind; rows.next()) {
+        try (Cursor rows = database.cursor(database.system(), options, SystemLayout.all(kind))) {
+            for (rows.first(); rows.isValid(); rows.next()) {
                 use.accept(SystemLayout.authName(rows.key()), rows.value());
             }
-            Database.requireSound(rows);
         }
     }
 

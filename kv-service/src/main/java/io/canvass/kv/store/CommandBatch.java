@@ -59,7 +59,7 @@ final class CommandBatch implements AutoCloseable {
 
     /**
      * @return the result, or an empty one if it is not needed
-     * @throws StoreException if the entry is out of order, or its command is unknown to this release
+     * @throws StoreException if the entry is out of order, its command is unknown to this release, or the state is damaged
      * @throws EntryFaultException if a bug prevents this release from applying the entry; discard the batch
      */
     Result apply(Entry entry, ApplyRun.Answer answer) throws EntryFaultException {
@@ -76,15 +76,10 @@ final class CommandBatch implements AutoCloseable {
      * Skips an entry that no replica of this release can apply. The skip changes the state hash, which exposes any
      * replica that did apply the entry.
      */
-    Result refuse(Entry entry) {
+    void refuse(Entry entry) {
         requireNext(entry);
         batch.fold(HashChain.Event.ENTRY_REFUSED, new byte[0], entry.index(), 0);
         applied(entry);
-        return Result.newBuilder()
-                .setRevision(batch.revision())
-                .setRefused(CommandRefusals.invalid("The command cannot be applied because of a fault in Canvass (log index "
-                        + entry.index() + "). The logs of the nodes have the cause; please report it."))
-                .build();
     }
 
     private void applied(Entry entry) {
@@ -124,11 +119,11 @@ final class CommandBatch implements AutoCloseable {
         } catch (RocksDBException e) {
             throw new StoreException("The entry at index " + entry.index() + " could not be prepared for the state"
                     + " store: " + e.getMessage() + ". Nothing of this batch was applied.", e);
-        } catch (RuntimeException | AssertionError e) {
-            if (EntryFaultException.isAlikeEverywhere(e)) {
-                throw new EntryFaultException(entry, e);
-            }
+        } catch (StoreException e) {
+            // The other replicas may have intact rows and apply the entry, so this one must halt instead of skipping it.
             throw e;
+        } catch (RuntimeException | AssertionError e) {
+            throw new EntryFaultException(entry, e);
         }
     }
 
@@ -293,6 +288,11 @@ final class CommandBatch implements AutoCloseable {
     /** The in-memory size of the pending writes. */
     long writtenBytes() {
         return batch.writtenBytes();
+    }
+
+    /** The number of pending deletions that scans have stepped over. */
+    long skippedDeletions() {
+        return batch.skippedDeletions();
     }
 
     /** The roles and principals, including this batch's changes. */

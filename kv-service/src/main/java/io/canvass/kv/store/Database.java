@@ -19,7 +19,6 @@ import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 import org.rocksdb.WriteBatch;
@@ -41,6 +40,8 @@ final class Database implements AutoCloseable {
     private final ReadOptions latest = new ReadOptions();
     private final RecentKeys recent = new RecentKeys(RecentKeys.MAX_BYTES);
     private final ResultSummaries resultSummaries = new ResultSummaries();
+    private final EmptySpans withoutKeys = new EmptySpans();
+    private final EmptySpans withoutRows = new EmptySpans();
     private final HistorySpace historySpace;
     private Optional<byte[]> systemRow = Optional.empty();
     private boolean systemRowKnown;
@@ -281,20 +282,33 @@ final class Database implements AutoCloseable {
         return get(meta(), options, KeyLayout.RECLAIM_BASE_KEY).map(KeyLayout::number).orElse(0L);
     }
 
-    RocksIterator iterator(ColumnFamilyHandle family, ReadOptions options) {
-        return rocks.newIterator(family, options);
+    EmptySpans withoutKeys() {
+        return withoutKeys;
     }
 
-    /** Throws if the iterator stopped because of an error, which RocksDB reports only when asked. */
-    static void requireSound(RocksIterator iterator) {
-        try {
-            iterator.status();
-        } catch (RocksDBException e) {
-            throw cannotRead(e);
-        }
+    EmptySpans withoutRows() {
+        return withoutRows;
     }
 
-    private static StoreException cannotRead(RocksDBException e) {
+    Cursor cursor(ColumnFamilyHandle family, ReadOptions options, KeySpan span) {
+        return new Cursor(rocks, family, options, span, null);
+    }
+
+    /**
+     * Opens a cursor over current keys. It jumps over long runs of deleted keys that an earlier cursor has stepped over.
+     *
+     * @param appliedIndex the applied index of the state that {@code options} reads
+     */
+    Cursor keys(ReadOptions options, long appliedIndex, KeySpan span) {
+        return new Cursor(rocks, index(), options, span, new Cursor.Shortcuts(withoutKeys, appliedIndex));
+    }
+
+    /** Like {@link #keys}, for system rows. */
+    Cursor rows(ReadOptions options, long appliedIndex, KeySpan span) {
+        return new Cursor(rocks, system(), options, span, new Cursor.Shortcuts(withoutRows, appliedIndex));
+    }
+
+    static StoreException cannotRead(RocksDBException e) {
         String sentence = "The state store could not be read: " + e.getMessage();
         return isDamage(e) ? new DamagedStateException(sentence + ".", e) : new StoreException(sentence, e);
     }

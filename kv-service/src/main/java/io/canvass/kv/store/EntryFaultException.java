@@ -1,11 +1,10 @@
 package io.canvass.kv.store;
 
 import io.canvass.raft.core.Entry;
-import org.rocksdb.RocksDBException;
 
 /**
- * A bug prevents an entry from being applied. The entry and the state are the same on every replica, so all of them
- * fail in the same way.
+ * A bug prevents an entry from being applied. Unlike a {@link StoreException}, which concerns one replica's disk or rows,
+ * it is expected on every replica that runs the same code.
  */
 final class EntryFaultException extends Exception {
     private static final long serialVersionUID = 1L;
@@ -19,18 +18,5 @@ final class EntryFaultException extends Exception {
 
     Entry entry() {
         return entry;
-    }
-
-    /**
-     * Whether every replica of this release fails in the same way. I/O and checksum errors are local. Inconsistent rows
-     * with valid checksums were written by a bug, so every replica has them.
-     */
-    static boolean isAlikeEverywhere(Throwable failure) {
-        return switch (failure) {
-            case DamagedStateException damaged -> !(damaged.getCause() instanceof RocksDBException);
-            case StoreException _ -> false;
-            case RuntimeException _, AssertionError _ -> true;
-            default -> false;
-        };
     }
 }

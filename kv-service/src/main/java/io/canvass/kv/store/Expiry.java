@@ -71,11 +71,17 @@ final class Expiry {
     /** Deletes up to {@code limit} attachments, and the lease itself if none remain. Returns the number deleted. */
     private int end(long id, LeaseRecord lease, int limit) throws RocksDBException {
         leases.beginToEnd(id, lease);
-        List<byte[]> attached = batch.rowsIn(Leases.attachments(id), limit);
+        // Asking only for rows that exist saves the search for a further one, which would step over deleted attachments.
+        int expected = (int) Math.min(limit, lease.attached());
+        List<byte[]> attached = batch.rowsIn(Leases.attachments(id), expected);
+        if (attached.size() < expected) {
+            throw StoreException.damaged("a lease has fewer attachments than its count: " + Long.toHexString(id));
+        }
         for (byte[] row : attached) {
+            byte kind = SystemLayout.attachmentKind(row);
             byte[] what = SystemLayout.attached(row);
-            leases.detach(id, SystemLayout.attachmentKind(row), what);
-            if (SystemLayout.attachmentKind(row) == SystemLayout.ATTACHED_KEY) {
+            leases.detach(id, kind, what);
+            if (kind == SystemLayout.ATTACHED_KEY) {
                 batch.delete(what);
             } else {
                 locks.remove(SystemLayout.lockOf(what), SystemLayout.lastNumber(what));

@@ -15,7 +15,6 @@ import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.KvQueries.Version;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.raft.core.Bytes;
-import org.rocksdb.RocksIterator;
 
 /**
  * Reads history: the versions of a key, and the change feed. Compacted history is hidden even while it is still on
@@ -32,10 +31,9 @@ final class Histories {
             throw new RevisionCompactedException(newest, state.compactRevision());
         }
         List<Version> found = new ArrayList<>();
-        byte[] wanted = KeyLayout.versionKey(key.array(), newest);
         long bytes = 0;
-        try (RocksIterator rows = database.iterator(database.versions(), view.options())) {
-            for (rows.seek(wanted); rows.isValid() && KeyLayout.sameKey(rows.key(), wanted); rows.next()) {
+        try (Cursor rows = database.cursor(database.versions(), view.options(), KeyLayout.versionsUpTo(key.array(), newest))) {
+            for (rows.first(); rows.isValid(); rows.next()) {
                 long revision = KeyLayout.revisionOf(rows.key());
                 Optional<StoredValue> value = KeyLayout.stored(key, revision, rows.value());
                 boolean atTheEnd = revision <= state.compactRevision();
@@ -51,7 +49,6 @@ final class Histories {
                     break;
                 }
             }
-            Database.requireSound(rows);
         }
         return new History(state.revision(), state.compactRevision(), found, false);
     }
@@ -63,15 +60,14 @@ final class Histories {
             throw new RevisionCompactedException(from.revision(), state.compactRevision());
         }
         Feed feed = new Feed(database, view, maxChanges, maxBytes, previous);
-        try (RocksIterator rows = database.iterator(database.changes(), view.options())) {
-            for (rows.seek(KeyLayout.number(from.revision())); rows.isValid(); rows.next()) {
+        try (Cursor rows = database.cursor(database.changes(), view.options(), KeyLayout.changesBetween(from.revision(), state.revision()))) {
+            for (rows.first(); rows.isValid(); rows.next()) {
                 long revision = KeyLayout.number(rows.key());
                 int skip = revision == from.revision() ? from.skip() : 0;
                 if (!feed.add(revision, skip, KeyLayout.changed(rows.value()))) {
                     return feed.full();
                 }
             }
-            Database.requireSound(rows);
         }
         return new FeedPage(
                 feed.revisions,

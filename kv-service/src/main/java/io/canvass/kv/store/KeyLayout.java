@@ -110,6 +110,22 @@ final class KeyLayout {
         return terminated(key, AFTER_END, 0);
     }
 
+    /** The rows of {@code versions} for the keys in a span. */
+    static KeySpan versionsOf(KeySpan keys) {
+        return new KeySpan(
+                Bytes.wrap(versionsStart(keys.start().array())), keys.end().map(end -> Bytes.wrap(versionsStart(end.array()))), 0);
+    }
+
+    /** The rows of {@code versions} for one key, from {@code revision} down to the oldest. */
+    static KeySpan versionsUpTo(byte[] key, long revision) {
+        return KeySpan.between(Bytes.wrap(versionKey(key, revision)), Bytes.wrap(versionsEnd(key)));
+    }
+
+    /** The rows of {@code changes} from one revision to another, inclusive. */
+    static KeySpan changesBetween(long first, long last) {
+        return KeySpan.between(Bytes.wrap(number(first)), Bytes.wrap(number(last + 1)));
+    }
+
     /** Escapes and terminates the key, and appends {@code spare} free bytes. */
     static byte[] terminated(byte[] key, int spare) {
         return terminated(key, END, spare);

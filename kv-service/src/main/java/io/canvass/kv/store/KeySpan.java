@@ -66,6 +66,16 @@ public record KeySpan(Bytes start, Optional<Bytes> end, int prefixBytes) {
         return Arrays.compareUnsigned(key.array(), start.array()) >= 0 && endsAfter(key.array());
     }
 
+    /** The part of this span from {@code first} on. */
+    KeySpan startingAt(byte[] first) {
+        return Arrays.compareUnsigned(first, start.array()) > 0 ? new KeySpan(Bytes.wrap(first), end, 0) : this;
+    }
+
+    /** The part of this span before {@code key}. */
+    KeySpan endingBefore(byte[] key) {
+        return endsAfter(key) ? between(start, Bytes.wrap(key)) : this;
+    }
+
     boolean endsAfter(byte[] key) {
         return end.isEmpty() || Arrays.compareUnsigned(key, end.get().array()) < 0;
     }

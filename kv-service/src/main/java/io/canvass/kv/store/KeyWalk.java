@@ -1,12 +1,9 @@
 package io.canvass.kv.store;
 
-import java.util.Arrays;
-
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksIterator;
 
-/** A cursor over the keys that exist at one revision. Not thread-safe. */
+/** A cursor over the keys of a span that exist at one revision. Not thread-safe. */
 abstract sealed class KeyWalk implements AutoCloseable {
     /** Moves to the first key at or after {@code start}. */
     abstract void first(byte[] start);
@@ -34,12 +31,12 @@ abstract sealed class KeyWalk implements AutoCloseable {
     static final class Current extends KeyWalk {
         private final Database database;
         private final ReadOptions options;
-        private final RocksIterator index;
+        private final Cursor index;
 
-        Current(Database database, ReadOptions options) {
+        Current(Database database, ReadView view, KeySpan span) {
             this.database = database;
-            this.options = options;
-            index = database.iterator(database.index(), options);
+            this.options = view.options();
+            index = view.keys(span);
         }
 
         @Override
@@ -49,15 +46,12 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         @Override
         void lastBefore(byte[] end) {
-            index.seekForPrev(end);
-            if (index.isValid() && Arrays.equals(index.key(), end)) {
-                index.prev();
-            }
+            index.lastBefore(end);
         }
 
         @Override
         void last() {
-            index.seekToLast();
+            index.last();
         }
 
         @Override
@@ -67,14 +61,11 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         @Override
         void previous() {
-            index.prev();
+            index.previous();
         }
 
         @Override
         boolean isValid() {
-            if (!index.isValid()) {
-                Database.requireSound(index);
-            }
             return index.isValid();
         }
 
@@ -96,13 +87,13 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
     /** Iterates over the keys that existed at a past revision by reading the {@code versions} column family. */
     static final class Past extends KeyWalk {
-        private final RocksIterator versions;
+        private final Cursor versions;
         private final long revision;
         /** The user key at the iterator's position, while the iterator is valid. */
         private byte[] key = new byte[0];
 
-        Past(Database database, ReadOptions options, long revision) {
-            versions = database.iterator(database.versions(), options);
+        Past(Database database, ReadOptions options, KeySpan span, long revision) {
+            versions = database.cursor(database.versions(), options, KeyLayout.versionsOf(span));
             this.revision = revision;
         }
 
@@ -114,13 +105,13 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         @Override
         void lastBefore(byte[] end) {
-            versions.seekForPrev(KeyLayout.versionsStart(end));
+            versions.lastBefore(KeyLayout.versionsStart(end));
             settleBackward();
         }
 
         @Override
         void last() {
-            versions.seekToLast();
+            versions.last();
             settleBackward();
         }
 
@@ -132,7 +123,7 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         @Override
         void previous() {
-            versions.seekForPrev(KeyLayout.versionsStart(key));
+            versions.lastBefore(KeyLayout.versionsStart(key));
             settleBackward();
         }
 
@@ -163,7 +154,7 @@ abstract sealed class KeyWalk implements AutoCloseable {
                 if (versions.isValid() && KeyLayout.sameKey(versions.key(), wanted) && existed()) {
                     return;
                 }
-                versions.seekForPrev(KeyLayout.versionsStart(key));
+                versions.lastBefore(KeyLayout.versionsStart(key));
             }
         }
 
@@ -173,9 +164,6 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         @Override
         boolean isValid() {
-            if (!versions.isValid()) {
-                Database.requireSound(versions);
-            }
             return versions.isValid();
         }
 

@@ -1,6 +1,5 @@
 package io.canvass.kv.store;
 
-import java.util.List;
 import java.util.Optional;
 
 import io.canvass.raft.core.Bytes;
@@ -15,14 +14,6 @@ public interface KvReader {
         return Optional.empty();
     }
 
-    /**
-     * Returns the keys that begin with {@code prefix}, in ascending unsigned byte order, from one consistent state.
-     *
-     * @param limit maximum number of keys; positive
-     * @param maxBytes maximum total size of keys and values; the first key is returned regardless
-     */
-    Page range(Bytes prefix, int limit, long maxBytes);
-
     /** The revision of the last applied write that changed anything; 0 for an empty store. */
     long revision();
 
@@ -33,11 +24,4 @@ public interface KvReader {
     long compactRevision();
 
     record Lookup(long revision, Optional<StoredValue> value) {}
-
-    /** @param more whether further keys of the prefix follow */
-    record Page(long revision, List<StoredValue> items, boolean more) {
-        public Page {
-            items = List.copyOf(items);
-        }
-    }
 }

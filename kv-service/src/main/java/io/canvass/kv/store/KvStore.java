@@ -36,6 +36,9 @@ import org.rocksdb.RocksDBException;
  * flush on close.
  */
 public final class KvStore implements StateMachine<Result>, KvReader {
+    /** Replaces the result of an entry that triggered a bug. This replica cannot tell the client what the others did. */
+    public static final Result OUTCOME_UNKNOWN = Result.newBuilder().setRevision(-1).build();
+
     private final StateDirectories directories;
     private final RocksDbOptions rocksOptions;
     private final StoreLimits limits;
@@ -193,8 +196,8 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     /**
      * {@inheritDoc}
      *
-     * <p>Applies as many entries as the memory limit of {@link ApplyRun} allows. An entry that triggers a bug is
-     * refused on every replica, and its result says so.
+     * <p>Applies as many entries as the memory limit of {@link ApplyRun} allows. The result of an entry that triggers
+     * a bug is {@link #OUTCOME_UNKNOWN}.
      *
      * @throws StoreException if the state cannot be read or written, or if an entry is out of order or unknown to this
      *     release, in which case nothing is applied
@@ -211,10 +214,25 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         try {
             return applyRun(database, entries, batch -> ApplyRun.fill(batch, entries, awaited));
         } catch (EntryFaultException fault) {
-            // Nothing was written. Reapply the earlier entries, and refuse this one when it is first in a batch.
+            // Nothing was written. Reapply the earlier entries, and deal with this one when it is first in a batch.
             List<Entry> before = entries.subList(
                     0, Math.toIntExact(fault.entry().index() - entries.getFirst().index()));
-            return before.isEmpty() ? refuse(database, fault) : applySome(database, before, awaited);
+            if (!before.isEmpty()) {
+                return applySome(database, before, awaited);
+            }
+            applyWithoutResult(database, fault);
+            return List.of(OUTCOME_UNKNOWN);
+        }
+    }
+
+    /** Only the replica with the waiting client builds a result, so a bug there must not decide whether the entry is skipped. */
+    private void applyWithoutResult(Database database, EntryFaultException fault) {
+        List<Entry> only = List.of(fault.entry());
+        try {
+            applyRun(database, only, batch -> ApplyRun.fill(batch, only, _ -> false));
+            RefusedEntries.logLostResult(fault);
+        } catch (EntryFaultException again) {
+            refuse(database, again);
         }
     }
 
@@ -233,13 +251,15 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         }
     }
 
-    private List<Result> refuse(Database database, EntryFaultException fault) {
+    private void refuse(Database database, EntryFaultException fault) {
         try {
-            List<Result> results = applyRun(database, List.of(fault.entry()), batch -> List.of(batch.refuse(fault.entry())));
+            applyRun(database, List.of(fault.entry()), batch -> {
+                batch.refuse(fault.entry());
+                return List.of(OUTCOME_UNKNOWN);
+            });
             refusedEntries.add(fault);
             // Flush, so that a later release that can apply the entry does not replay it after a restart.
             flushAll(database);
-            return results;
         } catch (EntryFaultException e) {
             throw new IllegalStateException("Skipping an entry failed unexpectedly", e);
         }
@@ -351,21 +371,6 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             publish(view.state());
             return reading.apply(database, view);
         }
-    }
-
-    @Override
-    public Page range(Bytes prefix, int limit, long maxBytes) {
-        if (limit < 1 || maxBytes < 0) {
-            throw new IllegalArgumentException("limit must be positive and maxBytes must not be negative: limit=" + limit
-                    + ", maxBytes=" + maxBytes);
-        }
-        return reads.run(() -> status.watch(() -> active.use(database -> {
-            status.requireReadable();
-            Reads.View view = Reads.range(database, prefix, limit, maxBytes);
-            // Otherwise this thread's next read could see an older revision.
-            publish(view.state());
-            return view.page();
-        })));
     }
 
     /** The state hash at this log index, if it is still remembered. May be called from any thread. */

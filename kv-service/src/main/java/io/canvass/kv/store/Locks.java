@@ -61,7 +61,10 @@ final class Locks {
         if (followUp && known.filter(found -> found.token() == ask.getToken()).isEmpty()) {
             return notQueued(lock, ask.getToken());
         }
-        if (known.isPresent() && queue.isPresent()) {
+        if (known.isPresent() && queue.isEmpty()) {
+            throw StoreException.damaged("a ticket has no lock");
+        }
+        if (known.isPresent()) {
             boolean superseded = followUp && !known.get().isLatest(ask.getClaim());
             Result.Builder result = again(ask, lock, queue.get(), known.get().token(), superseded);
             if (superseded && result.hasLockTaken()) {
@@ -278,6 +281,9 @@ final class Locks {
     }
 
     static Ticket decode(long token, byte[] row) {
+        if (row.length < Long.BYTES) {
+            throw StoreException.damaged("a ticket's row has an invalid length of " + row.length + " bytes");
+        }
         return Ticket.newBuilder()
                 .setToken(token)
                 .setLease(ByteBuffer.wrap(row).getLong())

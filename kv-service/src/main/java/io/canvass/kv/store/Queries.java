@@ -24,11 +24,6 @@ final class Queries implements KvQueries {
     }
 
     @Override
-    public Page range(Bytes prefix, int limit, long maxBytes) {
-        return store.range(prefix, limit, maxBytes);
-    }
-
-    @Override
     public long revision() {
         return store.revision();
     }
@@ -77,18 +72,18 @@ final class Queries implements KvQueries {
     @Override
     public LeasePage leases(long after, int limit) {
         requireBounds(limit, 0);
-        return store.read((database, view) -> SystemReads.leases(database, view, after, limit));
+        return store.read((_, view) -> SystemReads.leases(view, after, limit));
     }
 
     @Override
     public List<Bytes> leaseKeys(long id, Optional<Bytes> after, int limit) {
         requireBounds(limit, 0);
-        return store.read((database, view) -> SystemReads.leaseKeys(database, view, id, after, limit));
+        return store.read((_, view) -> SystemReads.leaseKeys(view, id, after, limit));
     }
 
     @Override
     public boolean mayEnd(long lease, Predicate<RequiredPermission> allowed) {
-        return store.read((database, view) -> SystemReads.mayEnd(database, view, lease, allowed));
+        return store.read((_, view) -> SystemReads.mayEnd(view, lease, allowed));
     }
 
     @Override

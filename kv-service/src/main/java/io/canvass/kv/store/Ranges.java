@@ -32,8 +32,8 @@ final class Ranges {
             return new KvQueries.RangePage(revision, List.of(), List.of(), state.keyCount(), false, Optional.empty());
         }
         try (KeyWalk walk = revision == state.revision()
-                ? new KeyWalk.Current(database, view.options())
-                : new KeyWalk.Past(database, view.options(), revision)) {
+                ? new KeyWalk.Current(database, view, query.span())
+                : new KeyWalk.Past(database, view.options(), query.span(), revision)) {
             return new Ranges(query, walk).read(revision);
         }
     }
@@ -80,7 +80,7 @@ final class Ranges {
 
     /** @return whether more results follow this page */
     private boolean fill() {
-        while (walk.isValid() && query.span().contains(Bytes.wrap(walk.key()))) {
+        while (walk.isValid()) {
             if (count == query.limit()) {
                 return true;
             }

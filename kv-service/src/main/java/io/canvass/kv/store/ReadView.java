@@ -28,6 +28,16 @@ final class ReadView implements AutoCloseable {
         return options;
     }
 
+    /** Opens a cursor over the current keys in a span. */
+    Cursor keys(KeySpan span) {
+        return database.keys(options, state.appliedIndex(), span);
+    }
+
+    /** Opens a cursor over the system rows in a span. */
+    Cursor rows(KeySpan span) {
+        return database.rows(options, state.appliedIndex(), span);
+    }
+
     StoreState state() {
         return state;
     }

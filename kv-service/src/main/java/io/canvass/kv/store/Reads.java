@@ -1,21 +1,13 @@
 package io.canvass.kv.store;
 
-import java.util.ArrayList;
-import java.util.List;
 import java.util.Optional;
 
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksIterator;
-import org.rocksdb.Slice;
-import org.rocksdb.Snapshot;
 
-/** Consistent reads of single keys and prefixes. Thread-safe. */
+/** Consistent reads of single keys. Thread-safe. */
 final class Reads {
     private Reads() {}
-
-    /** A page and the store state at which it was read. */
-    record View(StoreState state, KvReader.Page page) {}
 
     /**
      * Reads a key at a published revision without taking a snapshot. If the key's newest version is not above the revision,
@@ -66,55 +58,9 @@ final class Reads {
 
     /** The newest version that is not above {@code revision}: one seek. */
     static Optional<StoredValue> at(Database database, ReadOptions options, Bytes key, long revision) {
-        byte[] wanted = KeyLayout.versionKey(key.array(), revision);
-        try (RocksIterator versions = database.iterator(database.versions(), options)) {
-            versions.seek(wanted);
-            if (!versions.isValid()) {
-                Database.requireSound(versions);
-                return Optional.empty();
-            }
-            byte[] found = versions.key();
-            return KeyLayout.sameKey(found, wanted)
-                    ? KeyLayout.stored(key, KeyLayout.revisionOf(found), versions.value())
-                    : Optional.empty();
+        try (Cursor versions = database.cursor(database.versions(), options, KeyLayout.versionsUpTo(key.array(), revision))) {
+            versions.first();
+            return versions.isValid() ? KeyLayout.stored(key, KeyLayout.revisionOf(versions.key()), versions.value()) : Optional.empty();
         }
-    }
-
-    static View range(Database database, Bytes prefix, int limit, long maxBytes) {
-        Snapshot snapshot = database.snapshot();
-        Slice end = new Slice(KeyLayout.endOf(prefix.array()).orElse(new byte[0]));
-        try (ReadOptions options = new ReadOptions().setSnapshot(snapshot)) {
-            if (!end.empty()) {
-                options.setIterateUpperBound(end);
-            }
-            StoreState state = database.state(options);
-            return new View(state, page(database, options, prefix, new Bounds(state.revision(), limit, maxBytes)));
-        } finally {
-            end.close();
-            database.release(snapshot);
-        }
-    }
-
-    private record Bounds(long revision, int limit, long maxBytes) {}
-
-    private static KvReader.Page page(Database database, ReadOptions options, Bytes prefix, Bounds bounds) {
-        List<StoredValue> items = new ArrayList<>();
-        long bytes = 0;
-        try (RocksIterator index = database.iterator(database.index(), options)) {
-            for (index.seek(prefix.array()); index.isValid(); index.next()) {
-                if (items.size() == bounds.limit()) {
-                    return new KvReader.Page(bounds.revision(), items, true);
-                }
-                Bytes key = Bytes.wrap(index.key());
-                StoredValue item = existing(database, options, key, KeyState.decode(index.value()));
-                bytes += (long) key.size() + item.value().size();
-                if (bytes > bounds.maxBytes() && !items.isEmpty()) {
-                    return new KvReader.Page(bounds.revision(), items, true);
-                }
-                items.add(item);
-            }
-            Database.requireSound(index);
-        }
-        return new KvReader.Page(bounds.revision(), items, false);
     }
 }

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.SortedSet;
 import java.util.TreeSet;
 
+import io.canvass.raft.core.Bytes;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 /**
@@ -108,12 +108,9 @@ final class Reclaimer {
      */
     private long collect(long from, SortedSet<byte[]> keys) throws RocksDBException {
         long end = from;
-        try (RocksIterator changes = database.iterator(database.changes(), options)) {
-            for (changes.seek(KeyLayout.number(from)); changes.isValid(); changes.next()) {
+        try (Cursor changes = database.cursor(database.changes(), options, KeyLayout.changesBetween(from, target))) {
+            for (changes.first(); changes.isValid(); changes.next()) {
                 long revision = KeyLayout.number(changes.key());
-                if (revision > target) {
-                    break;
-                }
                 if (changesLeft <= 0 || bytesLeft <= 0 || keys.size() >= STEP_KEYS) {
                     return end;
                 }
@@ -125,7 +122,6 @@ final class Reclaimer {
                 }
                 end = revision;
             }
-            Database.requireSound(changes);
         }
         return target;
     }
@@ -146,24 +142,29 @@ final class Reclaimer {
     }
 
     private void prune(SortedSet<byte[]> keys, long end, long base) throws RocksDBException {
-        try (RocksIterator versions = database.iterator(database.versions(), options)) {
+        if (keys.isEmpty()) {
+            return;
+        }
+        KeySpan span = KeySpan.between(Bytes.wrap(keys.first()), Bytes.wrap(KeyLayout.after(keys.last())));
+        try (Cursor versions = database.cursor(database.versions(), options, KeyLayout.versionsOf(span))) {
             for (byte[] key : keys) {
                 prune(versions, KeyLayout.versionKey(key, end), base);
             }
         }
     }
 
-    private void prune(RocksIterator versions, byte[] newest, long base) throws RocksDBException {
+    private void prune(Cursor versions, byte[] newest, long base) throws RocksDBException {
         versions.seek(newest);
         if (!isOfKey(versions, newest) || KeyLayout.revisionOf(versions.key()) <= base) {
             return;
         }
         Optional<byte[]> deletion =
                 versions.value()[0] == KeyLayout.DELETE ? Optional.of(versions.key()) : Optional.empty();
-        boolean older = true;
-        for (versions.next(); older && isOfKey(versions, newest); versions.next()) {
+        for (versions.next(); isOfKey(versions, newest); versions.next()) {
             remove(database.versions(), versions.key());
-            older = KeyLayout.revisionOf(versions.key()) > base;
+            if (KeyLayout.revisionOf(versions.key()) <= base) {
+                break;
+            }
         }
         if (deletion.isPresent()) {
             // The key's deletion record must be removed last. Otherwise an older version would briefly become the key's value
@@ -172,33 +173,22 @@ final class Reclaimer {
         }
     }
 
-    private static boolean isOfKey(RocksIterator versions, byte[] row) {
-        if (!versions.isValid()) {
-            Database.requireSound(versions);
-            return false;
-        }
-        return KeyLayout.sameKey(versions.key(), row);
+    private static boolean isOfKey(Cursor versions, byte[] row) {
+        return versions.isValid() && KeyLayout.sameKey(versions.key(), row);
     }
 
     /** @return whether all samples of compacted revisions are now deleted */
     private boolean removeSamples() throws RocksDBException {
         int removed = 0;
-        try (RocksIterator rows = database.iterator(database.system(), options)) {
-            for (rows.seek(SystemLayout.sample(0)); isSampleBelowTarget(rows); rows.next()) {
+        try (Cursor rows = database.cursor(database.system(), options, SystemLayout.all(SystemLayout.SAMPLE))) {
+            for (rows.first(); rows.isValid() && KeyLayout.number(rows.value()) < target; rows.next()) {
                 if (removed == STEP_KEYS) {
                     return false;
                 }
                 remove(database.system(), rows.key());
                 removed++;
             }
-            Database.requireSound(rows);
             return true;
         }
-    }
-
-    private boolean isSampleBelowTarget(RocksIterator rows) {
-        return rows.isValid()
-                && rows.key()[0] == SystemLayout.SAMPLE
-                && KeyLayout.number(rows.value()) < target;
     }
 }

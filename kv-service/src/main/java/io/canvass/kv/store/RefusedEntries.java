@@ -24,6 +24,11 @@ final class RefusedEntries {
         seen = Optional.of(new Seen(first.count() + 1, first.firstIndex(), index, String.valueOf(fault.getCause())));
     }
 
+    static void logLostResult(EntryFaultException fault) {
+        LOG.error("The entry at index {} was applied, but its result could not be built. This is a fault in Canvass, not in the"
+                + " data: report it with this stack trace", fault.entry().index(), fault.getCause());
+    }
+
     List<Alarm> alarms() {
         return seen.map(entries -> entries.count() + " log entries could not be applied because of a fault in Canvass, and all"
                 + " replicas skipped them: first index " + entries.firstIndex() + ", last index " + entries.lastIndex() + " ("

@@ -8,7 +8,6 @@ import java.util.Optional;
 
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksIterator;
 
 /**
  * Inspects, verifies and adopts checkpoints and the stores of stopped nodes. No method leaves a database open.
@@ -52,8 +51,8 @@ public final class StateCopies {
 
     private static void requireKeys(Database database, ReadOptions once, StoreState state) {
         long keys = 0;
-        try (RocksIterator index = database.iterator(database.index(), once)) {
-            for (index.seekToFirst(); index.isValid(); index.next()) {
+        try (Cursor index = database.cursor(database.index(), once, KeySpan.ALL)) {
+            for (index.first(); index.isValid(); index.next()) {
                 Bytes key = Bytes.wrap(index.key());
                 KeyState found = KeyState.decode(index.value());
                 requireRevision(found.modRevision(), state);
@@ -64,7 +63,6 @@ public final class StateCopies {
                 }
                 keys++;
             }
-            Database.requireSound(index);
         }
         if (keys != state.keyCount()) {
             throw StoreException.damaged("it has " + keys + " keys, but its key count is " + state.keyCount());
@@ -72,8 +70,8 @@ public final class StateCopies {
     }
 
     private static void requireVersions(Database database, ReadOptions once, StoreState state) {
-        try (RocksIterator versions = database.iterator(database.versions(), once)) {
-            for (versions.seekToFirst(); versions.isValid(); versions.next()) {
+        try (Cursor versions = database.cursor(database.versions(), once, KeySpan.ALL)) {
+            for (versions.first(); versions.isValid(); versions.next()) {
                 byte[] row = versions.key();
                 if (row.length < Long.BYTES) {
                     throw StoreException.damaged("a row key in the 'versions' column family has an invalid length of "
@@ -83,16 +81,14 @@ public final class StateCopies {
                 requireRevision(revision, state);
                 KeyLayout.stored(Bytes.EMPTY, revision, versions.value());
             }
-            Database.requireSound(versions);
         }
     }
 
     private static void requireChanges(Database database, ReadOptions once, StoreState state) {
-        try (RocksIterator changes = database.iterator(database.changes(), once)) {
-            for (changes.seekToFirst(); changes.isValid(); changes.next()) {
+        try (Cursor changes = database.cursor(database.changes(), once, KeySpan.ALL)) {
+            for (changes.first(); changes.isValid(); changes.next()) {
                 requireRevision(KeyLayout.number(changes.key()), state);
             }
-            Database.requireSound(changes);
         }
     }
 

@@ -4,6 +4,8 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
+import io.canvass.raft.core.Bytes;
+
 /**
  * The layout of the system rows in the {@code default} column family. The first byte of the key is the row type.
  * Numbers are 8 bytes, big-endian. An escaped name is encoded as in {@link KeyLayout}, which keeps each name's rows
@@ -47,6 +49,11 @@ final class SystemLayout {
 
     private SystemLayout() {}
 
+    /** All rows of one type. */
+    static KeySpan all(byte type) {
+        return KeySpan.prefix(Bytes.wrap(new byte[] {type}));
+    }
+
     static byte[] sample(long timeMillis) {
         return numbered(SAMPLE, timeMillis);
     }
@@ -78,6 +85,9 @@ final class SystemLayout {
     }
 
     static byte attachmentKind(byte[] row) {
+        if (row.length < 2 + Long.BYTES) {
+            throw StoreException.damaged("an attachment's row key has an invalid length of " + row.length + " bytes");
+        }
         return row[1 + Long.BYTES];
     }
 

@@ -13,7 +13,6 @@ import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
-import org.rocksdb.RocksIterator;
 
 /** Reads leases, locks and time samples. */
 final class SystemReads {
@@ -24,44 +23,35 @@ final class SystemReads {
                 .map(row -> LeaseRecord.decode(row).info(id));
     }
 
-    static LeasePage leases(Database database, ReadView view, long after, int limit) {
+    static LeasePage leases(ReadView view, long after, int limit) {
         List<LeaseInfo> leases = new ArrayList<>();
-        try (RocksIterator rows = database.iterator(database.system(), view.options())) {
-            for (rows.seek(SystemLayout.lease(after + 1)); isOf(SystemLayout.LEASE, rows); rows.next()) {
+        try (Cursor rows = view.rows(SystemLayout.all(SystemLayout.LEASE).startingAt(SystemLayout.lease(after + 1)))) {
+            for (rows.first(); rows.isValid(); rows.next()) {
                 if (leases.size() == limit) {
                     return new LeasePage(view.state().appliedIndex(), leases, true);
                 }
                 leases.add(LeaseRecord.decode(rows.value()).info(SystemLayout.lastNumber(rows.key())));
             }
-            Database.requireSound(rows);
         }
         return new LeasePage(view.state().appliedIndex(), leases, false);
     }
 
-    private static boolean isOf(byte kind, RocksIterator rows) {
-        return rows.isValid() && rows.key()[0] == kind;
-    }
-
-    static List<Bytes> leaseKeys(Database database, ReadView view, long id, Optional<Bytes> after, int limit) {
+    static List<Bytes> leaseKeys(ReadView view, long id, Optional<Bytes> after, int limit) {
         byte[] first = after.map(key -> KeyLayout.after(key.array())).orElse(new byte[0]);
         KeySpan all = KeySpan.prefix(
                 Bytes.wrap(SystemLayout.attachment(id, SystemLayout.ATTACHED_KEY, new byte[0])));
         List<Bytes> keys = new ArrayList<>();
-        try (RocksIterator rows = database.iterator(database.system(), view.options())) {
-            for (rows.seek(SystemLayout.attachment(id, SystemLayout.ATTACHED_KEY, first));
-                    keys.size() < limit && rows.isValid() && all.endsAfter(rows.key());
-                    rows.next()) {
+        try (Cursor rows = view.rows(all.startingAt(SystemLayout.attachment(id, SystemLayout.ATTACHED_KEY, first)))) {
+            for (rows.first(); keys.size() < limit && rows.isValid(); rows.next()) {
                 keys.add(Bytes.wrap(SystemLayout.attached(rows.key())));
             }
-            Database.requireSound(rows);
         }
         return keys;
     }
 
-    static boolean mayEnd(Database database, ReadView view, long lease, Predicate<RequiredPermission> allowed) {
-        KeySpan all = Leases.attachments(lease);
-        try (RocksIterator rows = database.iterator(database.system(), view.options())) {
-            for (rows.seek(SystemLayout.attachments(lease)); rows.isValid() && all.endsAfter(rows.key()); rows.next()) {
+    static boolean mayEnd(ReadView view, long lease, Predicate<RequiredPermission> allowed) {
+        try (Cursor rows = view.rows(Leases.attachments(lease))) {
+            for (rows.first(); rows.isValid(); rows.next()) {
                 byte[] what = SystemLayout.attached(rows.key());
                 boolean isKey = SystemLayout.attachmentKind(rows.key()) == SystemLayout.ATTACHED_KEY;
                 RequiredPermission need = isKey
@@ -71,7 +61,6 @@ final class SystemReads {
                     return false;
                 }
             }
-            Database.requireSound(rows);
         }
         return true;
     }
@@ -86,13 +75,13 @@ final class SystemReads {
         }
         KeySpan all = KeySpan.prefix(Bytes.wrap(SystemLayout.tickets(lock)));
         List<Ticket> tickets = new ArrayList<>();
-        try (RocksIterator rows = database.iterator(database.system(), view.options())) {
-            for (rows.seek(SystemLayout.ticket(lock, queue.get().head()));
-                    tickets.size() <= limit && rows.isValid() && all.endsAfter(rows.key());
-                    rows.next()) {
+        try (Cursor rows = view.rows(all.startingAt(SystemLayout.ticket(lock, queue.get().head())))) {
+            for (rows.first(); rows.isValid(); rows.next()) {
                 tickets.add(Locks.decode(SystemLayout.lastNumber(rows.key()), rows.value()));
+                if (tickets.size() > Math.min(limit, queue.get().waiters())) {
+                    break;
+                }
             }
-            Database.requireSound(rows);
         }
         if (tickets.isEmpty()) {
             throw StoreException.damaged("a lock has no ticket");
@@ -112,13 +101,10 @@ final class SystemReads {
     }
 
     static OptionalLong revisionAt(Database database, ReadOptions options, long timeMillis) {
-        try (RocksIterator rows = database.iterator(database.system(), options)) {
-            rows.seekForPrev(SystemLayout.sample(Math.max(timeMillis, 0)));
-            if (isOf(SystemLayout.SAMPLE, rows)) {
-                return OptionalLong.of(KeyLayout.number(rows.value()));
-            }
-            Database.requireSound(rows);
-            return OptionalLong.empty();
+        KeySpan earlier = SystemLayout.all(SystemLayout.SAMPLE).endingBefore(KeyLayout.after(SystemLayout.sample(Math.max(timeMillis, 0))));
+        try (Cursor rows = database.cursor(database.system(), options, earlier)) {
+            rows.last();
+            return rows.isValid() ? OptionalLong.of(KeyLayout.number(rows.value())) : OptionalLong.empty();
         }
     }
 }

@@ -19,6 +19,7 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.Replication;
+import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.RangeQuery;
@@ -249,7 +250,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
 
     public synchronized Map<String, String> contents() {
         Map<String, String> contents = new TreeMap<>();
-        queries.range(Bytes.EMPTY, 10_000, Long.MAX_VALUE).items()
+        queries.range(RangeQuery.of(KeySpan.ALL, 10_000, Long.MAX_VALUE)).items()
                 .forEach(entry -> contents.put(entry.key().toUtf8(), entry.value().toUtf8()));
         return contents;
     }
@@ -266,11 +267,6 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     @Override
     public Optional<Lookup> getCached(Bytes key) {
         return queries().getCached(key);
-    }
-
-    @Override
-    public Page range(Bytes prefix, int limit, long maxBytes) {
-        return queries().range(prefix, limit, maxBytes);
     }
 
     @Override

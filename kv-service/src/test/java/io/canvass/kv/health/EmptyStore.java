@@ -1,6 +1,5 @@
 package io.canvass.kv.health;
 
-import java.util.List;
 import java.util.Optional;
 
 import io.canvass.kv.store.KvReader;
@@ -14,11 +13,6 @@ final class EmptyStore implements KvReader {
     @Override
     public Lookup get(Bytes key) {
         return new Lookup(REVISION, Optional.empty());
-    }
-
-    @Override
-    public Page range(Bytes prefix, int limit, long maxBytes) {
-        return new Page(REVISION, List.of(), false);
     }
 
     @Override

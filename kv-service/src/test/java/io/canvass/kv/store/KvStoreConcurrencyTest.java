@@ -107,7 +107,7 @@ class KvStoreConcurrencyTest {
     }
 
     private static long viaRange(KvStore store) {
-        KvReader.Page page = store.range(Bytes.EMPTY, KEYS + 1, Long.MAX_VALUE);
+        KvQueries.RangePage page = TestLog.range(store, Bytes.EMPTY, KEYS + 1, Long.MAX_VALUE);
         String expected = expected(page.revision());
         assertThat(page.items()).hasSize(expected.isEmpty() ? 0 : KEYS);
         assertThat(page.items()).allMatch(item -> item.value().toUtf8().equals(expected));

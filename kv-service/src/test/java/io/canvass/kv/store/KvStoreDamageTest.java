@@ -64,7 +64,7 @@ class KvStoreDamageTest {
         filled();
         flipBit(largestTable(folder));
         try (KvStore store = KvStore.open(folder)) {
-            assertThatThrownBy(() -> store.range(Bytes.EMPTY, 1000, Long.MAX_VALUE)).isInstanceOf(DamagedStateException.class);
+            assertThatThrownBy(() -> TestLog.range(store, Bytes.EMPTY, 1000, Long.MAX_VALUE)).isInstanceOf(DamagedStateException.class);
             assertThat(store.damage()).isPresent();
             assertNothingIsServed(store);
         }
@@ -133,7 +133,7 @@ class KvStoreDamageTest {
 
     private static void assertNothingIsServed(KvStore store) {
         assertThatThrownBy(() -> store.get(Bytes.ofUtf8("key-1"))).isInstanceOf(DamagedStateException.class);
-        assertThatThrownBy(() -> store.range(Bytes.EMPTY, 1, 1)).isInstanceOf(DamagedStateException.class);
+        assertThatThrownBy(() -> TestLog.range(store, Bytes.EMPTY, 1, 1)).isInstanceOf(DamagedStateException.class);
         assertThatThrownBy(() -> store.apply(List.of(put(501)))).isInstanceOf(DamagedStateException.class);
         assertThatThrownBy(store::flush).isInstanceOf(DamagedStateException.class);
     }

@@ -112,13 +112,13 @@ class KvStoreHistoryTest extends StoreTest {
         long hash = store.stateHash();
         apply(compact(2000));
         long compacted = store.stateHash();
-        KvReader.Page before = store.range(Bytes.EMPTY, 1000, Long.MAX_VALUE);
+        KvQueries.RangePage before = TestLog.range(store, Bytes.EMPTY, 1000, Long.MAX_VALUE);
 
         StoreFiles.awaitReclaimed(store);
 
         assertThat(compacted).isNotEqualTo(hash);
         assertThat(store.stateHash()).as("independent of the progress of removal").isEqualTo(compacted);
-        assertThat(store.range(Bytes.EMPTY, 1000, Long.MAX_VALUE)).isEqualTo(before);
+        assertThat(TestLog.range(store, Bytes.EMPTY, 1000, Long.MAX_VALUE)).isEqualTo(before);
         int later = (int) (store.revision() - 2000);
         store.close();
         List<String> rows = StoreFiles.rows(directory.resolve("store"));

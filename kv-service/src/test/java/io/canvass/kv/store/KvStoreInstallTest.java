@@ -40,8 +40,8 @@ class KvStoreInstallTest {
             assertThat(target.appliedIndex()).isEqualTo(COPIED);
             target.apply(ChildStore.entries(COPIED + 1, COPIED + 500));
             assertThat(target.state()).isEqualTo(source.state());
-            assertThat(target.range(Bytes.EMPTY, 1000, Long.MAX_VALUE))
-                    .isEqualTo(source.range(Bytes.EMPTY, 1000, Long.MAX_VALUE));
+            assertThat(TestLog.range(target, Bytes.EMPTY, 1000, Long.MAX_VALUE))
+                    .isEqualTo(TestLog.range(source, Bytes.EMPTY, 1000, Long.MAX_VALUE));
         }
         assertThat(StoreFiles.rows(directory.resolve("target")))
                 .isEqualTo(StoreFiles.rows(directory.resolve("source")));

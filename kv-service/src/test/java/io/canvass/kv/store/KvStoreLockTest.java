@@ -234,7 +234,7 @@ class KvStoreLockTest extends StoreTest {
         command.getLockAcquireBuilder().setName(TestLog.string(TestLog.bytes(0)));
         assertThat(apply(command.build()).hasLockTaken()).isTrue();
 
-        assertThat(store.range(Bytes.EMPTY, 10, 100).items()).isEmpty();
+        assertThat(TestLog.range(store, Bytes.EMPTY, 10, 100).items()).isEmpty();
         assertThat(store.keyCount()).isZero();
         assertThat(whyRefused(acquire("", "p", TTL, false))).isEqualTo(Refused.Reason.INVALID);
         assertThat(whyRefused(acquire("l", "", TTL, false))).isEqualTo(Refused.Reason.INVALID);

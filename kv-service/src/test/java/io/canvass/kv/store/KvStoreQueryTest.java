@@ -61,7 +61,7 @@ class KvStoreQueryTest {
                     ? TestLog.delete(TestLog.string(key))
                     : TestLog.put(TestLog.string(key), TestLog.string(Bytes.ofUtf8("v".repeat(i % 9)))));
             if (store.revision() > before) {
-                STATES.add(store.range(Bytes.EMPTY, 1000, Long.MAX_VALUE).items());
+                STATES.add(TestLog.range(store, Bytes.EMPTY, 1000, Long.MAX_VALUE).items());
             }
         }
     }

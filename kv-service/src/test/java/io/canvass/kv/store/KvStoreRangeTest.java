@@ -64,7 +64,7 @@ class KvStoreRangeTest {
 
     @Test
     void theEmptyPrefixReturnsAllKeysInUnsignedByteOrder() {
-        KvReader.Page page = all(Bytes.EMPTY);
+        KvQueries.RangePage page = all(Bytes.EMPTY);
 
         assertThat(keys(page)).isEqualTo(KEYS);
         assertThat(page.revision()).isEqualTo(2L * KEYS.size());
@@ -96,11 +96,11 @@ class KvStoreRangeTest {
     @Test
     void aPageRespectsTheLimitAndReportsWhetherKeysRemain() {
         for (int limit = 1; limit <= KEYS.size() + 1; limit++) {
-            KvReader.Page page = store.range(Bytes.EMPTY, limit, Long.MAX_VALUE);
+            KvQueries.RangePage page = TestLog.range(store, Bytes.EMPTY, limit, Long.MAX_VALUE);
             assertThat(keys(page)).isEqualTo(KEYS.subList(0, Math.min(limit, KEYS.size())));
             assertThat(page.more()).isEqualTo(limit < KEYS.size());
         }
-        assertThat(store.range(bytes(0x61, 0xff), 3, Long.MAX_VALUE).more())
+        assertThat(TestLog.range(store, bytes(0x61, 0xff), 3, Long.MAX_VALUE).more())
                 .as("keys beyond the prefix do not count")
                 .isFalse();
     }
@@ -108,13 +108,13 @@ class KvStoreRangeTest {
     @Test
     void aPageRespectsTheByteLimitButHasAtLeastOneItem() {
         // The first three entries (key + value) take 1 + 2, 2 + 3 and 2 + 3 bytes.
-        assertThat(store.range(Bytes.EMPTY, 100, 0).items()).hasSize(1);
-        assertThat(store.range(Bytes.EMPTY, 100, 7).items()).hasSize(1);
-        assertThat(store.range(Bytes.EMPTY, 100, 7).more()).isTrue();
-        assertThat(store.range(Bytes.EMPTY, 100, 8).items()).hasSize(2);
-        assertThat(store.range(Bytes.EMPTY, 100, 12).items()).hasSize(2);
-        assertThat(store.range(Bytes.EMPTY, 100, 13).items()).hasSize(3);
-        assertThat(store.range(bytes(0xff, 0xff, 0x61), 100, 0).more()).isFalse();
+        assertThat(TestLog.range(store, Bytes.EMPTY, 100, 0).items()).hasSize(1);
+        assertThat(TestLog.range(store, Bytes.EMPTY, 100, 7).items()).hasSize(1);
+        assertThat(TestLog.range(store, Bytes.EMPTY, 100, 7).more()).isTrue();
+        assertThat(TestLog.range(store, Bytes.EMPTY, 100, 8).items()).hasSize(2);
+        assertThat(TestLog.range(store, Bytes.EMPTY, 100, 12).items()).hasSize(2);
+        assertThat(TestLog.range(store, Bytes.EMPTY, 100, 13).items()).hasSize(3);
+        assertThat(TestLog.range(store, bytes(0xff, 0xff, 0x61), 100, 0).more()).isFalse();
     }
 
     @Test
@@ -132,8 +132,8 @@ class KvStoreRangeTest {
 
     @Test
     void anInvalidLimitIsRefused() {
-        assertThatIllegalArgumentException().isThrownBy(() -> store.range(Bytes.EMPTY, 0, 1));
-        assertThatIllegalArgumentException().isThrownBy(() -> store.range(Bytes.EMPTY, 1, -1));
+        assertThatIllegalArgumentException().isThrownBy(() -> TestLog.range(store, Bytes.EMPTY, 0, 1));
+        assertThatIllegalArgumentException().isThrownBy(() -> TestLog.range(store, Bytes.EMPTY, 1, -1));
     }
 
     @Test
@@ -144,11 +144,11 @@ class KvStoreRangeTest {
         assertThat(store.sizeBytes()).isGreaterThan(before);
     }
 
-    private KvReader.Page all(Bytes prefix) {
-        return store.range(prefix, Integer.MAX_VALUE, Long.MAX_VALUE);
+    private KvQueries.RangePage all(Bytes prefix) {
+        return TestLog.range(store, prefix, Integer.MAX_VALUE, Long.MAX_VALUE);
     }
 
-    private static List<Bytes> keys(KvReader.Page page) {
+    private static List<Bytes> keys(KvQueries.RangePage page) {
         return page.items().stream().map(StoredValue::key).toList();
     }
 }

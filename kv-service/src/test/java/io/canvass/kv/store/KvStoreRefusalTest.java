@@ -220,7 +220,7 @@ class KvStoreRefusalTest {
         assertThatThrownBy(() -> store.get(Bytes.EMPTY))
                 .isInstanceOf(StoreException.class)
                 .hasMessageContaining("closed");
-        assertThatThrownBy(() -> store.range(Bytes.EMPTY, 1, 1)).hasMessageContaining("closed");
+        assertThatThrownBy(() -> TestLog.range(store, Bytes.EMPTY, 1, 1)).hasMessageContaining("closed");
         assertThatThrownBy(() -> apply(store, put("key", "value"))).hasMessageContaining("closed");
         assertThatThrownBy(store::sizeBytes).hasMessageContaining("closed");
         assertThatThrownBy(() -> store.checkpoint(directory.resolve("copy"))).hasMessageContaining("closed");

@@ -9,19 +9,21 @@ import io.canvass.kv.replica.AlarmTexts;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.Operation;
-import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
+import org.mockito.MockedStatic;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.any;
+import static org.mockito.ArgumentMatchers.anyLong;
+import static org.mockito.Mockito.CALLS_REAL_METHODS;
+import static org.mockito.Mockito.mockStatic;
 
-/** Replicas keep running when inconsistent rows make an entry fail on all of them. */
+/** Replicas keep running and stay equal when an entry triggers a bug. */
 class KvStoreRefusedEntryTest {
     private static final int FAULTY_INDEX = 4;
 
@@ -29,18 +31,16 @@ class KvStoreRefusedEntryTest {
     private Path folder;
 
     @Test
-    void allReplicasSkipTheEntryAndContinue() throws RocksDBException {
-        try (KvStore whole = faulty("whole");
-                KvStore single = faulty("single")) {
+    void allReplicasSkipTheEntryAndContinue() {
+        try (KvStore whole = opened("whole");
+                KvStore single = opened("single");
+                MockedStatic<HashChain> _ = failingDeletes()) {
             List<Result> together = whole.apply(log());
             List<Result> oneByOne = new ArrayList<>();
             log().forEach(entry -> oneByOne.addAll(single.apply(List.of(entry))));
 
             assertThat(together).isEqualTo(oneByOne);
-            Result refused = together.get(2);
-            assertThat(refused.getRefused().getReason()).isEqualTo(Refused.Reason.INVALID);
-            assertThat(refused.getRefused().getDetail()).contains("log index " + FAULTY_INDEX);
-            assertThat(refused.getRevision()).isEqualTo(together.get(1).getRevision());
+            assertThat(together.get(2)).isEqualTo(KvStore.OUTCOME_UNKNOWN);
             assertThat(whole.state()).isEqualTo(single.state());
             assertThat(whole.get(Bytes.ofUtf8("half")).value()).isEmpty();
             assertThat(whole.get(Bytes.ofUtf8("behind")).value()).isPresent();
@@ -52,9 +52,11 @@ class KvStoreRefusedEntryTest {
     }
 
     @Test
-    void aRestartDoesNotRetryTheEntry() throws RocksDBException {
-        KvStore store = faulty("store");
-        store.apply(log().subList(0, 3));
+    void aRestartDoesNotRetryTheEntry() {
+        KvStore store = opened("store");
+        try (MockedStatic<HashChain> _ = failingDeletes()) {
+            store.apply(log().subList(0, 3));
+        }
         store.closeWithoutFlush();
         try (KvStore again = KvStore.open(folder.resolve("store"))) {
             assertThat(again.appliedIndex()).isEqualTo(FAULTY_INDEX);
@@ -62,14 +64,34 @@ class KvStoreRefusedEntryTest {
     }
 
     @Test
-    void aReplicaThatAppliesTheEntryHasAnotherHash() throws RocksDBException {
-        try (KvStore refusing = faulty("refusing");
+    void aReplicaThatAppliesTheEntryHasAnotherHash() {
+        try (KvStore refusing = opened("refusing");
                 KvStore applying = KvStore.open(folder.resolve("applying"))) {
             applying.apply(List.of(session()));
             assertThat(applying.stateHash()).isEqualTo(refusing.stateHash());
-            refusing.apply(log());
+            try (MockedStatic<HashChain> _ = failingDeletes()) {
+                refusing.apply(log());
+            }
             applying.apply(log());
             assertThat(applying.stateHash()).isNotEqualTo(refusing.stateHash());
+        }
+    }
+
+    @Test
+    void aBugInBuildingTheResultDoesNotMakeTheLeaderSkipTheEntry() {
+        List<Entry> log = List.of(TestLog.entry(2, TestLog.returningPrevious(TestLog.put("session", "off"))));
+        try (KvStore leader = opened("leader");
+                KvStore follower = opened("follower")) {
+            List<Result> results;
+            try (MockedStatic<Reads> bug = mockStatic(Reads.class)) {
+                bug.when(() -> Reads.existing(any(), any(), any(), any())).thenThrow(new IllegalStateException("injected"));
+                results = leader.apply(log, _ -> true);
+                follower.apply(log, _ -> false);
+            }
+            assertThat(leader.state()).isEqualTo(follower.state());
+            assertThat(leader.get(Bytes.ofUtf8("session")).value().orElseThrow().value().toUtf8()).isEqualTo("off");
+            assertThat(results).containsExactly(KvStore.OUTCOME_UNKNOWN);
+            assertThat(leader.alarms()).isEmpty();
         }
     }
 
@@ -87,22 +109,16 @@ class KvStoreRefusedEntryTest {
         return TestLog.entries(2, List.of(TestLog.put("a", "1"), TestLog.put("b", "2"), fails, TestLog.put("behind", "3")));
     }
 
-    /** A store with a key whose lease has no row. */
-    private KvStore faulty(String name) throws RocksDBException {
-        Path directory = folder.resolve(name);
-        long lease;
-        try (KvStore store = KvStore.open(directory)) {
-            store.apply(List.of(session()));
-            lease = store.get(Bytes.ofUtf8("session")).value().orElseThrow().lease();
-        }
-        try (RocksDbOptions rocksOptions = new RocksDbOptions(StoreLimits.DEFAULT);
-                Database database = Database.open(
-                        new StateDirectories(directory, StateDirectories.Trace.NONE).active().orElseThrow(), rocksOptions);
-                WriteBatch writes = new WriteBatch()) {
-            writes.delete(database.system(), SystemLayout.lease(lease));
-            database.write(writes);
-            database.flush();
-        }
-        return KvStore.open(directory);
+    private KvStore opened(String name) {
+        KvStore store = KvStore.open(folder.resolve(name));
+        store.apply(List.of(session()));
+        return store;
+    }
+
+    /** Injects a bug into every delete on this thread. */
+    private static MockedStatic<HashChain> failingDeletes() {
+        MockedStatic<HashChain> bug = mockStatic(HashChain.class, CALLS_REAL_METHODS);
+        bug.when(() -> HashChain.delete(anyLong(), any(), anyLong())).thenThrow(new IllegalStateException("injected"));
+        return bug;
     }
 }

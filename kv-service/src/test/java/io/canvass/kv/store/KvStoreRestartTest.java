@@ -28,7 +28,7 @@ class KvStoreRestartTest {
             assertThat(store.state()).isEqualTo(before);
             assertThat(store.stateHash()).isEqualTo(before.stateHash());
             assertThat(store.appliedIndex()).isEqualTo(1000);
-            assertThat(store.range(Bytes.EMPTY, 1, 0).items()).hasSize(1);
+            assertThat(TestLog.range(store, Bytes.EMPTY, 1, 0).items()).hasSize(1);
         }
     }
 
@@ -40,7 +40,7 @@ class KvStoreRestartTest {
 
         try (KvStore again = KvStore.open(directory, StoreLimits.DEFAULT)) {
             assertThat(again.state()).isEqualTo(StoreState.EMPTY);
-            assertThat(again.range(Bytes.EMPTY, 1000, Long.MAX_VALUE).items()).isEmpty();
+            assertThat(TestLog.range(again, Bytes.EMPTY, 1000, Long.MAX_VALUE).items()).isEmpty();
         }
     }
 

@@ -30,8 +30,10 @@ final class ModelChecks {
         assertThat(store.state().compactRevision()).isEqualTo(model.compactRevision());
         for (Bytes key : keys) {
             ByteString prefix = TestLog.string(key);
-            KvReader.Page page = store.range(key, 1000, Long.MAX_VALUE);
-            assertThat(page).isEqualTo(new KvReader.Page(model.revision(), model.items(prefix), false));
+            KvQueries.RangePage page = TestLog.range(store, key, 1000, Long.MAX_VALUE);
+            assertThat(page.revision()).isEqualTo(model.revision());
+            assertThat(page.items()).isEqualTo(model.items(prefix));
+            assertThat(page.more()).isFalse();
             assertThat(store.get(key))
                     .isEqualTo(new KvReader.Lookup(
                             model.revision(),

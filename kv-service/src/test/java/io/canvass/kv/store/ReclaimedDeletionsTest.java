@@ -46,7 +46,7 @@ class ReclaimedDeletionsTest extends StoreTest {
     }
 
     private static boolean hasKeyAt(Database database, long revision) {
-        try (KeyWalk past = new KeyWalk.Past(database, database.latest(), revision)) {
+        try (KeyWalk past = new KeyWalk.Past(database, database.latest(), KeySpan.ALL, revision)) {
             past.first(new byte[0]);
             return past.isValid();
         }

@@ -8,7 +8,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.RocksIterator;
 import org.rocksdb.WriteBatch;
 
 import static io.canvass.kv.store.TestLog.applyAll;
@@ -53,8 +52,8 @@ class ReclaimerTest extends StoreTest {
 
     private int versions() {
         int rows = 0;
-        try (RocksIterator versions = database.iterator(database.versions(), database.latest())) {
-            for (versions.seekToFirst(); versions.isValid(); versions.next()) {
+        try (Cursor versions = database.cursor(database.versions(), database.latest(), KeySpan.ALL)) {
+            for (versions.first(); versions.isValid(); versions.next()) {
                 rows++;
             }
         }

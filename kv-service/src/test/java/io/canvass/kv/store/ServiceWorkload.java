@@ -73,7 +73,7 @@ final class ServiceWorkload implements Workload {
 
     @Override
     public void haveRead(long request, Machine machine) {
-        KvReader.Page page = ((ServiceMachine) machine).store().range(Bytes.EMPTY, 1000, Long.MAX_VALUE);
+        KvQueries.RangePage page = TestLog.range(((ServiceMachine) machine).store(), Bytes.EMPTY, 1000, Long.MAX_VALUE);
         commands.read(page.items());
         reads.add(new Read(machine.applied(), page.items()));
     }

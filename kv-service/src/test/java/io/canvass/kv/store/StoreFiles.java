@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.stream.Stream;
 
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.RocksIterator;
 
 import static org.awaitility.Awaitility.await;
 
@@ -37,11 +36,10 @@ final class StoreFiles {
                     List.of(
                     database.meta(), database.index(), database.versions(), database.changes(), database.system());
             for (int i = 0; i < families.size(); i++) {
-                try (RocksIterator iterator = database.iterator(families.get(i), database.latest())) {
-                    for (iterator.seekToFirst(); iterator.isValid(); iterator.next()) {
+                try (Cursor iterator = database.cursor(families.get(i), database.latest(), KeySpan.ALL)) {
+                    for (iterator.first(); iterator.isValid(); iterator.next()) {
                         rows.add(i + " " + hex(iterator.key()) + " " + hex(iterator.value()));
                     }
-                    Database.requireSound(iterator);
                 }
             }
         }

@@ -75,6 +75,10 @@ final class TestLog {
         return store.apply(entries(store.state().appliedIndex() + 1, commands));
     }
 
+    static KvQueries.RangePage range(KvStore store, Bytes prefix, int limit, long maxBytes) {
+        return store.queries().range(RangeQuery.of(KeySpan.prefix(prefix), limit, maxBytes));
+    }
+
     static Command put(String key, String value) {
         return put(ByteString.copyFromUtf8(key), ByteString.copyFromUtf8(value));
     }
