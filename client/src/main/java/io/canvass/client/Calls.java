@@ -50,7 +50,7 @@ final class Calls implements AutoCloseable {
         this.nodes = nodes;
         this.token = token;
         this.timeout = timeout;
-        this.timer = new ScheduledThreadPoolExecutor(1, task -> daemon("canvass-client-timer", task));
+        this.timer = new GuardedTimer();
         timer.setRemoveOnCancelPolicy(true);
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }

@@ -77,7 +77,7 @@ final class Renewal {
             return;
         }
         long sentNanos = System.nanoTime();
-        CompletableFuture<?> unused = renew.apply(left()).whenComplete((held, failure) -> {
+        CompletableFuture<?> unused = attempt().whenComplete((held, failure) -> {
             if (failure != null) {
                 after(ttlNanos / RETRIES_PER_TTL, this::renew);
             } else if (held) {
@@ -86,6 +86,16 @@ final class Renewal {
                 end(true);
             }
         });
+    }
+
+    /** An exception, such as one from the application's token supplier, must not end the renewals. */
+    private CompletableFuture<Boolean> attempt() {
+        try {
+            return renew.apply(left());
+        } catch (RuntimeException | Error e) {
+            GuardedTimer.report(e);
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     private synchronized Duration left() {

@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -33,9 +35,7 @@ public final class FreeSpace implements AutoCloseable {
     private final Duration interval;
     private final Meter meter;
     private final LongSupplier clock;
-    private final Thread thread;
-    private final Object wake = new Object();
-    private boolean closed;
+    private final GuardedScheduler thread = new GuardedScheduler("kv-free-space");
     private volatile Reading reading;
 
     /** Asks the operating system; may block. */
@@ -63,7 +63,6 @@ public final class FreeSpace implements AutoCloseable {
         this.meter = meter;
         this.clock = clock;
         this.reading = new Reading(List.of(), Optional.empty(), clock.getAsLong());
-        this.thread = Thread.ofPlatform().name("kv-free-space").daemon(true).unstarted(this::run);
     }
 
     /**
@@ -76,7 +75,7 @@ public final class FreeSpace implements AutoCloseable {
     public static FreeSpace watch(List<Path> directories, long reserveBytes, Duration interval) {
         FreeSpace space = new FreeSpace(directories, reserveBytes, interval, FreeSpace::measureDisk, System::nanoTime);
         space.measure();
-        space.thread.start();
+        var _ = space.thread.scheduleWithFixedDelay(space::measure, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
         return space;
     }
 
@@ -109,28 +108,6 @@ public final class FreeSpace implements AutoCloseable {
     private static String describe(Disk disk) {
         return "the disk that holds " + disk.directory() + " has " + disk.freeBytes() + " of " + disk.totalBytes()
                 + " bytes free, less than the reserve of " + disk.reserveBytes() + " bytes (kv.disk.min-free)";
-    }
-
-    private void run() {
-        try {
-            while (awaitInterval()) {
-                measure();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private boolean awaitInterval() throws InterruptedException {
-        synchronized (wake) {
-            long until = System.nanoTime() + interval.toNanos();
-            long left = interval.toNanos();
-            while (!closed && left > 0) {
-                wake.wait(Math.max(1, left / 1_000_000));
-                left = until - System.nanoTime();
-            }
-            return !closed;
-        }
     }
 
     /** Not thread-safe. */
@@ -169,10 +146,7 @@ public final class FreeSpace implements AutoCloseable {
     /** Does not wait for a measurement that hangs. */
     @Override
     public void close() {
-        synchronized (wake) {
-            closed = true;
-            wake.notifyAll();
-        }
+        thread.shutdown();
     }
 
     /** Measures the nearest existing parent if the directory does not exist yet. */

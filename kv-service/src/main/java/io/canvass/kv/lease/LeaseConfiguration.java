@@ -9,6 +9,7 @@ import io.canvass.kv.replica.Replica;
 import io.canvass.kv.replica.StartupHook;
 import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.tasks.GuardedScheduler;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -48,8 +49,7 @@ class LeaseConfiguration {
             LeaseTimes leases,
             KvProperties properties,
             ObjectProvider<ExpiryListener> listeners) {
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
-                1, task -> Thread.ofPlatform().name("kv-leases").daemon(true).unstarted(task));
+        ScheduledThreadPoolExecutor executor = new GuardedScheduler("kv-leases");
         LeaseExpirer expirer = new LeaseExpirer(
                 replica,
                 versions,

@@ -101,7 +101,6 @@ final class LeaseExpirer implements AutoCloseable {
                 end(now);
             }
         } catch (RuntimeException e) {
-            // An uncaught exception would silently cancel the periodic task.
             LOG.warn("Lease expiry failed: {}", e.toString());
         }
     }

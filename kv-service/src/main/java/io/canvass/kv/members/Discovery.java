@@ -7,13 +7,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
 import io.canvass.raft.bootstrap.Bootstrap;
@@ -42,8 +42,7 @@ final class Discovery implements MembersService.Node, AutoCloseable {
     private final NodeInfo self;
     private final MemberCalls calls;
     private final Bootstrap bootstrap;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            task -> Thread.ofPlatform().name("kv-discovery").daemon().unstarted(task));
+    private final ScheduledExecutorService thread = new GuardedScheduler("kv-discovery");
     private final CompletableFuture<BootstrapDecision> decision = new CompletableFuture<>();
     private final Set<String> asked = new HashSet<>();
     private volatile Map<String, String> waitsFor = Map.of();

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +16,7 @@ import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.JoinReply;
 import io.canvass.proto.kv.v1.JoinRequest;
@@ -42,8 +42,7 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     private final Parts parts;
     private final Configuration bootstrap;
     private final Optional<Long> formedAtMillis;
-    private final ScheduledExecutorService thread = Executors.newSingleThreadScheduledExecutor(
-            task -> Thread.ofPlatform().name("kv-members").daemon().unstarted(task));
+    private final ScheduledExecutorService thread = new GuardedScheduler("kv-members");
     private final UUID processId = UUID.randomUUID();
     private boolean markerFailed;
 
@@ -89,11 +88,10 @@ final class MembersNode implements MembersService.Node, AutoCloseable {
     private void run() {
         try {
             tick();
-        } catch (RuntimeException e) {
-            LOG.error("The periodic membership check failed", e);
-        }
-        if (!thread.isShutdown()) {
-            schedule();
+        } finally {
+            if (!thread.isShutdown()) {
+                schedule();
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.tasks.GuardedScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,8 +58,7 @@ final class ThreadDelays implements Delays, AutoCloseable {
     }
 
     ThreadDelays() {
-        executor = new ScheduledThreadPoolExecutor(
-                1, task -> Thread.ofPlatform().name("kv-replication").daemon().unstarted(task));
+        executor = new GuardedScheduler("kv-replication");
         executor.setRemoveOnCancelPolicy(true);
         // Drop pending tasks at shutdown.
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
@@ -125,7 +125,7 @@ final class ThreadDelays implements Delays, AutoCloseable {
         return RequestScope.carried(() -> {
             try {
                 task.run();
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 LOG.error("A replication task failed", e);
             }
         });

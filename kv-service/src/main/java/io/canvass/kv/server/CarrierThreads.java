@@ -4,6 +4,7 @@ import java.lang.management.ManagementFactory;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.tasks.GuardedScheduler;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -31,22 +32,19 @@ final class CarrierThreads implements AutoCloseable {
             ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
     private final int usual = scheduler.getParallelism();
     private final int limit = Integer.getInteger(JDK_LIMIT, Math.max(DEFAULT_JDK_LIMIT, usual));
-    private final Thread watcher = Thread.ofPlatform().name("kv-carriers").daemon(true).unstarted(this::watch);
+    private final GuardedScheduler watcher = new GuardedScheduler("kv-carriers");
     private long starvedNanos = System.nanoTime();
 
     void start() {
-        watcher.start();
+        var _ = watcher.scheduleWithFixedDelay(this::watch, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     private void watch() {
         try {
-            while (true) {
-                if (scheduler.getMountedVirtualThreadCount() > 0) {
-                    addUntilOneIsFree();
-                }
-                removeIdle();
-                Thread.sleep(PAUSE_MILLIS);
+            if (scheduler.getMountedVirtualThreadCount() > 0) {
+                addUntilOneIsFree();
             }
+            removeIdle();
         } catch (InterruptedException _) {
             LOG.debug("The carrier thread monitor stopped");
         }
@@ -89,6 +87,6 @@ final class CarrierThreads implements AutoCloseable {
 
     @Override
     public void close() {
-        watcher.interrupt();
+        watcher.shutdownNow();
     }
 }

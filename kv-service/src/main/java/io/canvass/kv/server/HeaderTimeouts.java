@@ -6,6 +6,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.apache.catalina.connector.Connector;
 
@@ -23,8 +24,7 @@ public final class HeaderTimeouts implements AutoCloseable {
     private final Duration limit;
     private final MeterRegistry registry;
     private final List<Connector> connectors = new CopyOnWriteArrayList<>();
-    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
-            1, task -> Thread.ofPlatform().name("kv-slow-heads").daemon(true).unstarted(task));
+    private final ScheduledThreadPoolExecutor executor = new GuardedScheduler("kv-slow-heads");
 
     /** @param limit the time from the first to the last header byte; the connection closes at most a second after that */
     public HeaderTimeouts(Duration limit, MeterRegistry registry) {

@@ -9,6 +9,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -32,8 +33,7 @@ final class CertificateWatch implements MeterBinder, AutoCloseable {
     private final Set<String> names;
     private final Map<String, Instant> ends = new ConcurrentHashMap<>();
     private final Map<String, Warned> warned = new ConcurrentHashMap<>();
-    private final ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
-            1, task -> Thread.ofPlatform().name("kv-certificates").daemon(true).unstarted(task));
+    private final ScheduledThreadPoolExecutor executor = new GuardedScheduler("kv-certificates");
 
     /** @param days the last threshold (30, 7 or 0) logged for the certificate with this expiry time */
     private record Warned(Instant end, long days) {}

@@ -79,7 +79,6 @@ final class HistoryCompactor implements AutoCloseable {
                 target().ifPresent(this::compact);
             }
         } catch (RuntimeException e) {
-            // An uncaught exception would silently cancel the periodic task.
             LOG.warn("Cannot determine which history to compact: {}", e.toString());
         }
     }

@@ -73,19 +73,8 @@ final class ReplicaChecks implements AutoCloseable {
     }
 
     void start() {
-        Future<?> _ = executor.scheduleWithFixedDelay(
-                () -> guarded(this::round), interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
-        Future<?> _ = executor.scheduleWithFixedDelay(
-                () -> guarded(this::countDisks), DISKS_NANOS, DISKS_NANOS, TimeUnit.NANOSECONDS);
-    }
-
-    private static void guarded(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException e) {
-            // An uncaught exception would silently cancel the periodic task.
-            LOG.error("Replica comparison failed", e);
-        }
+        Future<?> _ = executor.scheduleWithFixedDelay(this::round, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
+        Future<?> _ = executor.scheduleWithFixedDelay(this::countDisks, DISKS_NANOS, DISKS_NANOS, TimeUnit.NANOSECONDS);
     }
 
     /** Runs one round and waits for the responses. */

@@ -1,9 +1,11 @@
 package io.canvass.kv.upkeep;
 
 import java.time.Duration;
+import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.StoreException;
+import io.canvass.kv.tasks.GuardedScheduler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -15,7 +17,7 @@ final class Scrubber implements AutoCloseable {
     private final KvStore store;
     private final Duration interval;
     private final long bytesPerSecond;
-    private final Thread thread;
+    private final GuardedScheduler thread = new GuardedScheduler("kv-scrubber");
     private volatile boolean closed;
 
     /** @param interval the pause between passes; zero disables scrubbing */
@@ -23,29 +25,19 @@ final class Scrubber implements AutoCloseable {
         this.store = store;
         this.interval = interval;
         this.bytesPerSecond = bytesPerSecond;
-        this.thread = Thread.ofPlatform().name("kv-scrubber").daemon(true).unstarted(this::run);
     }
 
     void start() {
         if (interval.isPositive()) {
-            thread.start();
+            var _ = thread.scheduleWithFixedDelay(this::scrub, interval.toNanos(), interval.toNanos(), TimeUnit.NANOSECONDS);
         }
     }
 
-    private void run() {
-        try {
-            while (!closed) {
-                Thread.sleep(interval);
-                scrub();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void scrub() throws InterruptedException {
+    private void scrub() {
         try {
             store.scrub(bytesPerSecond, () -> closed);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         } catch (StoreException e) {
             // The store has already handled any corruption. The next pass retries after a read error.
             LOG.warn("Could not verify all state files: {}", e.getMessage());
@@ -55,9 +47,9 @@ final class Scrubber implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        thread.interrupt();
+        thread.shutdownNow();
         try {
-            thread.join(CLOSE_MILLIS);
+            thread.awaitTermination(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

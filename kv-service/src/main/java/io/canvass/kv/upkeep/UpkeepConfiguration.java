@@ -12,6 +12,7 @@ import io.canvass.kv.replica.SpaceGuard;
 import io.canvass.kv.replica.StartupHook;
 import io.canvass.kv.store.CompactionPolicy;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.tasks.GuardedScheduler;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.transport.PeerSecurity;
 import org.springframework.context.annotation.Bean;
@@ -38,8 +39,7 @@ class UpkeepConfiguration {
     ReplicaChecks replicaChecks(
             Replica replica, KvStore store, CheckService service, SpaceGuard space, KvProperties properties) {
         LocalState own = new LocalState(store, space);
-        ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(
-                1, task -> Thread.ofPlatform().name("kv-replica-checks").daemon(true).unstarted(task));
+        ScheduledThreadPoolExecutor executor = new GuardedScheduler("kv-replica-checks");
         ReplicaChecks checks = new ReplicaChecks(
                 replica, replica, own, service, space, properties.check().interval(), executor);
         service.attach(
@@ -62,8 +62,7 @@ class UpkeepConfiguration {
                 System::nanoTime,
                 () -> raft.leadership().here(),
                 writes::write,
-                new ScheduledThreadPoolExecutor(
-                        1, task -> Thread.ofPlatform().name("kv-history").daemon(true).unstarted(task)));
+                new GuardedScheduler("kv-history"));
         compactor.start(bounds.interval());
         return compactor;
     }

@@ -295,7 +295,7 @@ final class CoreLoop implements Runnable {
             compactor.execute(() -> {
                 try {
                     inbox.offer(new Event.Flushed(applier.flush()));
-                } catch (RuntimeException e) {
+                } catch (RuntimeException | Error e) {
                     inbox.offer(new Event.ApplyFailed("Flushing the state to disk failed", e));
                 }
             });

@@ -45,7 +45,7 @@ final class DialLoop {
     private static void run(Runnable task) {
         try {
             task.run();
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             LOG.error("Internal transport error; the affected connection may stay down until the next configuration"
                     + " change", e);
         }
