@@ -23,7 +23,8 @@ public final class RaftSettings {
                 bytes(raft.maxUncommittedSize()),
                 raft.maxPendingReads(),
                 bytes(raft.maxTailSize()),
-                raft.protocolVersion(),
+                // Later versions add only commands. The transport announces them, and consensus does not change.
+                Math.min(raft.protocolVersion(), RaftConfig.NEWEST_VERSION),
                 false);
         return lease.enabled()
                 ? config.withLease(raft.electionTimeout().minus(lease.maxClockDrift()).toNanos())

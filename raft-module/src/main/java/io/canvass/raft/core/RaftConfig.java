@@ -65,6 +65,7 @@ public record RaftConfig(
      */
     public static final int LOCK_CLAIMS_VERSION = 7;
 
+    /** The newest version that this library names. An application passes a later version of its own to the transport. */
     public static final int NEWEST_VERSION = LOCK_CLAIMS_VERSION;
 
     /** Creates settings without a leader lease. */

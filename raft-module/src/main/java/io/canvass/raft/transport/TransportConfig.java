@@ -18,7 +18,8 @@ import io.canvass.raft.core.ReplicaKey;
  * @param connectTimeout the limit for one attempt, including DNS, TCP and the handshake
  * @param keepAliveInterval how long a peer may be silent before it is sent an HTTP/2 ping
  * @param keepAliveTimeout how long a ping (on Linux, any data) may go unacknowledged before the connection is closed
- * @param protocolVersion the highest protocol version to use; 0 disables Pre-Vote
+ * @param protocolVersion the highest protocol version to announce, up to 32,767; 0 disables Pre-Vote. An application may
+ *     number the versions of its own commands above {@link RaftConfig#NEWEST_VERSION}
  */
 public record TransportConfig(
         UUID clusterId,
@@ -68,8 +69,7 @@ public record TransportConfig(
         requireWithin("connectTimeout", connectTimeout, MIN_CONNECT_TIMEOUT, MAX_CONNECT_TIMEOUT);
         requireWithin("keepAliveInterval", keepAliveInterval, MIN_KEEP_ALIVE_INTERVAL, MAX_KEEP_ALIVE_INTERVAL);
         requireWithin("keepAliveTimeout", keepAliveTimeout, MIN_KEEP_ALIVE_TIMEOUT, MAX_KEEP_ALIVE_TIMEOUT);
-        requireWithin(
-                "protocolVersion", protocolVersion, OLDEST_PROTOCOL_VERSION, RaftConfig.NEWEST_VERSION);
+        requireWithin("protocolVersion", protocolVersion, OLDEST_PROTOCOL_VERSION, (int) Short.MAX_VALUE);
     }
 
     /** Returns settings with the default limits and the newest protocol version. */
