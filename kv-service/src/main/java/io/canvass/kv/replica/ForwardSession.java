@@ -163,7 +163,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             ResultMemory.Hold hold) {
         CompletableFuture<Applied<Result>> proposal = keepAlives.concern(command)
                 ? keepAlives.during(command, () -> proposed(access, bytes))
-                : proposed(access, PrincipalKeys.proposed(command, bytes, access.configuration()));
+                : proposed(access, LeaderMarks.proposed(command, bytes, access.configuration()));
         // Apply the client's deadline to a copy of the future. Only the replica may complete the original.
         CompletableFuture<?> _ = proposal.copy()
                 .orTimeout(Integer.toUnsignedLong(request.getTimeoutMillis()), TimeUnit.MILLISECONDS)

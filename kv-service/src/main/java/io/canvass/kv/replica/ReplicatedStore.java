@@ -68,6 +68,11 @@ final class ReplicatedStore implements Replication {
     }
 
     @Override
+    public boolean supports(int version) {
+        return VersionGate.allSupport(version, context.raft().configuration());
+    }
+
+    @Override
     public boolean offersLeaseReads() {
         return context.raft().offersLeaseReads();
     }

@@ -40,6 +40,11 @@ public interface Replication {
      */
     CompletableFuture<Boolean> awaitLease(Duration timeout);
 
+    /** Whether all members are known to support this protocol version. Does no I/O. */
+    default boolean supports(int version) {
+        return false;
+    }
+
     /** Whether this node's settings allow lease reads. */
     boolean offersLeaseReads();
 

@@ -51,6 +51,12 @@ public final class VersionGate {
      */
     public record Refusal(String why, boolean passing) {}
 
+    /** False for a node that has no configuration yet. */
+    static boolean allSupport(int version, Configuration configuration) {
+        List<Configuration.Member> members = configuration.members();
+        return !members.isEmpty() && members.stream().allMatch(member -> member.maxVersion() >= version);
+    }
+
     /** Why the leader cannot accept a command that needs this version; empty if it can. */
     public static Optional<Refusal> refusal(int required, Configuration configuration) {
         if (required <= Commands.FIRST_VERSION) {

@@ -38,8 +38,8 @@ final class WriteAttempt {
     private final int requiredVersion;
     /** The parsed command, kept only if it may renew a lease. */
     private final Optional<Command> keepAlive;
-    /** The parsed command, kept only if its idempotency key may need scoping to its principal. */
-    private final Optional<Command> keyed;
+    /** The parsed command, kept only if the leader may have to mark it. */
+    private final Optional<Command> markable;
     private final Supplier<Optional<SpaceGuard.Shortage>> shortage;
     private final long timeoutNanos;
     private final long deadlineNanos;
@@ -119,7 +119,7 @@ final class WriteAttempt {
         this.command = Bytes.wrap(command.toByteArray());
         this.requiredVersion = context.versions().requiredVersion(command);
         this.keepAlive = Optional.of(command).filter(context.keepAlives()::concern);
-        this.keyed = Optional.of(command).filter(PrincipalKeys::concern);
+        this.markable = Optional.of(command).filter(LeaderMarks::concern);
         this.timeoutNanos = timeoutNanos;
         this.deadlineNanos = context.delays().nanoTime() + timeoutNanos;
     }
@@ -193,8 +193,8 @@ final class WriteAttempt {
 
     private CompletableFuture<Applied<Result>> proposeHere() {
         try {
-            return context.raft().propose(keyed
-                    .map(whole -> PrincipalKeys.proposed(whole, command, context.raft().configuration()))
+            return context.raft().propose(markable
+                    .map(whole -> LeaderMarks.proposed(whole, command, context.raft().configuration()))
                     .orElse(command));
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);

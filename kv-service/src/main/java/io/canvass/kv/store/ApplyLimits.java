@@ -9,9 +9,18 @@ public final class ApplyLimits {
     public static final int MAX_DELETED_KEYS = 10_000;
     /** Maximum total size, in bytes, of the keys and values that one transaction returns. */
     public static final long MAX_RESULT_BYTES = 8L << 20;
-    /** Maximum number of stored results for idempotency keys. */
+    /**
+     * How long every stored result is kept, in log time. Log time can run an eighth faster than real time, so this is
+     * more than the ten minutes that the manual promises.
+     */
+    public static final long MIN_RESULT_MILLIS = 12L * 60 * 1000;
+    /** Results up to this size are stored whole. Of a larger result, only an outline is certain to be kept. */
+    static final int MAX_SMALL_RESULT_BYTES = 512;
+    /** Maximum number of rows that one entry may evict from the {@link ResultQueue}. */
+    static final int MAX_EVICTED_RESULTS = 32;
+    /** The number of stored results above which those older than {@link #MIN_RESULT_MILLIS} are evicted. */
     public static final long MAX_RECEIPTS = 100_000;
-    /** Maximum total size of the stored results, including their keys and digests. */
+    /** Maximum total size of the large results. Before format 6, it applies to all stored results. */
     public static final long MAX_RECEIPT_BYTES = 64L << 20;
     /** How long a stored result is valid, in log time. */
     public static final long RECEIPT_MILLIS = 24L * 60 * 60 * 1000;

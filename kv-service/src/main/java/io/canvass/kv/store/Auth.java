@@ -51,7 +51,17 @@ final class Auth {
                         "The principal '" + author.get().name() + "' lacks " + need.describe() + "."));
             }
         }
-        return Optional.empty();
+        return command.getLeaseRevoke().getCheckRights() && !mayRevoke(command, author.get())
+                ? Optional.of(forbidden("Revoking the lease would delete keys or locks that the principal may not change."))
+                : Optional.empty();
+    }
+
+    /** A lease that the principal cannot use is reported as missing, so its attachments do not matter. */
+    private boolean mayRevoke(Command command, Principal author) {
+        long id = command.getLeaseRevoke().getLease();
+        Leases leases = new Leases(batch);
+        leases.at(0, leaseAuthor(command));
+        return leases.find(id).isEmpty() || new AttachmentRights(batch, state, author).coverAll(id);
     }
 
     private Optional<Principal> author(Authority authority) {

@@ -36,7 +36,7 @@ final class CommandBatch implements AutoCloseable {
     private final Expiry expiry;
     private final Txns txns;
     private final Counters counters;
-    private final StoredResults receipts;
+    private final AtMostOnce once;
     private final Auth auth;
 
     private long appliedIndex;
@@ -51,7 +51,7 @@ final class CommandBatch implements AutoCloseable {
         expiry = new Expiry(batch, leases, locks);
         txns = new Txns(batch, leases, keys);
         counters = new Counters(batch, leases, keys);
-        receipts = new StoredResults(batch);
+        once = new AtMostOnce(batch);
         auth = new Auth(batch, authBefore);
         appliedIndex = before.appliedIndex();
         appliedEpoch = before.appliedEpoch();
@@ -128,7 +128,9 @@ final class CommandBatch implements AutoCloseable {
     }
 
     private void raiseFormat(int version) throws RocksDBException {
-        if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
+        if (version >= Commands.AT_MOST_ONCE_VERSION) {
+            once.raiseFormat();
+        } else if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
             batch.raiseFormat(KeyLayout.CLAIMS_FORMAT);
         } else if (version >= RaftConfig.PRINCIPALS_VERSION) {
             batch.raiseFormat(KeyLayout.ROTATION_FORMAT);
@@ -140,6 +142,7 @@ final class CommandBatch implements AutoCloseable {
     }
 
     private Result answered(Command command, Entry entry) throws RocksDBException {
+        once.evict();
         // Authorise before looking up stored results, which could reveal another client's response.
         Optional<Refused> problem = Validity.problem(command).or(() -> auth.problem(command));
         if (problem.isPresent()) {
@@ -149,7 +152,7 @@ final class CommandBatch implements AutoCloseable {
         if (!command.hasIdempotency()) {
             return answer(perform(command, entry));
         }
-        return receipts.runOnce(command, () -> answer(perform(command, entry)));
+        return once.run(command, () -> answer(perform(command, entry)));
     }
 
     private Result answer(Result.Builder result) throws RocksDBException {

@@ -8,6 +8,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Idempotency;
 import io.canvass.proto.kv.v1.Precondition;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.RaiseRevision;
@@ -21,6 +22,12 @@ import io.canvass.raft.core.RaftConfig;
 public final class Commands {
     /** The protocol version of commands that every release can apply. */
     public static final int FIRST_VERSION = 0;
+
+    /**
+     * The protocol version that keeps stored results for a minimum time, adds deadlines and ordered series, and checks the
+     * rights to a revoked lease's keys. {@link RaftConfig} names the earlier versions.
+     */
+    public static final int AT_MOST_ONCE_VERSION = 8;
 
     /**
      * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
@@ -69,6 +76,7 @@ public final class Commands {
         }
         if (command.hasIdempotency()) {
             requireKnown(command.getIdempotency(), "its idempotency key");
+            requireKnown(command.getIdempotency().getPart(), "its position in a series");
         }
         if (command.hasAuthority()) {
             requireKnown(command.getAuthority(), "its authority");
@@ -102,7 +110,11 @@ public final class Commands {
             case TOKEN_ROTATE -> RaftConfig.PRINCIPALS_VERSION;
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         };
-        if (command.getIdempotency().getOfPrincipal()) {
+        Idempotency once = command.getIdempotency();
+        if (once.getGuaranteed() || once.hasSinceMillis() || once.hasPart() || command.getLeaseRevoke().getCheckRights()) {
+            return Math.max(AT_MOST_ONCE_VERSION, ofKind);
+        }
+        if (once.getOfPrincipal()) {
             return Math.max(RaftConfig.PRINCIPALS_VERSION, ofKind);
         }
         return command.hasAuthority() ? Math.max(RaftConfig.SECURITY_VERSION, ofKind) : ofKind;

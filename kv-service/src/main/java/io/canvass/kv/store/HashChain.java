@@ -55,7 +55,9 @@ final class HashChain {
         PRINCIPAL_PUT(15),
         PRINCIPAL_DELETED(16),
         ENTRY_REFUSED(17),
-        CLAIMS_CHANGED(18);
+        CLAIMS_CHANGED(18),
+        SERIES_RENEWED(19),
+        LARGE_RESULT_DROPPED(20);
 
         private final int code;
 

@@ -21,7 +21,7 @@ import io.canvass.raft.core.Bytes;
  *   <tr><td>{@code default}</td><td colspan="2">system rows, see {@link SystemLayout}; empty in format 1</td></tr>
  *   <tr><td>{@code meta}</td><td>{@code format}</td><td>the format number</td></tr>
  *   <tr><td></td><td>{@code state}</td><td>the six components of {@link StoreState}, in order</td></tr>
- *   <tr><td></td><td>{@code system}</td><td>{@link SystemState}, from format 2; format 3 adds one number</td></tr>
+ *   <tr><td></td><td>{@code system}</td><td>{@link SystemState}, from format 2; formats 3 and 6 add numbers</td></tr>
  *   <tr><td></td><td>{@code reclaimed}</td><td>the revision up to which compacted history is deleted; 0 if absent.
  *       Differs between replicas (format 2)</td></tr>
  *   <tr><td></td><td>{@code reclaim-base}</td><td>the end of the last complete {@link Reclaimer} step; 0 if absent.
@@ -41,7 +41,7 @@ import io.canvass.raft.core.Bytes;
  */
 final class KeyLayout {
     /** The newest format that this release supports. */
-    static final long FORMAT = 5;
+    static final long FORMAT = 6;
 
     /** The store is upgraded to this format by the first command that needs {@link SystemLayout} rows. */
     static final long SYSTEM_FORMAT = 2;
@@ -54,6 +54,9 @@ final class KeyLayout {
 
     /** The store is upgraded to this format by the first command with a lock claim. */
     static final long CLAIMS_FORMAT = 5;
+
+    /** The store is upgraded to this format by the first command that needs protocol version 8. See {@link AtMostOnce}. */
+    static final long RESULTS_FORMAT = 6;
 
     /** The format of a new store. */
     static final long OLDEST_FORMAT = 1;

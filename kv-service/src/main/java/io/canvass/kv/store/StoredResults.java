@@ -4,7 +4,6 @@ import java.nio.ByteBuffer;
 import java.util.Optional;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.InvalidProtocolBufferException;
 import io.canvass.kv.store.ResultSummaries.Summary;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
@@ -13,9 +12,9 @@ import io.canvass.proto.kv.v1.Result;
 import org.rocksdb.RocksDBException;
 
 /**
- * Stores command results by idempotency key. The oldest are evicted when they exceed the age, count or size in
- * {@link ApplyLimits}. An expired result is ignored even while its row exists, so behaviour does not depend on when it
- * is evicted.
+ * Stores command results by idempotency key in the formats before 6. The oldest are evicted when they exceed the age,
+ * count or size in {@link ApplyLimits}. An expired result is ignored even while its row exists, so behaviour does not
+ * depend on when it is evicted. From format 6 on, {@link AtMostOnce} only replays these results until they expire.
  */
 final class StoredResults {
     private static final int FIXED_BYTES = 2 * Long.BYTES + 1;
@@ -51,6 +50,11 @@ final class StoredResults {
         return result;
     }
 
+    /** Like {@link #runOnce}, but returns empty instead of running the command. */
+    Optional<Result> replay(Command command) {
+        return batch.system().receipts == 0 ? Optional.empty() : replay(command.getIdempotency(), find(rowKey(command)));
+    }
+
     /** Returns the stored result, or a refusal if the key was used for another request. Empty if the key is new. */
     private Optional<Result> replay(Idempotency idempotency, Optional<StoredResult> stored) {
         Optional<StoredResult> receipt = stored.filter(this::isValid);
@@ -60,7 +64,7 @@ final class StoredResults {
                     .filter(found -> isValid(found) && found.digest().equals(idempotency.getDigest()));
         }
         return receipt.map(found -> found.digest().equals(idempotency.getDigest())
-                ? parsed(found.result()).toBuilder().setReplayed(true).build()
+                ? ResultRecord.parse(found.result()).toBuilder().setReplayed(true).build()
                 : Result.newBuilder()
                         .setRevision(batch.revision())
                         .setRefused(CommandRefusals.of(
@@ -91,14 +95,6 @@ final class StoredResults {
         return receipt.summary().timeMillis() + ApplyLimits.RECEIPT_MILLIS >= batch.system().timeMillis;
     }
 
-    private static Result parsed(ByteString result) {
-        try {
-            return Result.parseFrom(result);
-        } catch (InvalidProtocolBufferException e) {
-            throw StoreException.damaged("the result of an idempotency key cannot be read (" + e.getMessage() + ")");
-        }
-    }
-
     private void keep(byte[] key, Command command, Result result) throws RocksDBException {
         SystemState system = batch.system();
         long sequence = system.nextReceipt++;
@@ -109,13 +105,14 @@ final class StoredResults {
         system.receipts++;
         system.receiptBytes += (long) key.length + row.length;
         batch.fold(HashChain.Event.RECEIPT_KEPT, key, sequence, result.getRevision());
-        dropOld();
+        // Never evicts the newest result.
+        dropOld(sequence);
     }
 
-    /** Never evicts the newest result. */
-    private void dropOld() throws RocksDBException {
+    /** Evicts the oldest results that are due, up to but not including the sequence number {@code end}. */
+    void dropOld(long end) throws RocksDBException {
         SystemState system = batch.system();
-        for (int i = 0; i < ApplyLimits.MAX_DROPPED_RECEIPTS && system.firstReceipt < system.nextReceipt - 1; i++) {
+        for (int i = 0; i < ApplyLimits.MAX_DROPPED_RECEIPTS && system.firstReceipt < end; i++) {
             Optional<Summary> cached = summaries.get(system.firstReceipt);
             // Only expired results are removed out of order, so one that has not expired is still stored.
             if (cached.isPresent() && !mustEvict(cached.get())) {

@@ -28,6 +28,10 @@ import io.canvass.raft.core.Bytes;
  *       claims</td></tr>
  *   <tr><td>9 role</td><td>name</td><td>{@link AuthRows}, from format 3</td></tr>
  *   <tr><td>10 principal</td><td>name</td><td>{@link AuthRows}, from format 3</td></tr>
+ *   <tr><td>11 queued row</td><td>kind (1 byte), a hash of the principal and the idempotency key (16 bytes)</td><td>{@link
+ *       ResultQueue}, from format 6, which no longer adds rows of types 2 and 3</td></tr>
+ *   <tr><td>12 queue order</td><td>sequence</td><td>time, the queued row's key without its type</td></tr>
+ *   <tr><td>13 large result</td><td>number</td><td>{@link LargeResults}: time, result</td></tr>
  * </table>
  */
 final class SystemLayout {
@@ -41,6 +45,9 @@ final class SystemLayout {
     static final byte OWNER = 8;
     static final byte ROLE = 9;
     static final byte PRINCIPAL = 10;
+    static final byte QUEUED = 11;
+    static final byte QUEUE_ORDER = 12;
+    static final byte LARGE_RESULT = 13;
 
     static final byte ATTACHED_KEY = 1;
     static final byte ATTACHED_TICKET = 2;
@@ -64,6 +71,18 @@ final class SystemLayout {
 
     static byte[] receiptTurn(long sequence) {
         return numbered(RECEIPT_TURN, sequence);
+    }
+
+    static byte[] queued(byte[] id) {
+        return ByteBuffer.allocate(1 + id.length).put(QUEUED).put(id).array();
+    }
+
+    static byte[] queueOrder(long sequence) {
+        return numbered(QUEUE_ORDER, sequence);
+    }
+
+    static byte[] largeResult(long number) {
+        return numbered(LARGE_RESULT, number);
     }
 
     static byte[] lease(long id) {

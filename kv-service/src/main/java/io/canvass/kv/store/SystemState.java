@@ -11,6 +11,7 @@ final class SystemState {
     private static final int BYTES = 8 * Long.BYTES;
 
     private static final int BYTES_WITH_AUTH = BYTES + Long.BYTES;
+    private static final int BYTES_WITH_RESULTS = BYTES_WITH_AUTH + ResultCounters.BYTES;
 
     /** The log time: the highest entry timestamp so far, in milliseconds since 1970. */
     long timeMillis;
@@ -28,8 +29,12 @@ final class SystemState {
     /** Whether the row includes the auth revision, as it does from format 3. */
     boolean withAuth;
 
+    final ResultCounters results = new ResultCounters();
+    /** Whether the row includes {@link #results}, as it does from format 6. */
+    boolean withResults;
+
     byte[] encode() {
-        ByteBuffer row = ByteBuffer.allocate(withAuth ? BYTES_WITH_AUTH : BYTES)
+        ByteBuffer row = ByteBuffer.allocate(withResults ? BYTES_WITH_RESULTS : withAuth ? BYTES_WITH_AUTH : BYTES)
                 .putLong(timeMillis)
                 .putLong(sampledMillis)
                 .putLong(lastLease)
@@ -38,11 +43,17 @@ final class SystemState {
                 .putLong(nextReceipt)
                 .putLong(receipts)
                 .putLong(receiptBytes);
-        return withAuth ? row.putLong(authRevision).array() : row.array();
+        if (withAuth) {
+            row.putLong(authRevision);
+        }
+        if (withResults) {
+            results.writeTo(row);
+        }
+        return row.array();
     }
 
     static SystemState decode(byte[] row) {
-        if (row.length != BYTES && row.length != BYTES_WITH_AUTH) {
+        if (row.length != BYTES && row.length != BYTES_WITH_AUTH && row.length != BYTES_WITH_RESULTS) {
             throw StoreException.damaged("its system state row is " + row.length + " bytes long instead of " + BYTES);
         }
         ByteBuffer in = ByteBuffer.wrap(row);
@@ -55,8 +66,12 @@ final class SystemState {
         state.nextReceipt = in.getLong();
         state.receipts = in.getLong();
         state.receiptBytes = in.getLong();
-        state.withAuth = row.length == BYTES_WITH_AUTH;
+        state.withAuth = row.length >= BYTES_WITH_AUTH;
         state.authRevision = state.withAuth ? in.getLong() : 0;
+        state.withResults = row.length == BYTES_WITH_RESULTS;
+        if (state.withResults) {
+            state.results.readFrom(in);
+        }
         return state;
     }
 }

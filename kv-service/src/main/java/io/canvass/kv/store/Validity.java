@@ -18,6 +18,7 @@ import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.SeriesPart;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 
@@ -75,6 +76,9 @@ public final class Validity {
         if (idempotency.getOfPrincipal() && !command.hasAuthority()) {
             return Optional.of(CommandRefusals.invalid("The idempotency key is scoped to a principal, but the command has none."));
         }
+        if (idempotency.hasPart() && !isValid(idempotency.getPart())) {
+            return Optional.of(CommandRefusals.invalid("A part needs the key of its series, and must follow a lower part."));
+        }
         int key = idempotency.getKey().size();
         int digest = idempotency.getDigest().size();
         return unless(
@@ -84,6 +88,13 @@ public final class Validity {
                         && digest <= ApplyLimits.MAX_DIGEST_BYTES,
                 "An idempotency key must be 1 to " + ApplyLimits.MAX_IDEMPOTENCY_KEY_BYTES
                         + " bytes long, and its digest must be 1 to " + ApplyLimits.MAX_DIGEST_BYTES + " bytes long.");
+    }
+
+    private static boolean isValid(SeriesPart part) {
+        return !part.getSeries().isEmpty()
+                && part.getSeries().size() <= ApplyLimits.MAX_IDEMPOTENCY_KEY_BYTES
+                && 0 <= part.getAfter()
+                && part.getAfter() < part.getNumber();
     }
 
     private static Optional<Refused> ofAcquire(LockAcquire ask) {

@@ -128,6 +128,9 @@ class EveryProblemTest extends ApiTest {
             case EXPECTATION_FAILED -> http.raw("PUT /v1/kv/a HTTP/1.1\r\nHost: t\r\nExpect: tea\r\nContent-Length: 0\r\n\r\n");
             case NOT_LEADER -> http.put(KEY, "1", "Kv-Routing: local");
             case IDEMPOTENCY_KEY_REUSED -> after(http.put(KEY, "1", "Idempotency-Key: k"), http.put(KEY, "2", "Idempotency-Key: k"));
+            case IDEMPOTENCY_EXPIRED -> refused(Refused.Reason.DEADLINE_PASSED, "PUT", KEY, "1");
+            case IDEMPOTENCY_SINCE_UNKNOWN -> refused(Refused.Reason.SINCE_UNKNOWN, "PUT", KEY, "1");
+            case EARLIER_LINE_FAILED -> refused(Refused.Reason.PART_TOO_EARLY, "PUT", KEY, "1");
             case PRECONDITION_REQUIRED -> http.delete(LOCK);
             case RATE_LIMITED -> tooOften();
             case TOO_MANY_WATCHES -> oneStreamTooMany();

@@ -12,10 +12,12 @@ import com.google.protobuf.ByteString;
 import io.canvass.kv.logging.LogLines;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.store.Commands;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
+import io.canvass.proto.kv.v1.LeaseRevoke;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
@@ -377,6 +379,26 @@ class ForwardingTest {
     }
 
     /** The leader adds the scope to the idempotency key, for both local and forwarded writes. */
+    @Test
+    void theLeaderAsksForTheRulesOfVersion8OnceAllMembersSupportThem() {
+        int version = Commands.AT_MOST_ONCE_VERSION;
+        Command revoke = Command.newBuilder()
+                .setLeaseRevoke(LeaseRevoke.newBuilder().setLease(7))
+                .setAuthority(Authority.newBuilder().setPrincipal("ci"))
+                .build();
+        Command keyed = command("a").toBuilder().setIdempotency(Idempotency.newBuilder().setKey(ByteString.copyFromUtf8("k"))).build();
+
+        for (int oldest : new int[] {version - 1, version}) {
+            kv0.status(Statuses.leader().configuration(Statuses.speaking(version, version, oldest), oldest, true));
+            kv0.answers(applied(3)).answers(applied(4));
+            assertThat(ended(store.write(revoke, TIMEOUT)).resultNow().getRevision()).isEqualTo(3);
+            assertThat(ended(store.write(keyed, TIMEOUT)).resultNow().getRevision()).isEqualTo(4);
+        }
+
+        assertThat(kv0.proposed().stream().map(Commands::parse).map(Commands::requiredVersion))
+                .containsExactly(RaftConfig.SECURITY_VERSION, RaftConfig.TRANSACTIONS_VERSION, version, version);
+    }
+
     @Test
     void idempotencyKeysAreScopedToThePrincipalOnceAllMembersSupportIt() {
         Command shared = command("a").toBuilder()

@@ -27,6 +27,7 @@ import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.RaiseRevision;
 import io.canvass.proto.kv.v1.RoleDelete;
 import io.canvass.proto.kv.v1.RolePut;
+import io.canvass.proto.kv.v1.SeriesPart;
 import io.canvass.proto.kv.v1.TokenRotate;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Configuration;
@@ -125,6 +126,12 @@ class VersionGateTest {
                         .setIdempotency(Idempotency.newBuilder().setOfPrincipal(true))
                         .build());
         assertThat(withClaims).allMatch(command -> Commands.requiredVersion(command) == RaftConfig.LOCK_CLAIMS_VERSION);
+        List<Command> atMostOnce = List.of(
+                put.toBuilder().setIdempotency(Idempotency.newBuilder().setGuaranteed(true)).build(),
+                put.toBuilder().setIdempotency(Idempotency.newBuilder().setSinceMillis(0)).build(),
+                put.toBuilder().setIdempotency(Idempotency.newBuilder().setPart(SeriesPart.getDefaultInstance())).build(),
+                Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setCheckRights(true)).build());
+        assertThat(atMostOnce).allMatch(command -> Commands.requiredVersion(command) == Commands.AT_MOST_ONCE_VERSION);
         assertThatIllegalArgumentException().isThrownBy(() -> Commands.requiredVersion(Command.getDefaultInstance()));
     }
 
@@ -138,9 +145,10 @@ class VersionGateTest {
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
         assertThat(sizes).hasToString("{Add=5, Authority=2, Command=20, Compact=1, Compare=8, Delete=3, DeleteRange=2, DueLease=2, Get=1,"
-                + " Grant=2, Idempotency=3, KeyRange=4, LeaseExpire=2, LeaseGrant=1, LeaseKeepAlive=1, LeaseRevoke=1,"
+                + " Grant=2, Idempotency=6, KeyRange=4, LeaseExpire=2, LeaseGrant=1, LeaseKeepAlive=1, LeaseRevoke=2,"
                 + " LockAcquire=8, LockRelease=4, LockSpace=3, Operation=4, Precondition=4, PrincipalDelete=1, PrincipalPut=7,"
-                + " Put=6, RaiseRevision=1, Relation=7, Revisions=1, Right=7, RoleDelete=1, RolePut=2, TokenRotate=4, Txn=3}");
+                + " Put=6, RaiseRevision=1, Relation=7, Revisions=1, Right=7, RoleDelete=1, RolePut=2, SeriesPart=3,"
+                + " TokenRotate=4, Txn=3}");
     }
 
     private static void collect(Descriptor message, Map<String, Descriptor> messages, Map<String, EnumDescriptor> enums) {

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Command;
@@ -123,6 +124,17 @@ final class LeaseModel {
     private void renew(long id, long ttlMillis) {
         LeaseInfo lease = existing(id);
         leases.put(id, lease.toBuilder().setRenewals(lease.getRenewals() + 1).setTtlMillis(ttlMillis).build());
+    }
+
+    /** Whether the command's principal could delete each key and release each lock of the lease. */
+    boolean mayRevoke(Command command, AuthModel auth) {
+        long id = command.getLeaseRevoke().getLease();
+        Stream<Command> deletes = store.keysWithLease(id).stream().map(TestLog::delete);
+        Stream<Command> releases = locks.keySet().stream()
+                .filter(name -> queue(name).stream().anyMatch(ticket -> ticket.getLease() == id))
+                .map(name -> TestLog.release(name.toStringUtf8(), 0));
+        return !command.hasAuthority() || !usable(id) || Stream.concat(deletes, releases)
+                .allMatch(part -> auth.allows(part.toBuilder().setAuthority(command.getAuthority()).build()));
     }
 
     Result.Builder revoke(long id) {

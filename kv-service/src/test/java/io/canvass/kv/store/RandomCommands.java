@@ -1,6 +1,7 @@
 package io.canvass.kv.store;
 
 import java.util.List;
+import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Add;
@@ -43,9 +44,20 @@ final class RandomCommands {
                 Tuple.of(4, leaseCommands()),
                 Tuple.of(4, Combinators.combine(lockCommands(), Arbitraries.longs().between(0, 2)).as(TestLog::claimed)),
                 Tuple.of(4, RandomRights.commands(keys)));
-        Arbitrary<String> once = Arbitraries.of("", "", "", "x", "y");
-        return Combinators.combine(RandomRights.onBehalf(command), once, Arbitraries.of("1", "1", "2"))
-                .as((plain, name, digest) -> name.isEmpty() ? plain : TestLog.once(name, digest, plain));
+        Arbitrary<String> once = Arbitraries.of("", "", "", "", "", "", "x", "y", "z", "w");
+        return Combinators.combine(RandomRights.onBehalf(command), once, Arbitraries.of("1", "1", "2"), rules())
+                .as((plain, name, digest, rule) -> name.isEmpty() ? plain : rule.apply(TestLog.once(name, digest, plain)));
+    }
+
+    /** The rules of protocol version 8 are rare enough that most logs begin without them. */
+    private static Arbitrary<UnaryOperator<Command>> rules() {
+        long now = TestLog.TIMESTAMP_MILLIS;
+        Arbitrary<UnaryOperator<Command>> deadlines = Arbitraries.of(0L, now, now + 100_000, now + 100_000 - ApplyLimits.MIN_RESULT_MILLIS)
+                .map(time -> keyed -> KeyedCommands.since(time, keyed));
+        Arbitrary<UnaryOperator<Command>> parts = Arbitraries.longs().between(1, 3)
+                .map(number -> keyed -> KeyedCommands.part("series", number, number - 1, keyed));
+        return Arbitraries.frequencyOf(
+                Tuple.of(8, Arbitraries.just(UnaryOperator.<Command>identity())), Tuple.of(1, deadlines), Tuple.of(2, parts));
     }
 
     private static Arbitrary<Long> leases() {
@@ -166,6 +178,7 @@ final class RandomCommands {
                 Arbitraries.of(500L, 2000L).map(TestLog::grant),
                 leases().map(TestLog::keepAlive),
                 leases().map(TestLog::revoke),
+                leases().map(TestLog::revoke).map(KeyedCommands::checkingRights),
                 Combinators.combine(
                                 Arbitraries.of(TestLog.EPOCH, TestLog.EPOCH, TestLog.EPOCH - 1),
                                 leases(),

@@ -28,6 +28,10 @@ final class ServiceCommands {
     private static final long LEASE_MILLIS = 900;
     private static final long LOCK_MILLIS = 1200;
     private static final long WAITED_MILLIS = 400;
+    /** Each run begins with the rules of earlier releases, and is upgraded after this many idempotency keys. */
+    private static final int KEYS_BEFORE_UPGRADE = 25;
+    /** Some deadlines are so close that they pass during the run. */
+    private static final long CLOSE_DEADLINE_MILLIS = 1000;
 
     /** Recent commands with an idempotency key, whether or not they got a response. */
     private final List<Command> repeatable = new ArrayList<>();
@@ -35,6 +39,11 @@ final class ServiceCommands {
     private final List<Release> tokens = new ArrayList<>();
     /** The last modification revision returned for each key. */
     private final Map<String, Long> revisions = new HashMap<>();
+
+    private int idempotencyKeys;
+    private long parts;
+    /** The last log time that a result reported, or 0. */
+    private long timeMillis;
 
     private record Release(String lock, long token) {}
 
@@ -55,10 +64,25 @@ final class ServiceCommands {
         Command command = drawn(request, random);
         if (command.hasAdd() || random.nextInt(3) == 0) {
             Command once = TestLog.once("r" + request, "d" + request, command);
+            if (++idempotencyKeys > KEYS_BEFORE_UPGRADE) {
+                once = upgraded(once, random);
+            }
             remember(repeatable, once);
             return once;
         }
         return command;
+    }
+
+    private Command upgraded(Command once, SplittableRandom random) {
+        return switch (random.nextInt(4)) {
+            case 0 -> KeyedCommands.since(timeMillis, once);
+            case 1 -> KeyedCommands.since(Math.max(0, timeMillis - ApplyLimits.MIN_RESULT_MILLIS + CLOSE_DEADLINE_MILLIS), once);
+            case 2 -> {
+                long part = parts++;
+                yield KeyedCommands.part("s" + part / 3, part % 3 + 1, part % 3, once);
+            }
+            default -> KeyedCommands.guaranteed(once);
+        };
     }
 
     private static Command withOtherDigest(Command command) {
@@ -144,6 +168,7 @@ final class ServiceCommands {
     // ---- results
 
     void told(Command command, Result result) {
+        timeMillis = Math.max(timeMillis, result.getTimeMillis());
         if (result.hasLease()) {
             remember(leases, result.getLease().getId());
         }

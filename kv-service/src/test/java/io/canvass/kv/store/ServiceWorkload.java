@@ -27,6 +27,10 @@ import io.canvass.raft.simulation.Workload;
  * search.
  */
 final class ServiceWorkload implements Workload {
+    /** These refusals leave the idempotency key unused. */
+    private static final List<Refused.Reason> NOT_STORED = List.of(
+            Refused.Reason.SINCE_UNKNOWN, Refused.Reason.DEADLINE_PASSED, Refused.Reason.PART_TOO_EARLY, Refused.Reason.PART_TOO_LATE);
+
     private record Read(long applied, List<StoredValue> items) {}
 
     private final World world;
@@ -149,11 +153,11 @@ final class ServiceWorkload implements Workload {
                 return;
             }
             Command command = Commands.parse(entry.data());
-            Result result = resultAt(index);
-            if (!command.hasIdempotency()) {
+            Result result = resultAt(index).toBuilder().clearTimeMillis().build();
+            Idempotency once = command.getIdempotency();
+            if (!command.hasIdempotency() || (!first.containsKey(once.getKey()) && NOT_STORED.contains(result.getRefused().getReason()))) {
                 return;
             }
-            Idempotency once = command.getIdempotency();
             First before = first.putIfAbsent(once.getKey(), new First(once.getDigest(), result));
             if (before != null && !isAgain(once, result, before)) {
                 throw new InvariantViolation("AtMostOnce", "the key " + once.getKey().toStringUtf8() + " came to " + before

@@ -4,10 +4,8 @@ import java.math.BigInteger;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
@@ -52,7 +50,7 @@ final class StoreModel {
     private final List<TreeMap<ByteString, KeyValue>> states = new ArrayList<>();
 
     private final List<List<String>> changes = new ArrayList<>();
-    private final Map<ByteString, StoredResult> receipts = new HashMap<>();
+    private final ResultModel results = new ResultModel(this::revision);
     private final LeaseModel leases = new LeaseModel(this);
     private final AuthModel auth = new AuthModel();
     /** Leases that lost a key in this command. An anonymous lease ends if it is empty when the command finishes. */
@@ -62,8 +60,6 @@ final class StoreModel {
     private long forgotten;
     private boolean hasTime;
     private long timeMillis;
-
-    private record StoredResult(ByteString digest, Result result, long timeMillis) {}
 
     StoreModel() {
         states.add(new TreeMap<>(ORDER));
@@ -117,6 +113,7 @@ final class StoreModel {
         // Log time is tracked only from the first command that needs the protocol version of transactions, or a later one.
         hasTime = hasTime || Commands.requiredVersion(command) >= RaftConfig.TRANSACTIONS_VERSION;
         timeMillis = hasTime ? Math.max(timeMillis, entry.timestampMillis()) : 0;
+        results.reach(command, timeMillis);
         Optional<Refused> problem = Validity.problem(command);
         if (problem.isPresent()) {
             return refused(problem.get().getReason()).setRevision(revision()).build();
@@ -125,19 +122,10 @@ final class StoreModel {
             return refused(Refused.Reason.FORBIDDEN).setRevision(revision()).build();
         }
         leases.actFor(command, auth);
-        if (!command.hasIdempotency()) {
-            return perform(command, entry);
+        if (command.getLeaseRevoke().getCheckRights() && !leases.mayRevoke(command, auth)) {
+            return refused(Refused.Reason.FORBIDDEN).setRevision(revision()).build();
         }
-        ByteString key = command.getIdempotency().getKey();
-        StoredResult first = receipts.get(key);
-        if (first != null && first.timeMillis() + ApplyLimits.RECEIPT_MILLIS >= timeMillis) {
-            return first.digest().equals(command.getIdempotency().getDigest())
-                    ? first.result().toBuilder().setReplayed(true).build()
-                    : refused(Refused.Reason.IDEMPOTENCY_KEY_REUSED).setRevision(revision()).build();
-        }
-        Result result = perform(command, entry);
-        receipts.put(key, new StoredResult(command.getIdempotency().getDigest(), result, timeMillis));
-        return result;
+        return command.hasIdempotency() ? results.run(command, () -> perform(command, entry)) : perform(command, entry);
     }
 
     private Result perform(Command command, Entry entry) {

@@ -40,6 +40,11 @@ public final class WriteRefusals {
                     .withMembers(json -> bound(json, refused));
             case IDEMPOTENCY_KEY_REUSED -> Problem.of(ProblemType.IDEMPOTENCY_KEY_REUSED, "The Idempotency-Key was already"
                     + " used for a different request." + UNDONE + " Use a new key.");
+            case RESULT_DISCARDED, DEADLINE_PASSED, PART_TOO_LATE -> Problem.of(ProblemType.IDEMPOTENCY_EXPIRED,
+                    refused.getDetail() + " This attempt changed nothing.");
+            case SINCE_UNKNOWN -> Problem.of(ProblemType.IDEMPOTENCY_SINCE_UNKNOWN, detail + " Send it again with the value of"
+                    + " Kv-Time in Idempotency-Since.");
+            case PART_TOO_EARLY -> Problem.of(ProblemType.EARLIER_LINE_FAILED, detail + " Send the whole request again.");
             case NOT_A_NUMBER -> Problem.of(ProblemType.NOT_A_NUMBER, "The key's value is not a decimal 64-bit number." + UNDONE
                             + " Use another name, or overwrite the key with a number.")
                     .withMembers(json -> current(json, refused));

@@ -139,6 +139,10 @@ public enum ProblemType {
     REVISION_COMPACTED("revision-compacted", 410, "The revision has been compacted", Outcome.NONE, false,
             "History is kept for a limited time (kv.history). The requested revision is older than compactRevision.",
             "Read the current state, or a revision from compactRevision on. Restart a watch with initial=true."),
+    IDEMPOTENCY_EXPIRED("idempotency-expired", 410, "The retry can no longer be answered", Outcome.UNKNOWN, false,
+            "This attempt changed nothing, but an earlier attempt with this Idempotency-Key may have been applied. The time in"
+                    + " Idempotency-Since is too long ago, or the first result is no longer stored in full.",
+            "Read the keys to see what happened. To write again, use a new Idempotency-Key."),
     PRECONDITION_FAILED("precondition-failed", 412, "The precondition failed", Outcome.NOT_APPLIED, false,
             "The key does not satisfy If-Match or If-None-Match. 'current' and the ETag header show its current state.",
             "Read the key again, and retry with its current ETag."),
@@ -174,6 +178,12 @@ public enum ProblemType {
             Outcome.NOT_APPLIED, false,
             "A different request has already used this key. The key stays bound to that request while its result is stored.",
             "Use a new key for each new request."),
+    EARLIER_LINE_FAILED("earlier-line-failed", 424, "An earlier line of the batch failed", Outcome.NOT_APPLIED, true,
+            "An earlier line failed for a temporary reason. This line was not run, because a retry would run the two out of order.",
+            "Send the whole batch again."),
+    IDEMPOTENCY_SINCE_UNKNOWN("idempotency-since-unknown", 428, "The write needs the cluster's time", Outcome.NOT_APPLIED, false,
+            "The Idempotency-Since header is 0, or a time that the cluster has not reached.",
+            "Send the write again, with the value of this response's Kv-Time header in Idempotency-Since."),
     PRECONDITION_REQUIRED("precondition-required", 428, "The write needs a precondition", Outcome.NOT_APPLIED, false,
             "Keys under kv.require-precondition-prefixes accept only conditional writes. Releasing a lock or election always"
                     + " requires its token.",

@@ -1,0 +1,62 @@
+package io.canvass.kv.store;
+
+import java.nio.ByteBuffer;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+import io.canvass.raft.core.Bytes;
+
+/**
+ * Checks that a principal may delete everything that is attached to a lease. One seek skips all attachments under a granted
+ * prefix, so the cost depends on the number of grants, not on the number of attachments.
+ */
+final class AttachmentRights {
+    /** The length of the terminator that follows an escaped name. */
+    private static final int TERMINATOR_BYTES = 2;
+
+    private final ApplyBatch batch;
+    private final List<Role.Grant> grants;
+
+    AttachmentRights(ApplyBatch batch, AuthState auth, Principal principal) {
+        this.batch = batch;
+        this.grants = principal.roles().stream()
+                .map(auth.roles()::get)
+                .filter(Objects::nonNull)
+                .flatMap(role -> role.grants().stream())
+                .toList();
+    }
+
+    boolean coverAll(long lease) {
+        KeySpan rest = Leases.attachments(lease);
+        for (List<byte[]> next = batch.rowsIn(rest, 1); !next.isEmpty(); next = batch.rowsIn(rest, 1)) {
+            Optional<byte[]> granted = grantedRows(lease, next.getFirst());
+            if (granted.isEmpty()) {
+                return false;
+            }
+            rest = new KeySpan(Bytes.wrap(KeyLayout.endOf(granted.get()).orElseThrow()), rest.end(), 0);
+        }
+        return true;
+    }
+
+    /** The common prefix of the rows that one grant covers together with this row. Empty if no grant covers the row. */
+    private Optional<byte[]> grantedRows(long lease, byte[] row) {
+        byte[] what = SystemLayout.attached(row);
+        if (SystemLayout.attachmentKind(row) == SystemLayout.ATTACHED_KEY) {
+            return grantedPrefix(Right.WRITE, what).map(prefix -> SystemLayout.attachment(lease, SystemLayout.ATTACHED_KEY, prefix));
+        }
+        LockName lock = SystemLayout.lockOf(what);
+        return grantedPrefix(Right.LOCK, lock.name()).map(prefix -> {
+            byte[] escaped = KeyLayout.terminated(prefix, 0);
+            byte[] start = ByteBuffer.allocate(1 + escaped.length).put(lock.space()).put(escaped).array();
+            return SystemLayout.attachment(
+                    lease, SystemLayout.ATTACHED_TICKET, Arrays.copyOf(start, start.length - TERMINATOR_BYTES));
+        });
+    }
+
+    private Optional<byte[]> grantedPrefix(Right right, byte[] name) {
+        RequiredPermission need = RequiredPermission.on(right, Bytes.wrap(name));
+        return grants.stream().filter(grant -> grant.covers(need)).findFirst().map(grant -> grant.prefix().array());
+    }
+}
