@@ -5,14 +5,15 @@ import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.time.Duration;
 import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.HashSet;
 import java.util.Optional;
-import java.util.Queue;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
 
 import javax.net.ssl.SSLHandshakeException;
 
@@ -20,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One request and all its attempts. If a node fails or is slow, the next node is tried immediately, and the first result is
- * used. This is safe because every write has an idempotency key. Each node has at most one attempt in flight, so attempts
- * cannot pile up on a hung node.
+ * used. This is safe because every write has an idempotency key and a deadline, see {@link ClusterTime}. Each node has at most
+ * one attempt in flight, so attempts cannot pile up on a hung node.
  */
 // Callbacks complete the result, so their own futures are not needed.
 @SuppressWarnings("FutureReturnValueIgnored")
@@ -32,6 +33,12 @@ final class Call {
     /** The error type used when a waiting request fails but may still be queued at a node. */
     static final String WAIT_BROKEN = "wait-broken";
 
+    private static final String SINCE_UNKNOWN = "idempotency-since-unknown";
+
+    /** Refusals that depend on the node or a proxy, and so say nothing about an attempt at another node. */
+    private static final Pattern LOCAL_REFUSAL =
+            Pattern.compile("http-.*|not-found|value-too-large|body-too-large|too-many-operations|precondition-required|idempotency-.*");
+
     private static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MAX_PAUSE_MILLIS = 1000;
 
@@ -39,11 +46,14 @@ final class Call {
     private final Request request;
     private final long deadlineNanos;
     private final Duration patience;
+    private final ClusterTime.Moment started = ClusterTime.Moment.now();
     private final CompletableFuture<Reply> result = new CompletableFuture<>();
     // Guarded by this.
     /** The nodes without an attempt in flight, in the order they will be tried. */
-    private final Queue<URI> idle;
+    private final Deque<URI> idle;
     private final Set<URI> untrusted = new HashSet<>();
+    /** The cluster's time before the first attempt that could be applied. Raising it would allow a second application. */
+    private long sinceMillis;
     private int attempts;
     private boolean givenUp;
     private boolean mayBeApplied;
@@ -56,6 +66,7 @@ final class Call {
         this.deadlineNanos = System.nanoTime() + within.toNanos();
         this.patience = calls.nodes().patience(within);
         this.idle = new ArrayDeque<>(calls.nodes().inOrder());
+        this.sinceMillis = calls.clusterTime().recent(started);
     }
 
     CompletableFuture<Reply> start() {
@@ -83,6 +94,10 @@ final class Call {
             return;
         }
         URI node = idle.element();
+        long since = sinceMillis;
+        if (!request.isRead()) {
+            request.header("Idempotency-Since", Long.toString(since));
+        }
         CompletableFuture<Reply> exchange;
         try {
             exchange = calls.exchange(node, request, Duration.ofNanos(left));
@@ -98,7 +113,7 @@ final class Call {
         } else {
             after(patience.toNanos(), () -> check(node, exchange));
         }
-        exchange.whenCompleteAsync((reply, failure) -> finished(node, reply, failure), calls::execute);
+        exchange.whenCompleteAsync((reply, failure) -> finished(node, since, reply, failure), calls::execute);
     }
 
     private void tryAnother(URI node, CompletableFuture<?> exchange) {
@@ -122,17 +137,38 @@ final class Call {
         });
     }
 
-    private void finished(URI node, @Nullable Reply reply, @Nullable Throwable failure) {
+    private void finished(URI node, long since, @Nullable Reply reply, @Nullable Throwable failure) {
         if (result.isDone()) {
             return;
         }
         if (reply == null) {
             failed(node, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
-        } else if (reply.status() < 300) {
+            return;
+        }
+        Optional<Long> time = reply.clusterTime();
+        time.ifPresent(millis -> calls.clusterTime().seen(millis, started));
+        if (reply.status() < 300) {
             result.complete(reply);
+        } else if (time.isPresent() && replaces(time.get(), since) && CanvassException.of(reply).type().equals(SINCE_UNKNOWN)) {
+            repeatWithTime(node, time.get());
         } else {
             refused(node, reply);
         }
+    }
+
+    /** Whether the cluster applies no attempt with this time: it is unknown, or from before the cluster was restored. */
+    private static boolean replaces(long clusterMillis, long since) {
+        return clusterMillis > ClusterTime.UNKNOWN && (since == ClusterTime.UNKNOWN || since > clusterMillis);
+    }
+
+    /** The node has not failed, so it gets the next attempt at once. */
+    private synchronized void repeatWithTime(URI node, long clusterMillis) {
+        if (replaces(clusterMillis, sinceMillis)) {
+            sinceMillis = clusterMillis;
+        }
+        idle.addFirst(node);
+        attempts--;
+        attempt();
     }
 
     private synchronized void failed(URI node, @Nullable Throwable failure) {
@@ -158,7 +194,7 @@ final class Call {
             mayBeApplied |= refusal.outcome() == CanvassException.Outcome.UNKNOWN || status == 409 || status == 502 || status == 504;
             lastFailure = node + ": " + refusal.getMessage();
             next(node, reply.retryAfter());
-        } else if (refusal instanceof DeniedException || status >= 500) {
+        } else if (refusal instanceof DeniedException || status >= 500 || LOCAL_REFUSAL.matcher(refusal.type()).matches()) {
             // These errors are not stored under the idempotency key, so an earlier attempt may still have been applied.
             giveUp(withOutcome(refusal));
         } else {
@@ -233,7 +269,7 @@ final class Call {
     }
 
     private CanvassException withOutcome(CanvassException refusal) {
-        return outcome() == CanvassException.Outcome.NOT_APPLIED
+        return outcome() == CanvassException.Outcome.NOT_APPLIED || refusal.outcome() == CanvassException.Outcome.UNKNOWN
                 ? refusal
                 : new UnavailableException(
                         refusal.type(), refusal.getMessage() + " An earlier attempt may have been applied.", outcome(), refusal);

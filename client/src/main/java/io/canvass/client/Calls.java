@@ -34,6 +34,7 @@ final class Calls implements AutoCloseable {
     private final CallObserver observer;
     private final ExecutorService workers = Executors.newCachedThreadPool(task -> daemon("canvass-client-worker", task));
     private final Set<Call> inFlight = ConcurrentHashMap.newKeySet();
+    private final ClusterTime clusterTime = new ClusterTime();
     private final Nodes nodes;
     private final Supplier<String> token;
     private final Duration timeout;
@@ -147,6 +148,10 @@ final class Calls implements AutoCloseable {
 
     Nodes nodes() {
         return nodes;
+    }
+
+    ClusterTime clusterTime() {
+        return clusterTime;
     }
 
     Duration timeout() {

@@ -41,6 +41,11 @@ final class Reply {
         }
     }
 
+    /** The cluster's time when it answered a write. Earlier releases do not send it. */
+    Optional<Long> clusterTime() {
+        return headers.firstValue("Kv-Time").filter(value -> value.matches("[0-9]{1,18}")).map(Long::valueOf);
+    }
+
     Optional<Duration> retryAfter() {
         return headers.firstValue("Retry-After")
                 .filter(value -> value.matches("[0-9]{1,4}"))
