@@ -31,13 +31,15 @@ final class Http implements AutoCloseable {
 
     /** @param token sent with every request */
     Http(Duration timeout, String token) {
+        this(timeout, Access.OPEN.withToken(token));
+    }
+
+    Http(Duration timeout, Access access) {
         this.timeout = timeout;
-        this.token = token;
+        this.token = access.token();
         // Force HTTP/1.1, like curl. By default, Java's client requests an upgrade to HTTP/2.
-        this.client = HttpClient.newBuilder()
-                .version(HttpClient.Version.HTTP_1_1)
-                .connectTimeout(timeout)
-                .build();
+        HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).connectTimeout(timeout);
+        this.client = (access.tls() == null ? builder : builder.sslContext(access.tls())).build();
     }
 
     Reply get(String url) {
@@ -53,9 +55,15 @@ final class Http implements AutoCloseable {
         return send(request);
     }
 
-    /** @param json the body; empty for none */
-    Reply send(String method, String url, String json) {
+    /**
+     * @param json the body; empty for none
+     * @param headers alternating names and values
+     */
+    Reply send(String method, String url, String json, String... headers) {
         HttpRequest.Builder request = request(url);
+        if (headers.length > 0) {
+            request.headers(headers);
+        }
         if (json.isEmpty()) {
             return send(request.method(method, BodyPublishers.noBody()));
         }

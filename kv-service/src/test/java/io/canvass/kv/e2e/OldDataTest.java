@@ -1,20 +1,13 @@
 package io.canvass.kv.e2e;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Objects;
-import java.util.zip.ZipEntry;
-import java.util.zip.ZipInputStream;
 
-import io.canvass.kv.CanvassApplication;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -37,10 +30,10 @@ class OldDataTest {
     @ParameterizedTest
     @ValueSource(strings = "release-0.1")
     void anEarlierReleasesDirectoryIsReadableAndWritable(String release) throws IOException {
-        unpack(release);
+        Fixtures.unpack(release, folder.resolve("data"));
         for (int start = 1; start <= 2; start++) {
-            try (ConfigurableApplicationContext node = start(); Http http = new Http(Duration.ofSeconds(10))) {
-                String kv = "http://127.0.0.1:" + node.getEnvironment().getRequiredProperty("local.server.port") + "/v1/kv";
+            try (ConfigurableApplicationContext node = Fixtures.start(folder.resolve("data")); Http http = new Http(Duration.ofSeconds(10))) {
+                String kv = Fixtures.url(node) + "/v1/kv";
                 await("leads itself").until(() -> http.get(kv + "/empty").isSuccess());
                 assertHolds(http, kv);
                 Http.Reply written = http.put(kv + "/written-on", "start " + start);
@@ -57,10 +50,10 @@ class OldDataTest {
      */
     @Test
     void aNodeThatStoppedAtATransactionStartsAgainWithAllItsKeys() throws IOException {
-        unpack("release-0.1-stopped");
+        Fixtures.unpack("release-0.1-stopped", folder.resolve("data"));
         assertThat(folder.resolve("data/state/DAMAGED")).exists();
-        try (ConfigurableApplicationContext node = start(); Http http = new Http(Duration.ofSeconds(10))) {
-            String kv = "http://127.0.0.1:" + node.getEnvironment().getRequiredProperty("local.server.port") + "/v1/kv";
+        try (ConfigurableApplicationContext node = Fixtures.start(folder.resolve("data")); Http http = new Http(Duration.ofSeconds(10))) {
+            String kv = Fixtures.url(node) + "/v1/kv";
             await("leads itself").until(() -> http.get(kv + "/session/new").isSuccess());
             for (int number = 1; number <= KEPT; number++) {
                 assertThat(http.get(kv + String.format("/many/%02d", number)).body()).isEqualTo("kept");
@@ -86,26 +79,5 @@ class OldDataTest {
         assertThat(http.get(kv + "/with/slash").body()).isEqualTo("deeper");
         assertThat(http.get(kv + "/bytes?format=json").json().path("value64").asString()).isEqualTo("AP8BCg==");
         assertThat(http.get(kv + "?prefix=many/&limit=1000").json().path("items").size()).isEqualTo(MANY);
-    }
-
-    private ConfigurableApplicationContext start() {
-        return SpringApplication.run(CanvassApplication.class,
-                "--server.port=0", "--server.address=127.0.0.1", "--kv.peer.port=0", "--kv.shutdown.lame-duck=0s",
-                "--spring.main.banner-mode=off", "--kv.data-dir=" + folder.resolve("data"));
-    }
-
-    private void unpack(String release) throws IOException {
-        try (InputStream packed = Objects.requireNonNull(getClass().getResourceAsStream("/data-directories/" + release + ".zip"));
-                ZipInputStream zip = new ZipInputStream(packed)) {
-            for (ZipEntry entry = zip.getNextEntry(); entry != null; entry = zip.getNextEntry()) {
-                Path file = folder.resolve("data").resolve(entry.getName());
-                if (entry.isDirectory()) {
-                    Files.createDirectories(file);
-                } else {
-                    Files.createDirectories(Objects.requireNonNull(file.getParent()));
-                    Files.copy(zip, file);
-                }
-            }
-        }
     }
 }
