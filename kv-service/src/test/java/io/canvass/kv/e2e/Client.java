@@ -14,9 +14,9 @@ final class Client implements AutoCloseable {
     private final Route route;
     private final BooleanSupplier goesOn;
 
-    /** @param patience the timeout of one request */
-    Client(Route route, Duration patience, BooleanSupplier goesOn) {
-        this.http = new Http(patience);
+    /** @param http closed with this client */
+    Client(Route route, Http http, BooleanSupplier goesOn) {
+        this.http = http;
         this.route = route;
         this.goesOn = goesOn;
     }
@@ -28,6 +28,10 @@ final class Client implements AutoCloseable {
     /** Sends the request once. The route then chooses the node for the next request. */
     Http.Reply put(String key, String value, String... headers) {
         return settled(url -> http.put(url + "/v1/kv/" + key, value, headers));
+    }
+
+    Http.Reply post(String path, String... headers) {
+        return settled(url -> http.post(url + path, headers));
     }
 
     Http.Reply get(String key) {

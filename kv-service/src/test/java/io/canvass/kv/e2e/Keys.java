@@ -13,11 +13,12 @@ final class Keys implements AutoCloseable {
     private static final int GROUP = 500;
     private static final Duration READ_LIMIT = Duration.ofMinutes(1);
 
-    private final Http http = new Http(Duration.ofSeconds(10));
+    private final Http http;
     private final String url;
 
     /** @param url the node to read from */
-    Keys(String url) {
+    Keys(String url, Access access) {
+        this.http = new Http(Duration.ofSeconds(10), access);
         this.url = url;
     }
 

@@ -11,14 +11,16 @@ import java.util.concurrent.TimeUnit;
  */
 final class LeaseHolder implements Runnable {
     private final List<String> urls;
+    private final Access access;
     private final Duration ttl;
     private final List<Long> lateMillis = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private volatile boolean stopped;
     private int turn;
 
-    LeaseHolder(List<String> urls, Duration ttl) {
+    LeaseHolder(List<String> urls, Access access, Duration ttl) {
         this.urls = List.copyOf(urls);
+        this.access = access;
         this.ttl = ttl;
     }
 
@@ -38,7 +40,7 @@ final class LeaseHolder implements Runnable {
 
     @Override
     public void run() {
-        try (Http http = new Http(Duration.ofSeconds(3))) {
+        try (Http http = new Http(Duration.ofSeconds(3), access)) {
             while (!stopped) {
                 long sentNanos = System.nanoTime();
                 Http.Reply granted = http.send("POST", url() + "/v1/leases", "{\"ttl\":\"" + ttl.toMillis() + "ms\"}");
@@ -89,7 +91,7 @@ final class LeaseHolder implements Runnable {
             if (reply.status() != 200) {
                 turn++;
             }
-            sleep(Duration.ofMillis(20));
+            sleep(Duration.ofMillis(50));
         }
     }
 

@@ -68,15 +68,23 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
          */
         Map<String, String> prepare(String id, Path folder);
 
+        /** Extra arguments for the node in this folder. */
+        default List<String> arguments(Path folder) {
+            return List.of();
+        }
+
+        /** The credentials of an admin. */
+        default Access access() {
+            return Access.OPEN;
+        }
+
         /** Called before the folder is deleted. */
         default void remove(Path folder) {}
     }
 
     /** @param arguments extra arguments for every node */
     static LocalCluster in(Surroundings surroundings, int size, String... arguments) {
-        LocalCluster cluster = new LocalCluster(size, 0, List.of(arguments), true, Repository::application);
-        cluster.surroundings = surroundings;
-        return cluster;
+        return ofRelease(Repository::application, surroundings, size, arguments);
     }
 
     /** A cluster whose first node runs without Pre-Vote. */
@@ -85,8 +93,10 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
     }
 
     /** A cluster that runs another release. */
-    static LocalCluster ofRelease(int size, Supplier<List<String>> application) {
-        return new LocalCluster(size, 0, List.of(), true, application);
+    static LocalCluster ofRelease(Supplier<List<String>> application, Surroundings surroundings, int size, String... arguments) {
+        LocalCluster cluster = new LocalCluster(size, 0, List.of(arguments), true, application);
+        cluster.surroundings = surroundings;
+        return cluster;
     }
 
     @Override
@@ -98,14 +108,18 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
                 .toList();
         for (NodeSettings.Voter voter : voters) {
             Path own = folder.resolve(voter.id());
-            NodeSettings settings =
-                    new NodeSettings(voter.id(), voter.httpPort(), own.resolve("data"), voters, null).with(arguments);
+            NodeSettings settings = new NodeSettings(voter.id(), voter.httpPort(), own.resolve("data"), voters, null)
+                    .with(Stream.concat(arguments.stream(), surroundings.arguments(own).stream()).toList());
             boolean old = nodes.size() < oldPeers;
             nodes.add(new LocalNode(
                     old ? settings.withoutPreVote() : settings,
                     own,
                     application.get(),
                     surroundings.prepare(voter.id(), own)));
+        }
+        Access access = surroundings.access();
+        if (!access.equals(Access.OPEN)) {
+            nodes.forEach(node -> node.asksWith(access));
         }
         if (!started) {
             return;

@@ -29,6 +29,7 @@ final class LocalNode implements AutoCloseable {
     private final NodeSettings settings;
     private final Path folder;
     private final Map<String, String> environment;
+    private Access access = Access.OPEN;
     private Http http = new Http(Duration.ofSeconds(2));
     private List<String> application;
     private @Nullable Process process;
@@ -58,7 +59,7 @@ final class LocalNode implements AutoCloseable {
     }
 
     String url() {
-        return "http://127.0.0.1:" + settings.httpPort();
+        return settings.url();
     }
 
     /** Starts the process without waiting for readiness. */
@@ -165,8 +166,17 @@ final class LocalNode implements AutoCloseable {
 
     /** Sends this token with all later requests. */
     void asksWith(String token) {
+        asksWith(access.withToken(token));
+    }
+
+    void asksWith(Access other) {
         http.close();
-        http = new Http(Duration.ofSeconds(2), token);
+        access = other;
+        http = new Http(Duration.ofSeconds(2), access);
+    }
+
+    Access access() {
+        return access;
     }
 
     Http http() {

@@ -16,6 +16,7 @@ final class LockWorker implements Runnable {
     private final String id;
     private final String lock;
     private final List<String> urls;
+    private final Access access;
     private final FencedResource resource;
     private final Duration ttl;
     private final AtomicLong taken = new AtomicLong();
@@ -24,10 +25,11 @@ final class LockWorker implements Runnable {
     /** The token of the last release attempt, whatever its outcome. */
     private long givenBack;
 
-    LockWorker(String id, String lock, List<String> urls, FencedResource resource, Duration ttl) {
+    LockWorker(String id, String lock, List<String> urls, Access access, FencedResource resource, Duration ttl) {
         this.id = id;
         this.lock = lock;
         this.urls = List.copyOf(urls);
+        this.access = access;
         this.resource = resource;
         this.ttl = ttl;
         this.turn = Math.floorMod(id.hashCode(), urls.size());
@@ -43,7 +45,7 @@ final class LockWorker implements Runnable {
 
     @Override
     public void run() {
-        try (Http http = new Http(Duration.ofSeconds(8))) {
+        try (Http http = new Http(Duration.ofSeconds(8), access)) {
             while (!stopped) {
                 long sentNanos = System.nanoTime();
                 Http.Reply reply = put(http, "?wait=2s");

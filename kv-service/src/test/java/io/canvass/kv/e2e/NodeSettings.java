@@ -19,6 +19,8 @@ import org.jspecify.annotations.Nullable;
 record NodeSettings(
         String id, int httpPort, Path dataDir, List<Voter> voters, @Nullable UUID clusterId, int protocolVersion,
         List<String> more) {
+    static final String HTTPS_BUNDLE = "--server.ssl.bundle=";
+
     private static final String PEER_PORT = "--kv.peer.port=";
     private static final int NEWEST = 2;
     private static final int WITHOUT_PRE_VOTE = 0;
@@ -60,6 +62,16 @@ record NodeSettings(
         return new NodeSettings(id, httpPort, dataDir, voters, clusterId, protocolVersion, arguments);
     }
 
+    String url() {
+        return url(httpPort);
+    }
+
+    /** The tests' certificates name the host, not its address. */
+    private String url(int port) {
+        boolean https = more.stream().anyMatch(argument -> argument.startsWith(HTTPS_BUNDLE));
+        return (https ? "https://localhost:" : "http://127.0.0.1:") + port;
+    }
+
     String peerAddress() {
         String port = more.stream()
                 .filter(argument -> argument.startsWith(PEER_PORT))
@@ -79,7 +91,9 @@ record NodeSettings(
         arguments.add("--server.port=" + httpPort);
         arguments.add("--kv.node.id=" + id);
         arguments.add("--kv.data-dir=" + dataDir);
-        arguments.add("--kv.cluster.voters=" + voters.stream().map(Voter::text).collect(Collectors.joining(",")));
+        arguments.add("--kv.cluster.voters=" + voters.stream()
+                .map(voter -> voter.text(url(voter.httpPort())))
+                .collect(Collectors.joining(",")));
         if (clusterId != null) {
             arguments.add("--kv.cluster.id=" + clusterId);
         }
@@ -92,7 +106,11 @@ record NodeSettings(
 
     record Voter(String id, int httpPort, int peerPort) {
         String text() {
-            return id + "@127.0.0.1:" + peerPort + "=http://127.0.0.1:" + httpPort;
+            return text("http://127.0.0.1:" + httpPort);
+        }
+
+        private String text(String url) {
+            return id + "@127.0.0.1:" + peerPort + "=" + url;
         }
     }
 }

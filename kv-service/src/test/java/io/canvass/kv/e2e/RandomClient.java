@@ -1,17 +1,13 @@
 package io.canvass.kv.e2e;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 
 import io.canvass.raft.simulation.Operation;
 
 /** Reads and writes keys on random nodes, and records each request in a history. Not thread-safe. */
 final class RandomClient implements AutoCloseable {
-    private static final Duration PAUSE = Duration.ofMillis(10);
-
     private final String name;
     private final List<String> urls;
     private final ClientHistory history;
@@ -19,13 +15,13 @@ final class RandomClient implements AutoCloseable {
     private final Http http;
     private int values;
 
-    /** @param patience the timeout of one request */
-    RandomClient(String name, List<String> urls, ClientHistory history, Random random, Duration patience) {
+    /** @param http closed with this client */
+    RandomClient(String name, List<String> urls, ClientHistory history, Random random, Http http) {
         this.name = name;
         this.urls = List.copyOf(urls);
         this.history = history;
         this.random = random;
-        this.http = new Http(patience);
+        this.http = http;
     }
 
     /** Sends one or two requests for one of the keys. */
@@ -41,8 +37,6 @@ final class RandomClient implements AutoCloseable {
         } else if (key.claimDelete()) {
             delete(key.name());
         }
-        // Leave CPU time for the nodes.
-        LockSupport.parkNanos(PAUSE.toNanos());
     }
 
     /** Writes a key for the first time; returns whether that was acknowledged. */

@@ -49,11 +49,12 @@ final class Repository {
         return Prepared.prepare(jar);
     }
 
-    /** The previous release's jar, from {@code -Dcanvass.previous.jar}. */
-    static Path previousJar() {
-        Path jar = Path.of(System.getProperty("canvass.previous.jar", ""));
-        assertThat(jar).as("The jar of the previous release").isRegularFile();
-        return jar;
+    /** The jar of an earlier release, built from the repository's history unless an earlier run has built it. */
+    static Path releasedJar(String commit) {
+        Shell.Result built = Shell.run(
+                root(), Duration.ofMinutes(15), List.of(root().resolve("bin/lib/released-jar").toString(), commit));
+        assertThat(built.exitValue()).as("%s", built).isZero();
+        return Path.of(built.out().strip());
     }
 
     /** Initialized once per test JVM. */

@@ -20,10 +20,13 @@ import tools.jackson.databind.json.JsonMapper;
 final class WatchFollower implements AutoCloseable {
     private static final int SILENCE_MILLIS = 60_000;
     private static final int PAUSE_MILLIS = 200;
+    /** Longer, because handshakes with a starting node would slow its start. */
+    private static final int TLS_PAUSE_MILLIS = 2000;
     /** Small, so that the kernel buffers little while the client is not reading. */
     private static final int RECEIVE_BUFFER_BYTES = 4096;
 
     private final List<String> urls;
+    private final Access access;
     private final String range;
     private final Random random;
     private final List<String> seen = new ArrayList<>();
@@ -37,8 +40,9 @@ final class WatchFollower implements AutoCloseable {
     private volatile CountDownLatch reading = new CountDownLatch(0);
 
     /** @param range the query string that selects the keys */
-    WatchFollower(List<String> urls, String range, Random random) {
+    WatchFollower(List<String> urls, Access access, String range, Random random) {
         this.urls = List.copyOf(urls);
+        this.access = access;
         this.range = range;
         this.random = random;
     }
@@ -88,8 +92,8 @@ final class WatchFollower implements AutoCloseable {
     }
 
     /** The past events that a new stream returns. */
-    static List<String> history(List<String> urls, String range, long through) {
-        try (WatchFollower follower = new WatchFollower(urls, range, new Random(through))) {
+    static List<String> history(List<String> urls, Access access, String range, long through) {
+        try (WatchFollower follower = new WatchFollower(urls, access, range, new Random(through))) {
             while (!follower.has(through)) {
                 follower.follow(through);
             }
@@ -109,7 +113,7 @@ final class WatchFollower implements AutoCloseable {
 
     private void pause() {
         try {
-            TimeUnit.MILLISECONDS.sleep(random.nextInt(PAUSE_MILLIS) + 1);
+            TimeUnit.MILLISECONDS.sleep(random.nextInt(access.tls() == null ? PAUSE_MILLIS : TLS_PAUSE_MILLIS) + 1);
         } catch (InterruptedException e) {
             closed = true;
         }
@@ -118,11 +122,11 @@ final class WatchFollower implements AutoCloseable {
     /** Reads one connection until it closes or reaches the revision. */
     private void follow(long through) {
         URI url = URI.create(urls.get(random.nextInt(urls.size())));
-        try (Socket socket = new Socket()) {
+        try (Socket socket = access.socket()) {
             socket.setReceiveBufferSize(RECEIVE_BUFFER_BYTES);
             socket.connect(new InetSocketAddress(url.getHost(), url.getPort()), SILENCE_MILLIS);
             socket.setSoTimeout(SILENCE_MILLIS);
-            String request = "GET /v1/watch?" + range + "&from-revision=1 HTTP/1.0\r\nHost: t\r\n"
+            String request = "GET /v1/watch?" + range + "&from-revision=1 HTTP/1.0\r\nHost: localhost\r\n" + access.header()
                     + "Accept: text/event-stream\r\nLast-Event-ID: " + lastId() + "\r\n\r\n";
             socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
             BufferedReader in = new BufferedReader(
@@ -148,10 +152,12 @@ final class WatchFollower implements AutoCloseable {
     }
 
     /**
-     * A starting or stopping node may reject the watch, but no node may report the revision as unknown or compacted.
+     * A starting or stopping node may reject the watch, but no node may report the revision as unknown or compacted. A
+     * restarted node may not know the token until it has caught up (docs/security.md).
      */
     private synchronized void refused(String status) {
-        if (status != null && !status.contains(" 503")) {
+        boolean unknownToken = status != null && status.contains(" 401") && !access.token().isEmpty();
+        if (status != null && !status.contains(" 503") && !unknownToken) {
             violations.add("After " + lastId + " the stream was refused: " + status);
         }
     }

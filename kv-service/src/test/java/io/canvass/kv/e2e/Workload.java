@@ -1,10 +1,10 @@
 package io.canvass.kv.e2e;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.IntFunction;
+import java.util.stream.Stream;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -17,42 +17,46 @@ final class Workload implements AutoCloseable {
     /** Longer than kv.request.timeout. */
     private static final Duration PATIENT = Duration.ofSeconds(30);
 
-    private final List<Writer> writers = List.of(
-            new CreatingWriter("create-1"),
-            new CreatingWriter("create-2"),
-            new CreatingWriter("create-3"),
-            new PlainWriter("plain-1"),
-            new PlainWriter("plain-2"),
-            new CountingWriter("counter"),
-            new ReadingWriter("register"));
-    private final List<Thread> threads = new ArrayList<>();
+    private final List<Writer> writers;
+    private final Threads threads = new Threads();
     private final ConcurrentLinkedQueue<Long> acknowledgedAtNanos = new ConcurrentLinkedQueue<>();
-    private final ConcurrentLinkedQueue<Throwable> failures = new ConcurrentLinkedQueue<>();
     private volatile boolean stopped;
 
-    private Workload() {}
+    private Workload(List<Writer> more) {
+        Stream<Writer> usual = Stream.of(
+                new CreatingWriter("create-1"),
+                new CreatingWriter("create-2"),
+                new CreatingWriter("create-3"),
+                new PlainWriter("plain-1"),
+                new PlainWriter("plain-2"),
+                new CountingWriter("counter"),
+                new ReadingWriter("register"));
+        writers = Stream.concat(usual, more.stream()).toList();
+    }
 
     /** Starts clients that switch nodes after a failure. Returns once writes succeed. */
     static Workload on(List<String> urls) {
-        return begin(first -> new NextOnFailure(urls, first), IMPATIENT);
+        return on(urls, Access.OPEN, List.of());
+    }
+
+    /** Like {@link #on(List)}, with credentials and additional writers. */
+    static Workload on(List<String> urls, Access access, List<Writer> more) {
+        return new Workload(more).begin(first -> new NextOnFailure(urls, first), IMPATIENT, access);
     }
 
     /** Starts clients with a long timeout on the given route. */
     static Workload through(Route route) {
-        return begin(_ -> route, PATIENT);
+        return new Workload(List.of()).begin(_ -> route, PATIENT, Access.OPEN);
     }
 
-    private static Workload begin(IntFunction<Route> routes, Duration patience) {
-        Workload workload = new Workload();
-        for (int i = 0; i < workload.writers.size(); i++) {
-            Writer writer = workload.writers.get(i);
+    private Workload begin(IntFunction<Route> routes, Duration patience, Access access) {
+        for (int i = 0; i < writers.size(); i++) {
+            Writer writer = writers.get(i);
             Route route = routes.apply(i);
-            workload.threads.add(Thread.ofPlatform()
-                    .name("workload-" + i)
-                    .start(() -> workload.write(writer, route, patience)));
+            threads.start("workload-" + i, () -> write(writer, route, new Http(patience, access)));
         }
-        workload.awaitProgress();
-        return workload;
+        awaitProgress();
+        return this;
     }
 
     /** Waits for enough new acknowledged writes to give every writer a turn. */
@@ -80,13 +84,7 @@ final class Workload implements AutoCloseable {
     /** Stops the load after the requests in progress finish. */
     void stop() {
         stopped = true;
-        for (Thread thread : threads) {
-            try {
-                thread.join(PROGRESS_LIMIT);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-            }
-        }
+        threads.join();
     }
 
     /**
@@ -95,9 +93,8 @@ final class Workload implements AutoCloseable {
      */
     void verify(LocalNode node) {
         stop();
-        assertThat(failures).isEmpty();
-        assertThat(threads).noneMatch(Thread::isAlive);
-        try (Keys keys = new Keys(node.url())) {
+        threads.assertEndedNormally();
+        try (Keys keys = new Keys(node.url(), node.access())) {
             List<String> violations =
                     writers.stream().flatMap(writer -> writer.violations(keys).stream()).toList();
             assertThat(violations).as("violations among %d acknowledged writes", acknowledgedAtNanos.size())
@@ -110,15 +107,13 @@ final class Workload implements AutoCloseable {
         stop();
     }
 
-    private void write(Writer writer, Route route, Duration patience) {
-        try (Client client = new Client(route, patience, () -> !stopped)) {
+    private void write(Writer writer, Route route, Http http) {
+        try (Client client = new Client(route, http, () -> !stopped)) {
             while (!stopped) {
                 if (writer.step(client)) {
                     acknowledgedAtNanos.add(System.nanoTime());
                 }
             }
-        } catch (RuntimeException | Error e) {
-            failures.add(e);
         }
     }
 }

@@ -1,0 +1,79 @@
+package io.canvass.kv.e2e;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.IntStream;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** Concurrent clients that read and write a few shared keys on random nodes, and the check of their history. */
+final class LinearizableLoad implements AutoCloseable {
+    private static final int WRITES_FOR_PROGRESS = 50;
+    private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(2);
+    /** Half of the clients time out quickly and continue while a node is paused. */
+    private static final Duration IMPATIENT = Duration.ofSeconds(1);
+    /** The other half wait long enough to record the responses of a resumed node. */
+    private static final Duration PATIENT = Duration.ofSeconds(15);
+
+    private final ClientHistory history = new ClientHistory();
+    private final Threads threads = new Threads();
+    private final List<RandomClient> clients;
+    private final SharedKeys keys;
+    private volatile boolean stopped;
+
+    /**
+     * Starts the clients.
+     *
+     * @param pause how long each client waits between its steps, to leave CPU time for the nodes
+     */
+    LinearizableLoad(List<String> urls, Access access, int count, Duration pause, long seed) {
+        clients = IntStream.range(0, count)
+                .mapToObj(i -> new RandomClient(
+                        "c" + i, urls, history, new Random(seed + i), new Http(i % 2 == 0 ? IMPATIENT : PATIENT, access)))
+                .toList();
+        keys = new SharedKeys(clients.getFirst()::create);
+        clients.forEach(client -> threads.start("random-client", () -> {
+            while (!stopped) {
+                client.step(keys);
+                LockSupport.parkNanos(pause.toNanos());
+            }
+        }));
+    }
+
+    void awaitProgress() {
+        long before = history.acknowledgedWrites();
+        await("acknowledged writes").atMost(PROGRESS_LIMIT)
+                .until(() -> history.acknowledgedWrites() >= before + WRITES_FOR_PROGRESS);
+    }
+
+    void stop() {
+        stopped = true;
+        threads.join();
+    }
+
+    /** Stops the clients, and fails if their history is not linearizable. */
+    void verify() {
+        stop();
+        threads.assertEndedNormally();
+        // A final read detects writes that were lost after their key was last used.
+        keys.created().forEach(key -> await("reading " + key).atMost(PROGRESS_LIMIT).pollDelay(Duration.ZERO)
+                .until(() -> clients.getLast().read(key)));
+        System.out.println(history.summary());
+        System.out.println("Longest time without an acknowledged write: " + history.longestPause().toMillis() + " ms");
+        long begunNanos = System.nanoTime();
+        Optional<String> violation = history.violation();
+        System.out.println((violation.isEmpty() ? "Linearizable" : "Not linearizable") + ", checked in "
+                + (System.nanoTime() - begunNanos) / 1_000_000 + " ms");
+        assertThat(violation).isEmpty();
+    }
+
+    @Override
+    public void close() {
+        stop();
+        clients.forEach(RandomClient::close);
+    }
+}

@@ -1,0 +1,98 @@
+package io.canvass.kv.e2e;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Random;
+
+import tools.jackson.databind.JsonNode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** All loads at once, with one check of all their guarantees: durability, linearizability, idempotency, watches and locks. */
+final class MixedLoad implements AutoCloseable {
+    /** A node's setting that makes idle streams report their revision soon. */
+    static final String QUICK_PROGRESS = "--kv.watch.progress-interval=1s";
+
+    private static final String COUNTER = "added";
+    private static final int RANDOM_CLIENTS = 4;
+    private static final int STREAMS = 10;
+    private static final Duration PATIENCE = Duration.ofMinutes(1);
+
+    private final LocalCluster cluster;
+    private final Access access;
+    private final IdempotentWriter additions;
+    private final Workload writes;
+    private final LinearizableLoad registers;
+    private final LockLoad locks;
+    private final WatchLoad watches;
+
+    /** Starts the clients. */
+    MixedLoad(LocalCluster cluster, Access access) {
+        long seed = Long.getLong("canvass.seed", System.nanoTime());
+        System.out.println("Mixed load with -Dcanvass.seed=" + seed);
+        this.cluster = cluster;
+        this.access = access;
+        additions = new IdempotentWriter(COUNTER, new Random(seed));
+        writes = Workload.on(cluster.urls(), access, List.of(additions));
+        registers = new LinearizableLoad(cluster.urls(), access, RANDOM_CLIENTS, Duration.ofMillis(50), seed);
+        locks = new LockLoad(cluster.urls(), access);
+        watches = new WatchLoad(cluster.urls(), access, STREAMS, new Random(seed));
+        watches.stallSome();
+    }
+
+    /** Waits only for the writers that avoid a node that does not answer. */
+    void awaitWrites() {
+        writes.awaitProgress();
+    }
+
+    void awaitProgress() {
+        writes.awaitProgress();
+        registers.awaitProgress();
+        locks.awaitProgress();
+    }
+
+    /** Stops the clients and checks their results on every node. Then stops the nodes and compares their states. */
+    void verify() {
+        watches.readOn();
+        writes.stop();
+        registers.verify();
+        locks.verify();
+        for (LocalNode node : cluster.nodes()) {
+            try (Client client = new Client(new NextOnFailure(List.of(node.url()), 0), new Http(PATIENCE, access), () -> true)) {
+                additions.repeatOld(client);
+            }
+            writes.verify(node);
+        }
+        System.out.println(writes.acknowledged() + " writes acknowledged, longest pause " + writes.longestPause().toMillis() + " ms");
+        LocalNode leader = cluster.awaitLeader();
+        revokeLeases(leader);
+        watches.verify(cluster);
+        try (Keys keys = new Keys(leader.url(), access)) {
+            assertThat(watches.changesOf(COUNTER)).as("watched additions").isEqualTo(Long.parseLong(keys.read(COUNTER).body()));
+        }
+        watches.close();
+        StoredStates.assertSame(cluster);
+    }
+
+    /** A lease that expired later would change the store while the replicas are compared. */
+    private static void revokeLeases(LocalNode node) {
+        await("no leases").atMost(PATIENCE).until(() -> {
+            Http.Reply listed = node.http().get(node.url() + "/v1/leases");
+            if (!listed.isSuccess()) {
+                return false;
+            }
+            JsonNode leases = listed.json().required("items");
+            leases.forEach(lease -> node.http().delete(node.url() + "/v1/leases/" + lease.path("id").asString()));
+            return leases.isEmpty();
+        });
+    }
+
+    @Override
+    public void close() {
+        watches.close();
+        locks.close();
+        registers.close();
+        writes.close();
+    }
+}

@@ -1,0 +1,100 @@
+package io.canvass.kv.e2e;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+
+import io.canvass.raft.core.RaftConfig;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import tools.jackson.databind.JsonNode;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/**
+ * Upgrades a cluster with TLS and tokens from an earlier release under {@link MixedLoad}, with a rollback halfway.
+ * Rollback works because new features stay off until all nodes support them.
+ */
+@Timeout(1800)
+abstract class RollingUpgrade {
+    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final String HOLDER = "{\"owner\":\"holder\",\"ttl\":\"1h\"}";
+
+    private final List<String> older = Repository.application(olderJar());
+
+    @RegisterExtension
+    private final LocalCluster cluster = LocalCluster.ofRelease(
+            () -> older, new Secured(), 3, "--kv.raft.election-timeout=3s", "--kv.shutdown.lame-duck=0s", MixedLoad.QUICK_PROGRESS);
+
+    abstract Path olderJar();
+
+    @Test
+    void aRollingUpgradeUnderLoadCanBeRolledBackBeforeNewFeaturesAreUsed() {
+        List<String> newer = Repository.application();
+        LocalNode first = cluster.nodes().get(0);
+        LocalNode second = cluster.nodes().get(1);
+        LocalNode third = cluster.nodes().get(2);
+        Access access = Secured.application(cluster);
+        try (Http http = new Http(PATIENCE, access); MixedLoad load = new MixedLoad(cluster, access)) {
+            String lease = succeed(() -> http.send("POST", first.url() + "/v1/leases", "{\"ttl\":\"1h\"}")).path("id").asString();
+            succeed(() -> http.put(first.url() + "/v1/kv/leased?lease=" + lease, "v"));
+            JsonNode token = succeed(() -> http.send("PUT", first.url() + "/v1/locks/held", HOLDER)).required("token");
+
+            become(first, newer, load);
+            become(second, newer, load);
+            // Both releases lead a mixed cluster.
+            lead(first);
+            load.awaitProgress();
+            lead(third);
+            load.awaitProgress();
+            become(first, older, load);
+            become(second, older, load);
+
+            become(third, newer, load);
+            become(second, newer, load);
+            become(first, newer, load);
+            awaitNewestProtocol();
+            load.awaitProgress();
+
+            assertThat(succeed(() -> http.send("PUT", second.url() + "/v1/locks/held", HOLDER)).path("token")).isEqualTo(token);
+            succeed(() -> http.post(second.url() + "/v1/leases/" + lease + "/keepalive"));
+            assertThat(succeed(() -> http.get(third.url() + "/v1/kv/leased?format=json")).path("lease").asString()).isEqualTo(lease);
+            load.verify();
+        }
+    }
+
+    private void become(LocalNode node, List<String> release, MixedLoad load) {
+        node.becomes(release);
+        load.awaitProgress();
+        System.out.println(node + " runs the " + (release.equals(older) ? "older" : "newer") + " release; "
+                + cluster.awaitLeader() + " leads");
+    }
+
+    private void lead(LocalNode node) {
+        await("leadership of " + node).atMost(PATIENCE).until(() -> {
+            node.http().send("POST", node.url() + "/v1/cluster/leader", "{\"to\":\"" + node.id() + "\"}");
+            return cluster.awaitLeader().equals(node);
+        });
+    }
+
+    /**
+     * The upgrade is final when the log records the newest version for every member. A leader reports the recorded version
+     * only for itself, so each node leads in turn.
+     */
+    private void awaitNewestProtocol() {
+        for (LocalNode node : cluster.nodes()) {
+            lead(node);
+            await("the recorded protocol version of " + node).atMost(PATIENCE).until(
+                    () -> succeed(() -> node.http().get(node.url() + "/v1/cluster")).required("members").valueStream()
+                            .allMatch(member -> member.path("peerProtocol").path("max").asInt(0) == RaftConfig.NEWEST_VERSION));
+        }
+    }
+
+    /** Repeats the request until it succeeds, because an election can fail it. */
+    private static JsonNode succeed(Callable<Http.Reply> request) {
+        return await().atMost(PATIENCE).until(request, Http.Reply::isSuccess).json();
+    }
+}
