@@ -75,7 +75,13 @@ final class RecentKeys {
     /** Records a batch that was just written to the database. */
     synchronized void applied(Map<byte[], ApplyBatch.PendingKey> keys, long reached) {
         revision = reached;
-        keys.forEach((key, written) -> put(key, written.state(), written.value()));
+        try {
+            keys.forEach((key, written) -> put(key, written.state(), written.value()));
+        } catch (RuntimeException | Error e) {
+            // The remaining keys would keep their old values, for example if the cache had no memory to grow.
+            Arrays.fill(slots, 0);
+            throw e;
+        }
     }
 
     /** Records what a reader found, unless a batch was applied meanwhile. */

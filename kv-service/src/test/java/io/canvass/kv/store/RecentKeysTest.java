@@ -1,20 +1,38 @@
 package io.canvass.kv.store;
 
+import java.util.AbstractMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class RecentKeysTest {
     private static final Bytes KEY = Bytes.ofUtf8("key");
 
     private final RecentKeys cache = new RecentKeys(64 << 10);
+
+    @Test
+    @SuppressWarnings("UndefinedEquals") // The map is only iterated.
+    void aBatchThatFailsHalfwayLeavesNoOldValue() {
+        write(KEY, new byte[] {1}, 1);
+        Map<byte[], ApplyBatch.PendingKey> failing = new AbstractMap<>() {
+            @Override
+            public Set<Map.Entry<byte[], ApplyBatch.PendingKey>> entrySet() {
+                throw new OutOfMemoryError("injected");
+            }
+        };
+        assertThatThrownBy(() -> cache.applied(failing, 2)).isInstanceOf(OutOfMemoryError.class);
+        assertThat(cache.get(KEY, 2)).isEmpty();
+        assertThat(cache.state(KEY.array())).isNull();
+    }
 
     @Test
     void neverReturnsAnOldValueWhileItGrowsWrapsAndEvicts() {
