@@ -225,7 +225,7 @@ public final class Replica implements RaftAccess, PeerAccess {
         return node.propose(command).thenApply(Replica::requireResult);
     }
 
-    private static Applied<Result> requireResult(Applied<Result> applied) {
+    static Applied<Result> requireResult(Applied<Result> applied) {
         if (applied.result().getRevision() == KvStore.OUTCOME_UNKNOWN.getRevision()) {
             throw new RaftException.OutcomeUnknown("Applying the command failed because of a fault in Canvass (log index "
                     + applied.index() + "). The leader's log has the cause; please report it");

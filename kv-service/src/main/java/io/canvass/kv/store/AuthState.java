@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SortedMap;
 import java.util.TreeMap;
 
 /** The roles and principals at one auth revision. Immutable. */
@@ -11,19 +12,26 @@ public final class AuthState {
     public static final AuthState EMPTY = new AuthState(0, new TreeMap<>(), new TreeMap<>());
 
     private final long revision;
-    private final Map<String, Role> roles;
-    private final Map<String, Principal> principals;
-    private final Map<String, Principal> certificates = new TreeMap<>();
+    private final SortedMap<String, Role> roles;
+    private final SortedMap<String, Principal> principals;
+    private final SortedMap<String, Principal> certificates;
 
     AuthState(long revision, Map<String, Role> roles, Map<String, Principal> principals) {
+        this(revision, new TreeMap<>(roles), new TreeMap<>(principals), new TreeMap<>());
+        principals.values().forEach(principal -> certificateOf(principal).ifPresent(identity -> certificates.put(identity, principal)));
+    }
+
+    /** The maps never change afterwards, so successive states share those that a command leaves alone. */
+    private AuthState(
+            long revision, SortedMap<String, Role> roles, SortedMap<String, Principal> principals, SortedMap<String, Principal> certificates) {
         this.revision = revision;
-        this.roles = Collections.unmodifiableMap(new TreeMap<>(roles));
-        this.principals = Collections.unmodifiableMap(new TreeMap<>(principals));
-        for (Principal principal : principals.values()) {
-            if (principal.credential() instanceof Principal.Credential.Certificate(String identity)) {
-                certificates.put(identity, principal);
-            }
-        }
+        this.roles = roles;
+        this.principals = principals;
+        this.certificates = certificates;
+    }
+
+    private static Optional<String> certificateOf(Principal principal) {
+        return principal.credential() instanceof Principal.Credential.Certificate(String identity) ? Optional.of(identity) : Optional.empty();
     }
 
     /** How many commands have changed roles or principals so far. */
@@ -32,11 +40,11 @@ public final class AuthState {
     }
 
     public Map<String, Role> roles() {
-        return roles;
+        return Collections.unmodifiableMap(roles);
     }
 
     public Map<String, Principal> principals() {
-        return principals;
+        return Collections.unmodifiableMap(principals);
     }
 
     public Optional<Principal> principal(String name) {
@@ -65,26 +73,35 @@ public final class AuthState {
     }
 
     AuthState with(Role role) {
-        Map<String, Role> more = new TreeMap<>(roles);
-        more.put(role.name(), role);
-        return new AuthState(revision + 1, more, principals);
+        return new AuthState(revision + 1, changed(roles, role.name(), Optional.of(role)), principals, certificates);
     }
 
     AuthState withoutRole(String name) {
-        Map<String, Role> fewer = new TreeMap<>(roles);
-        fewer.remove(name);
-        return new AuthState(revision + 1, fewer, principals);
+        return new AuthState(revision + 1, changed(roles, name, Optional.empty()), principals, certificates);
     }
 
     AuthState with(Principal principal) {
-        Map<String, Principal> more = new TreeMap<>(principals);
-        more.put(principal.name(), principal);
-        return new AuthState(revision + 1, roles, more);
+        return withPrincipal(principal.name(), Optional.of(principal));
     }
 
     AuthState withoutPrincipal(String name) {
-        Map<String, Principal> fewer = new TreeMap<>(principals);
-        fewer.remove(name);
-        return new AuthState(revision + 1, roles, fewer);
+        return withPrincipal(name, Optional.empty());
+    }
+
+    private AuthState withPrincipal(String name, Optional<Principal> after) {
+        SortedMap<String, Principal> freed = principal(name).flatMap(AuthState::certificateOf)
+                .map(identity -> changed(certificates, identity, Optional.empty()))
+                .orElse(certificates);
+        SortedMap<String, Principal> taken = after.flatMap(AuthState::certificateOf)
+                .map(identity -> changed(freed, identity, after))
+                .orElse(freed);
+        return new AuthState(revision + 1, roles, changed(principals, name, after), taken);
+    }
+
+    /** Copying a sorted map takes linear time and compares no keys. */
+    private static <T> SortedMap<String, T> changed(SortedMap<String, T> map, String key, Optional<T> value) {
+        SortedMap<String, T> copy = new TreeMap<>(map);
+        value.ifPresentOrElse(present -> copy.put(key, present), () -> copy.remove(key));
+        return copy;
     }
 }
