@@ -44,6 +44,18 @@ class RenewalTest {
     }
 
     @Test
+    void aRenewalThatThrowsIsRetried() throws InterruptedException {
+        CountDownLatch attempts = new CountDownLatch(2);
+        // The first renewal is due at once, and its retry long before the TTL ends.
+        Duration ttl = Duration.ofSeconds(15);
+        new Renewal(calls, ttl, System.nanoTime() - ttl.toNanos() / 3, left -> {
+            attempts.countDown();
+            throw new IllegalStateException("injected");
+        }).start();
+        assertThat(attempts.await(15, TimeUnit.SECONDS)).isTrue();
+    }
+
+    @Test
     void aRejectedRenewalReportsALoss() throws InterruptedException {
         Renewal renewal = begin(Duration.ofSeconds(3), left -> CompletableFuture.completedFuture(false));
         assertThat(lost.await(30, TimeUnit.SECONDS)).isTrue();

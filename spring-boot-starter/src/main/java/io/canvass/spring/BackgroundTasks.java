@@ -2,11 +2,18 @@ package io.canvass.spring;
 
 import java.util.List;
 
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
 import org.springframework.context.SmartLifecycle;
 
-/** Runs each task on its own thread, and interrupts it when the application context stops. Internal to the starter. */
+/**
+ * Runs each task on its own thread, restarts it if it throws, and interrupts it when the application context stops.
+ * Internal to the starter.
+ */
 public final class BackgroundTasks implements SmartLifecycle {
     private static final long STOP_MILLIS = 15_000;
+    private static final long RESTART_MILLIS = 1000;
+    private static final Log LOG = LogFactory.getLog(BackgroundTasks.class);
 
     private final String name;
     private final List<? extends Runnable> tasks;
@@ -19,24 +26,42 @@ public final class BackgroundTasks implements SmartLifecycle {
 
     @Override
     public void start() {
-        threads = tasks.stream().map(task -> new Thread(task, name)).toList();
+        threads = tasks.stream().map(task -> new Thread(() -> keepRunning(task), name)).toList();
         for (Thread thread : threads) {
             thread.setDaemon(true);
             thread.start();
         }
     }
 
+    private void keepRunning(Runnable task) {
+        // The task's exception may have replaced an InterruptedException, so the interrupt alone does not show a stop.
+        while (threads.contains(Thread.currentThread())) {
+            try {
+                task.run();
+                return;
+            } catch (RuntimeException | Error e) {
+                LOG.error("The background task " + name + " failed, starting it again", e);
+            }
+            try {
+                Thread.sleep(RESTART_MILLIS);
+            } catch (InterruptedException e) {
+                return;
+            }
+        }
+    }
+
     @Override
     public void stop() {
-        threads.forEach(Thread::interrupt);
+        List<Thread> stopping = threads;
+        threads = List.of();
+        stopping.forEach(Thread::interrupt);
         try {
-            for (Thread thread : threads) {
+            for (Thread thread : stopping) {
                 thread.join(STOP_MILLIS);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
-        threads = List.of();
     }
 
     @Override
