@@ -224,11 +224,20 @@ public final class StreamTable<S> {
             case PROVEN_COPY ->
                 new Welcome.Refused<>(
                         RefusalReason.DIRECTORY_COPIED,
-                        "Two processes run as " + line.peer() + ", on copies of one data directory: " + holder
-                                + " stays connected, and " + line.incarnation() + " is refused",
+                        held.isEmpty() ? outdatedCopy(line, holder) : runningCopy(line, holder),
                         holder.process(),
                         held);
         };
+    }
+
+    private static String runningCopy(Line<?> line, Incarnation holder) {
+        return "Two processes run as " + line.peer() + ", on copies of one data directory: " + holder + " stays connected, and "
+                + line.incarnation() + " is refused";
+    }
+
+    private static String outdatedCopy(Line<?> line, Incarnation holder) {
+        return "The data directory of " + line.peer() + " was rolled back or copied: " + line.incarnation() + " is refused, because it lacks"
+                + " the changes of " + holder + ", which is no longer connected. If the disk was rolled back, treat it as lost";
     }
 
     private Welcome<S> use(Line<S> line) {

@@ -128,6 +128,15 @@ class StreamTableTest {
     }
 
     @Test
+    void aRollbackAcrossARestartIsNotReportedAsASecondProcess() {
+        one.greeted("before", process(2, 11).greeting(ONE, Lane.CONTROL));
+        one.ended("before");
+        Welcome.Refused<String> refused = (Welcome.Refused<String>) one.greeted("rolled back", process(2, 22).greeting(ONE, Lane.CONTROL));
+        assertThat(refused.reason()).isEqualTo(RefusalReason.DIRECTORY_COPIED);
+        assertThat(refused.why()).contains("rolled back", "no longer connected").doesNotContain("stays connected");
+    }
+
+    @Test
     void newerProcessTakesOverAfterThePreviousStreamsClose() {
         StreamTable<String> after = process(2, 22);
         one.greeted("before", process(1, 11).greeting(ONE, Lane.CONTROL));
