@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.storage.Directories;
 
 /**
  * Streams one snapshot (see {@link SnapshotFormat}) and rejects any changed, missing or trailing byte. Single use and
@@ -69,9 +70,9 @@ final class BackupReader {
             throw new InvalidSnapshotException("it has extra data after " + position + " bytes");
         }
         for (Path made : directories) {
-            sync(made);
+            Directories.sync(made);
         }
-        sync(directory);
+        Directories.sync(directory);
         return header;
     }
 
@@ -160,12 +161,6 @@ final class BackupReader {
         if (parent != null && !parent.equals(root) && made.add(parent)) {
             makeDirectories(root, parent, made);
             Files.createDirectory(parent);
-        }
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

@@ -3,13 +3,11 @@ package io.canvass.kv.backup;
 import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +20,7 @@ import io.canvass.kv.store.Commands;
 import io.canvass.kv.store.StateCopies;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;
+import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.OfflineRaftStore;
 import io.canvass.raft.storage.StorageIdentity;
 import org.springframework.util.FileSystemUtils;
@@ -161,17 +160,11 @@ public final class Restore {
      * Moves the files into place. The node refuses to start while the staging directory exists, so it is deleted last.
      */
     private void publish(Path restoring) throws IOException {
-        sync(restoring);
+        Directories.sync(restoring);
         Files.move(DataPaths.raft(restoring), DataPaths.raft(dataDir), StandardCopyOption.ATOMIC_MOVE);
         Files.move(DataPaths.state(restoring), DataPaths.state(dataDir), StandardCopyOption.ATOMIC_MOVE);
-        sync(dataDir);
+        Directories.sync(dataDir);
         FileSystemUtils.deleteRecursively(restoring);
-        sync(dataDir);
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
+        Directories.sync(dataDir);
     }
 }

@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
+import io.canvass.raft.storage.Directories;
+
 /** Writes small text files atomically. */
 public final class DurableFile {
     private DurableFile() {}
@@ -25,8 +27,6 @@ public final class DurableFile {
             out.force(true);
         }
         Files.move(unfinished, file, StandardCopyOption.ATOMIC_MOVE);
-        try (FileChannel directory = FileChannel.open(file.toAbsolutePath().getParent(), StandardOpenOption.READ)) {
-            directory.force(true);
-        }
+        Directories.syncParentOf(file);
     }
 }

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
+import io.canvass.raft.storage.Directories;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,7 +58,7 @@ final class DamageMark {
 
     private void remove(String found) throws IOException {
         Files.delete(file);
-        syncParent();
+        Directories.syncParentOf(file);
         LOG.warn("Removed the damage marker file {}: an earlier release could not apply a log entry, and the state is intact."
                 + " The file said: {}", file, found);
     }
@@ -98,16 +99,9 @@ final class DamageMark {
                 channel.write(text);
             }
             channel.force(true);
-            syncParent();
+            Directories.syncParentOf(file);
         } catch (IOException e) {
             LOG.warn("Could not write the damage marker file {}. After a restart the node must detect the damage again", file, e);
-        }
-    }
-
-    private void syncParent() throws IOException {
-        Path parent = file.toAbsolutePath().getParent();
-        if (parent != null) {
-            StateDirectories.sync(parent);
         }
     }
 }

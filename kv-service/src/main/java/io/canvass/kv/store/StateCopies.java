@@ -7,6 +7,7 @@ import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
 import io.canvass.raft.core.Bytes;
+import io.canvass.raft.storage.Directories;
 import org.rocksdb.ReadOptions;
 
 /**
@@ -130,7 +131,7 @@ public final class StateCopies {
         directories.createRoot();
         try {
             Files.move(copy, directories.first(), StandardCopyOption.ATOMIC_MOVE);
-            StateDirectories.sync(stateDirectory);
+            Directories.sync(stateDirectory);
         } catch (IOException e) {
             throw new StoreException("The copy of the state in " + copy + " could not be moved to " + stateDirectory
                     + ": " + e, e);

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
+import io.canvass.raft.storage.Directories;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -53,7 +54,7 @@ final class StateDirectories {
             Files.createDirectories(root);
             Path parent = root.toAbsolutePath().getParent();
             if (parent != null) {
-                sync(parent);
+                Directories.sync(parent);
             }
         } catch (IOException e) {
             throw new StoreException("The directory " + root + " for the state store cannot be created: " + e, e);
@@ -104,8 +105,8 @@ final class StateDirectories {
         try {
             Files.createDirectory(target);
             copyAll(source, target);
-            sync(target);
-            sync(root);
+            Directories.sync(target);
+            Directories.sync(root);
         } catch (IOException e) {
             StoreException failed = new StoreException(
                     "The copy of the state in " + source + " could not be moved to " + target
@@ -140,7 +141,7 @@ final class StateDirectories {
             source.checkpoint(target);
             Path parent = target.toAbsolutePath().getParent();
             if (parent != null) {
-                sync(parent);
+                Directories.sync(parent);
             }
         } catch (IOException | RocksDBException e) {
             throw new StoreException("The state store could not be copied to " + target + ": " + e.getMessage(), e);
@@ -189,7 +190,7 @@ final class StateDirectories {
             }
             trace.reached(Trace.Step.POINTER_WRITTEN);
             Files.move(temporary, root.resolve(ACTIVE), StandardCopyOption.ATOMIC_MOVE);
-            sync(root);
+            Directories.sync(root);
         } catch (IOException e) {
             throw new StoreException("The file " + root.resolve(ACTIVE) + " could not be updated to name " + state.getFileName()
                     + ". Stop the node, check the disk, and start it again: " + e, e);
@@ -248,13 +249,6 @@ final class StateDirectories {
         for (Path path : paths) {
             Files.deleteIfExists(path);
             trace.reached(Trace.Step.FILE_REMOVED);
-        }
-    }
-
-    /** Makes a directory's entries durable. */
-    static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

@@ -2,19 +2,18 @@ package io.canvass.kv.tools;
 
 import java.io.IOException;
 import java.io.PrintWriter;
-import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.concurrent.Callable;
 
 import io.canvass.kv.config.KvProperties;
+import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.storage.StorageException;
 import io.canvass.raft.storage.StoreInspection;
@@ -92,7 +91,7 @@ final class HealCommand implements Callable<Integer> {
         try {
             if (Files.exists(state, LinkOption.NOFOLLOW_LINKS)) {
                 Files.move(state, aside, StandardCopyOption.ATOMIC_MOVE);
-                sync(data);
+                Directories.sync(data);
                 out.println("The state directory " + state + " was moved to " + aside
                         + ". Delete it when you no longer need it for analysis.");
             } else {
@@ -104,16 +103,10 @@ final class HealCommand implements Callable<Integer> {
                         "The next start fetches the state from a peer." + System.lineSeparator(),
                         StandardCharsets.UTF_8);
             }
-            sync(data);
+            Directories.sync(data);
         } catch (IOException e) {
             throw new ToolException(ExitStatus.REFUSED, "Cannot move the state in " + state + " aside: " + e
                     + ". Check the disk and run this command again.");
-        }
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

@@ -21,7 +21,8 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.Objects;
+
+import io.canvass.raft.storage.Directories;
 
 /** Downloads a snapshot to a file atomically. */
 final class SnapshotDownload {
@@ -61,7 +62,7 @@ final class SnapshotDownload {
                 }
                 Saved saved = receive(response, body, part);
                 Files.move(part, file, StandardCopyOption.ATOMIC_MOVE);
-                sync(Objects.requireNonNull(file.toAbsolutePath().getParent(), "the file has no parent directory"));
+                Directories.syncParentOf(file);
                 done = true;
                 return saved;
             }
@@ -133,12 +134,6 @@ final class SnapshotDownload {
             return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new AssertionError("SHA-256 is not available", e);
-        }
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 }

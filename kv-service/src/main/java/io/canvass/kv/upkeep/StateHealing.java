@@ -1,11 +1,9 @@
 package io.canvass.kv.upkeep;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -20,6 +18,7 @@ import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.runtime.StateFiles;
+import io.canvass.raft.storage.Directories;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.RocksRaftStore;
@@ -107,7 +106,7 @@ final class StateHealing {
             Files.delete(properties.healFile());
             // Without this sync, a power failure could bring the heal file back, and the next start would discard a newer
             // state.
-            sync(dataDirectory());
+            Directories.sync(dataDirectory());
             trace.reached(Trace.Step.ENDED);
             LOG.info("The state is healed");
         } catch (IOException e) {
@@ -148,7 +147,7 @@ final class StateHealing {
         StateFiles.delete(discarded);
         if (Files.exists(properties.stateDirectory())) {
             Files.move(properties.stateDirectory(), discarded, StandardCopyOption.ATOMIC_MOVE);
-            sync(dataDirectory());
+            Directories.sync(dataDirectory());
         }
         trace.reached(Trace.Step.DISCARDED);
         StateFiles.delete(discarded);
@@ -156,12 +155,6 @@ final class StateHealing {
 
     private Path dataDirectory() {
         return Path.of(properties.dataDir()).toAbsolutePath().normalize();
-    }
-
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 
     /** Addresses from the log come first, because the settings may be out of date. */

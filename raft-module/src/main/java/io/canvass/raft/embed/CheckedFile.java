@@ -10,8 +10,9 @@ import java.nio.file.StandardCopyOption;
 import java.util.Arrays;
 import java.util.zip.CRC32C;
 
+import io.canvass.raft.storage.Directories;
+
 import static java.nio.file.StandardOpenOption.CREATE;
-import static java.nio.file.StandardOpenOption.READ;
 import static java.nio.file.StandardOpenOption.TRUNCATE_EXISTING;
 import static java.nio.file.StandardOpenOption.WRITE;
 
@@ -38,7 +39,7 @@ record CheckedFile(Path path) {
                 out.force(true);
             }
             Files.move(unfinished, path, StandardCopyOption.ATOMIC_MOVE);
-            syncDirectory();
+            Directories.syncParentOf(path);
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot write " + path, e);
         }
@@ -65,16 +66,10 @@ record CheckedFile(Path path) {
     void delete() {
         try {
             if (Files.deleteIfExists(path)) {
-                syncDirectory();
+                Directories.syncParentOf(path);
             }
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot delete " + path, e);
-        }
-    }
-
-    private void syncDirectory() throws IOException {
-        try (FileChannel directory = FileChannel.open(path.toAbsolutePath().getParent(), READ)) {
-            directory.force(true);
         }
     }
 

@@ -3,7 +3,6 @@ package io.canvass.raft.runtime;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
-import java.nio.file.FileSystems;
 import java.nio.file.FileVisitResult;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
@@ -116,15 +115,5 @@ final class SnapshotFiles {
         }
         delete(directory);
         Files.createDirectories(directory);
-    }
-
-    /** Makes a directory's entries durable. Skips in-memory file systems, which cannot open a directory. */
-    static void sync(Path directory) throws IOException {
-        if (!directory.getFileSystem().equals(FileSystems.getDefault())) {
-            return;
-        }
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
-        }
     }
 }

@@ -11,6 +11,7 @@ import java.util.function.Consumer;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.Message.SnapshotRequest;
+import io.canvass.raft.storage.Directories;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -284,7 +285,7 @@ final class SnapshotReceiver implements AutoCloseable {
         current.writer.close();
         Files.move(
                 directory.resolve(UNFINISHED), directory.resolve(COMPLETE), StandardCopyOption.ATOMIC_MOVE);
-        SnapshotFiles.sync(directory);
+        Directories.sync(directory);
         transfer = null;
         standing = standing.idle();
         complete = request.base();

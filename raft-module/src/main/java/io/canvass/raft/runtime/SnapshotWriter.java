@@ -13,6 +13,7 @@ import java.util.TreeSet;
 import java.util.zip.CRC32C;
 
 import io.canvass.raft.runtime.SnapshotManifest.FileEntry;
+import io.canvass.raft.storage.Directories;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -144,7 +145,7 @@ final class SnapshotWriter implements Closeable {
                     "The snapshot ended after " + received + " of " + manifest.totalBytes() + " bytes");
         }
         for (Path each : directories) {
-            SnapshotFiles.sync(each);
+            Directories.sync(each);
         }
     }
 

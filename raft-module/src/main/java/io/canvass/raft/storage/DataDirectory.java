@@ -1,12 +1,10 @@
 package io.canvass.raft.storage;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Stream;
@@ -65,7 +63,7 @@ final class DataDirectory implements AutoCloseable {
         }
         try {
             Files.createDirectory(absolute);
-            sync(parent);
+            Directories.sync(parent);
         } catch (IOException e) {
             throw DirectoryErrors.of(absolute, "no such directory, and it could not be created (" + e + ")",
                     "a directory, or a parent that this process may write to",
@@ -133,7 +131,7 @@ final class DataDirectory implements AutoCloseable {
     void publishUnfinished() {
         try {
             Files.move(path.resolve(UNFINISHED), database(), StandardCopyOption.ATOMIC_MOVE);
-            sync(path);
+            Directories.sync(path);
         } catch (IOException e) {
             throw DirectoryErrors.of(path, "an error when renaming " + UNFINISHED + " (" + e + ")", "a formatted directory",
                     "Check the disk, then start this node again.", e);
@@ -147,13 +145,6 @@ final class DataDirectory implements AutoCloseable {
         }
         for (Path path : deepestLast.reversed()) {
             Files.delete(path);
-        }
-    }
-
-    /** A new or renamed file is durable only after its directory is synced. */
-    private static void sync(Path directory) throws IOException {
-        try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
-            channel.force(true);
         }
     }
 

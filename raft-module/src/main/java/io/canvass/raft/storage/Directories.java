@@ -1,0 +1,32 @@
+package io.canvass.raft.storage;
+
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.FileSystems;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+
+/** Makes changes to directories durable. */
+public final class Directories {
+    private Directories() {}
+
+    /**
+     * A new, renamed or deleted file is durable only after its directory is synced. Skips in-memory file systems, which cannot open
+     * a directory.
+     */
+    public static void sync(Path directory) throws IOException {
+        if (directory.getFileSystem().equals(FileSystems.getDefault())) {
+            try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
+                channel.force(true);
+            }
+        }
+    }
+
+    /** Syncs the directory that contains {@code file}. */
+    public static void syncParentOf(Path file) throws IOException {
+        Path parent = file.toAbsolutePath().getParent();
+        if (parent != null) {
+            sync(parent);
+        }
+    }
+}
