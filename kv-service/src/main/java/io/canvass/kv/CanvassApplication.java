@@ -3,11 +3,15 @@ package io.canvass.kv;
 import java.security.Security;
 
 import io.canvass.kv.config.ConfigurationFiles;
+import io.canvass.kv.tasks.OutOfMemoryExit;
 import io.canvass.kv.tools.Kvctl;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.web.server.context.WebServerPortFileWriter;
+import org.springframework.context.ApplicationEvent;
+import org.springframework.context.ApplicationListener;
 
 /** Entry point of the service and of {@code kvctl}, which share one jar. */
 @SpringBootApplication
@@ -32,6 +36,12 @@ public class CanvassApplication {
             // Without the variable, this listener would write a file to the working directory.
             application.addListeners(new WebServerPortFileWriter());
         }
+        application.addListeners((ApplicationListener<ApplicationEvent>) event -> {
+            // By now logging is configured, and no bean exists yet.
+            if (event instanceof ApplicationPreparedEvent) {
+                OutOfMemoryExit.install();
+            }
+        });
         application.run(args);
     }
 
