@@ -4,6 +4,8 @@ import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Stream;
@@ -78,11 +80,15 @@ class ApplyCostTest {
         }
         System.out.println("| Job | n | CPU ms at n | at 10 n | Growth | Steps at n | at 10 n |\n|---|--:|--:|--:|--:|--:|--:|");
         for (Job job : jobs) {
-            Cost usual = measure(job, job.usual());
-            Cost large = measure(job, 10 * job.usual());
+            Cost usual = fastest(job, job.usual());
+            Cost large = fastest(job, 10 * job.usual());
             System.out.printf(Locale.ROOT, "| %s | %d | %.1f | %.1f | %.0f | %d | %d |%n", job, job.usual(), usual.cpuNanos() / 1e6,
                     large.cpuNanos() / 1e6, (double) large.cpuNanos() / usual.cpuNanos(), usual.steps(), large.steps());
         }
+    }
+
+    private Cost fastest(Job job, int size) throws IOException {
+        return Collections.min(List.of(measure(job, size), measure(job, size), measure(job, size)), Comparator.comparingLong(Cost::cpuNanos));
     }
 
     /** The memtables are large enough to keep all tombstones, which is the worst case and makes the steps repeatable. */

@@ -11,6 +11,7 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.DueLease;
+import io.canvass.proto.kv.v1.Grant;
 import io.canvass.proto.kv.v1.LeaseExpire;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Operation;
@@ -129,10 +130,10 @@ final class ApplyJobs {
                 job("role put: n roles", 100, (_, n) -> each(n, ApplyJobs::role)),
                 job("role delete: n roles", 100, (store, n) -> after(store, each(n, ApplyJobs::role),
                         each(n, i -> Command.newBuilder().setRoleDelete(RoleDelete.newBuilder().setName("r" + i)).build()))),
-                job("principal put: n tokens", 1000, (_, n) -> each(n, ApplyJobs::token)),
-                job("token rotate: 100 of n tokens", 1000, (store, n) -> after(store, each(n, ApplyJobs::token), each(100, i ->
+                job("principal put: n tokens", 1000, (store, n) -> after(store, List.of(role(0)), each(n, ApplyJobs::token))),
+                job("token rotate: 100 of n tokens", 1000, (store, n) -> withTokens(store, n, each(100, i ->
                         Command.newBuilder().setTokenRotate(TokenRotate.newBuilder().setName("t" + i).setTokenHash(hash(-i))).build()))),
-                job("principal delete: 100 of n tokens", 1000, (store, n) -> after(store, each(n, ApplyJobs::token), each(100, i ->
+                job("principal delete: 100 of n tokens", 1000, (store, n) -> withTokens(store, n, each(100, i ->
                         Command.newBuilder().setPrincipalDelete(PrincipalDelete.newBuilder().setName("t" + i)).build()))));
     }
 
@@ -264,11 +265,17 @@ final class ApplyJobs {
     }
 
     private static Command role(int i) {
-        return Command.newBuilder().setRolePut(RolePut.newBuilder().setName("r" + i)).build();
+        Grant.Builder read = Grant.newBuilder().setRight(Right.READ.wire());
+        return Command.newBuilder().setRolePut(RolePut.newBuilder().setName("r" + i).addGrant(read)).build();
+    }
+
+    private static List<Command> withTokens(KvStore store, int count, List<Command> measured) {
+        run(store, List.of(role(0)));
+        return after(store, each(count, ApplyJobs::token), measured);
     }
 
     private static Command token(int i) {
-        return Command.newBuilder().setPrincipalPut(PrincipalPut.newBuilder().setName("t" + i).setTokenHash(hash(i))).build();
+        return Command.newBuilder().setPrincipalPut(PrincipalPut.newBuilder().setName("t" + i).setTokenHash(hash(i)).addRole("r0")).build();
     }
 
     private static ByteString hash(int i) {
