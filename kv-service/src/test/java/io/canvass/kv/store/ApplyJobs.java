@@ -110,7 +110,7 @@ final class ApplyJobs {
                         (store, n) -> emptied(store, n, each(n / 50, i -> i % 2 == 0 ? put(key(i * 37), "v") : deleteRange(prefix("q/"))))),
                 job("range delete: n keys, and n/10 times again in that batch", 1000,
                         (store, n) -> after(store, puts(n), each(n / 10, _ -> deleteRange(prefix("q/"))))),
-                job("lock release: n/10 times, before n deleted tickets", 1000, ApplyJobs::handoversBeforeTombstones),
+                new Job("lock acquire and release: n/10 handovers, after n withdrawals from another lock", 1000, ApplyJobs::handoversBeforeTombstones),
                 new Job("read: both ends of a prefix n/100 times, after n deletions", 10_000, ApplyJobs::readsOfBothEnds),
                 new Job("read: the lease list n/10 times, after n expiries", 1000, (store, n) -> {
                     run(store, expire(grant(store, n)));
@@ -256,12 +256,17 @@ final class ApplyJobs {
         }
     }
 
-    /** Each lock passes to its only waiter, and the deleted tickets of another lock follow in storage. */
-    private static List<Command> handoversBeforeTombstones(KvStore store, int deleted) {
+    /** The lock passes to its only waiter each time, and the other lock's deleted tickets follow in storage. */
+    private static Runnable handoversBeforeTombstones(KvStore store, int deleted) {
         comeAndGo(store, "z", deleted);
-        List<Ticket> holders = tickets(run(store, each(deleted / 10, i -> acquire("l" + i, "holder", TTL, true))));
-        return after(store, each(holders.size(), i -> acquire("l" + i, "waiter", TTL, true)),
-                each(holders.size(), i -> release("l" + i, holders.get(i).getToken())));
+        return () -> {
+            long holder = tickets(run(store, List.of(acquire("l", "first", TTL, true)))).getFirst().getToken();
+            for (int i = 0; i < deleted / 10; i++) {
+                long waiter = tickets(run(store, List.of(acquire("l", "o" + i, TTL, true)))).getFirst().getToken();
+                run(store, List.of(release("l", holder)));
+                holder = waiter;
+            }
+        };
     }
 
     private static Command role(int i) {
