@@ -59,7 +59,7 @@ final class LeaseHolder implements Runnable {
 
     private void next() {
         turn++;
-        sleep(Duration.ofMillis(50));
+        sleep(Duration.ofMillis(150));
     }
 
     /** @param grantedNanos when the grant request was sent */
@@ -91,7 +91,7 @@ final class LeaseHolder implements Runnable {
             if (reply.status() != 200) {
                 turn++;
             }
-            sleep(Duration.ofMillis(50));
+            sleep(Duration.ofMillis(100));
         }
     }
 

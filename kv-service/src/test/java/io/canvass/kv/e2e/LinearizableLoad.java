@@ -12,7 +12,6 @@ import static org.awaitility.Awaitility.await;
 
 /** Concurrent clients that read and write a few shared keys on random nodes, and the check of their history. */
 final class LinearizableLoad implements AutoCloseable {
-    private static final int WRITES_FOR_PROGRESS = 50;
     private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(2);
     /** Half of the clients time out quickly and continue while a node is paused. */
     private static final Duration IMPATIENT = Duration.ofSeconds(1);
@@ -44,10 +43,10 @@ final class LinearizableLoad implements AutoCloseable {
         }));
     }
 
-    void awaitProgress() {
+    void awaitWrites(int count) {
         long before = history.acknowledgedWrites();
         await("acknowledged writes").atMost(PROGRESS_LIMIT)
-                .until(() -> history.acknowledgedWrites() >= before + WRITES_FOR_PROGRESS);
+                .until(() -> history.acknowledgedWrites() >= before + count);
     }
 
     void stop() {

@@ -18,6 +18,7 @@ class LinearizableUnderFaultsIT {
     private static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT1M"));
 
     private static final int CLIENTS = 6;
+    private static final int WRITES_BETWEEN_FAULTS = 50;
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
     private static final Duration LONGEST_SYNC = ELECTION_TIMEOUT.multipliedBy(2);
     private static final Duration LONGEST_PAUSE = ELECTION_TIMEOUT.multipliedBy(4);
@@ -47,11 +48,11 @@ class LinearizableUnderFaultsIT {
         NodeFaults faults = new NodeFaults(cluster, random, LONGEST_PAUSE);
         try (SlowSyncs slowSyncs = new SlowSyncs(FAULTY_SYNC, cluster.nodes(), new Random(random.nextLong()), LONGEST_SYNC)) {
             while (System.nanoTime() - begunNanos < TIME.toNanos() || !faults.hadEachKind()) {
-                load.awaitProgress();
+                load.awaitWrites(WRITES_BETWEEN_FAULTS);
                 faults.next();
             }
             System.out.println(faults + ", " + slowSyncs.delays() + " delays of syncs");
         }
-        load.awaitProgress();
+        load.awaitWrites(WRITES_BETWEEN_FAULTS);
     }
 }

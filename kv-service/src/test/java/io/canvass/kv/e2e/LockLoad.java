@@ -39,11 +39,12 @@ final class LockLoad implements AutoCloseable {
         }
     }
 
-    void awaitProgress() {
+    /** Waits until each resource has accepted this many more writes. */
+    void awaitWrites(int count) {
         List<Long> before = resources.stream().map(FencedResource::accepted).toList();
         await("writes under each lock").atMost(PROGRESS_LIMIT).until(() -> {
             for (int i = 0; i < LOCKS; i++) {
-                if (resources.get(i).accepted() < before.get(i) + 10) {
+                if (resources.get(i).accepted() < before.get(i) + count) {
                     return false;
                 }
             }

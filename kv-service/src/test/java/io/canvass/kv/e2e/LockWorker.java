@@ -55,7 +55,7 @@ final class LockWorker implements Runnable {
                     hold(http, token, token == givenBack ? sentNanos : sentNanos + ttl.toNanos());
                 } else {
                     turn++;
-                    pause(50);
+                    pause(150);
                 }
             }
         }

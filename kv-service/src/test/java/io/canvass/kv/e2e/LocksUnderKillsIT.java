@@ -37,7 +37,7 @@ class LocksUnderKillsIT {
         Random random = new Random(seed);
         try (LockLoad load = new LockLoad(cluster.urls(), Access.OPEN)) {
             for (int round = 1; round <= rounds; round++) {
-                load.awaitProgress();
+                load.awaitWrites(10);
                 // Target the leader in the first two rounds and in half of the others.
                 LocalNode victim = round <= 2 || random.nextBoolean()
                         ? cluster.awaitLeader()
@@ -55,7 +55,7 @@ class LocksUnderKillsIT {
                     victim.awaitReady();
                 }
             }
-            load.awaitProgress();
+            load.awaitWrites(10);
             load.verify();
         }
     }

@@ -9,7 +9,10 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** All loads at once, with one check of all their guarantees: durability, linearizability, idempotency, watches and locks. */
+/**
+ * All loads at once, with one check of all their guarantees: durability, linearizability, idempotency, watches and locks.
+ * The clients are slow, so that two cores can start nodes meanwhile. The long tier runs each load alone at full speed.
+ */
 final class MixedLoad implements AutoCloseable {
     /** A node's setting that makes idle streams report their revision soon. */
     static final String QUICK_PROGRESS = "--kv.watch.progress-interval=1s";
@@ -34,8 +37,8 @@ final class MixedLoad implements AutoCloseable {
         this.cluster = cluster;
         this.access = access;
         additions = new IdempotentWriter(COUNTER, new Random(seed));
-        writes = Workload.on(cluster.urls(), access, List.of(additions));
-        registers = new LinearizableLoad(cluster.urls(), access, RANDOM_CLIENTS, Duration.ofMillis(50), seed);
+        writes = Workload.slowly(cluster.urls(), access, List.of(additions));
+        registers = new LinearizableLoad(cluster.urls(), access, RANDOM_CLIENTS, Duration.ofMillis(150), seed);
         locks = new LockLoad(cluster.urls(), access);
         watches = new WatchLoad(cluster.urls(), access, STREAMS, new Random(seed));
         watches.stallSome();
@@ -48,8 +51,8 @@ final class MixedLoad implements AutoCloseable {
 
     void awaitProgress() {
         writes.awaitProgress();
-        registers.awaitProgress();
-        locks.awaitProgress();
+        registers.awaitWrites(10);
+        locks.awaitWrites(1);
     }
 
     /** Stops the clients and checks their results on every node. Then stops the nodes and compares their states. */

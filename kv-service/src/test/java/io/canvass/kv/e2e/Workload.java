@@ -3,6 +3,7 @@ package io.canvass.kv.e2e;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -16,13 +17,17 @@ final class Workload implements AutoCloseable {
     private static final Duration IMPATIENT = Duration.ofSeconds(1);
     /** Longer than kv.request.timeout. */
     private static final Duration PATIENT = Duration.ofSeconds(30);
+    private static final Duration SLOW = Duration.ofMillis(300);
 
     private final List<Writer> writers;
+    /** An additional pause after each step of a writer. */
+    private final Duration pause;
     private final Threads threads = new Threads();
     private final ConcurrentLinkedQueue<Long> acknowledgedAtNanos = new ConcurrentLinkedQueue<>();
     private volatile boolean stopped;
 
-    private Workload(List<Writer> more) {
+    private Workload(List<Writer> more, Duration pause) {
+        this.pause = pause;
         Stream<Writer> usual = Stream.of(
                 new CreatingWriter("create-1"),
                 new CreatingWriter("create-2"),
@@ -36,17 +41,17 @@ final class Workload implements AutoCloseable {
 
     /** Starts clients that switch nodes after a failure. Returns once writes succeed. */
     static Workload on(List<String> urls) {
-        return on(urls, Access.OPEN, List.of());
+        return new Workload(List.of(), Duration.ZERO).begin(first -> new NextOnFailure(urls, first), IMPATIENT, Access.OPEN);
     }
 
-    /** Like {@link #on(List)}, with credentials and additional writers. */
-    static Workload on(List<String> urls, Access access, List<Writer> more) {
-        return new Workload(more).begin(first -> new NextOnFailure(urls, first), IMPATIENT, access);
+    /** Like {@link #on}, with additional writers, and slow enough to run beside other loads. */
+    static Workload slowly(List<String> urls, Access access, List<Writer> more) {
+        return new Workload(more, SLOW).begin(first -> new NextOnFailure(urls, first), IMPATIENT.multipliedBy(2), access);
     }
 
     /** Starts clients with a long timeout on the given route. */
     static Workload through(Route route) {
-        return new Workload(List.of()).begin(_ -> route, PATIENT, Access.OPEN);
+        return new Workload(List.of(), Duration.ZERO).begin(_ -> route, PATIENT, Access.OPEN);
     }
 
     private Workload begin(IntFunction<Route> routes, Duration patience, Access access) {
@@ -61,8 +66,8 @@ final class Workload implements AutoCloseable {
 
     /** Waits for enough new acknowledged writes to give every writer a turn. */
     void awaitProgress() {
-        int before = acknowledgedAtNanos.size();
-        await("acknowledged writes").atMost(PROGRESS_LIMIT).until(() -> acknowledgedAtNanos.size() > before + 100);
+        int enough = acknowledgedAtNanos.size() + (pause.isZero() ? 100 : 30);
+        await("acknowledged writes").atMost(PROGRESS_LIMIT).until(() -> acknowledgedAtNanos.size() > enough);
     }
 
     /** The number of acknowledged writes of all clients together. */
@@ -113,6 +118,7 @@ final class Workload implements AutoCloseable {
                 if (writer.step(client)) {
                     acknowledgedAtNanos.add(System.nanoTime());
                 }
+                LockSupport.parkNanos(pause.toNanos());
             }
         }
     }
