@@ -38,7 +38,8 @@ final class CopiedMarker implements RaftListener {
         if (Files.exists(file, LinkOption.NOFOLLOW_LINKS)) {
             throw new InvalidSettingException(
                     "kv.data-dir", dataDirectory.toString(),
-                    "the members refused this directory, because another process ran as " + nodeId + " on a copy of it",
+                    "the members refused this directory, because another process ran as " + nodeId + " on a copy of it,"
+                            + " or because it was rolled back",
                     "delete this directory. To keep it instead, stop the other process permanently, run `kvctl alarms --disarm`,"
                             + " delete the file " + file.getFileName() + " in this directory, and start this node");
         }

@@ -23,7 +23,8 @@ public final class AuthState {
 
     /** The maps never change afterwards, so successive states share those that a command leaves alone. */
     private AuthState(
-            long revision, SortedMap<String, Role> roles, SortedMap<String, Principal> principals, SortedMap<String, Principal> certificates) {
+            long revision, SortedMap<String, Role> roles, SortedMap<String, Principal> principals,
+            SortedMap<String, Principal> certificates) {
         this.revision = revision;
         this.roles = roles;
         this.principals = principals;
@@ -31,7 +32,9 @@ public final class AuthState {
     }
 
     private static Optional<String> certificateOf(Principal principal) {
-        return principal.credential() instanceof Principal.Credential.Certificate(String identity) ? Optional.of(identity) : Optional.empty();
+        return principal.credential() instanceof Principal.Credential.Certificate(String identity)
+                ? Optional.of(identity)
+                : Optional.empty();
     }
 
     /** How many commands have changed roles or principals so far. */

@@ -60,7 +60,8 @@ final class Histories {
             throw new RevisionCompactedException(from.revision(), state.compactRevision());
         }
         Feed feed = new Feed(database, view, maxChanges, maxBytes, previous);
-        try (Cursor rows = database.cursor(database.changes(), view.options(), KeyLayout.changesBetween(from.revision(), state.revision()))) {
+        KeySpan span = KeyLayout.changesBetween(from.revision(), state.revision());
+        try (Cursor rows = database.cursor(database.changes(), view.options(), span)) {
             for (rows.first(); rows.isValid(); rows.next()) {
                 long revision = KeyLayout.number(rows.key());
                 int skip = revision == from.revision() ? from.skip() : 0;

@@ -61,7 +61,8 @@ class OutOfMemoryIT {
         private Hog() {}
 
         public static void main(String[] args) throws ReflectiveOperationException {
-            Class.forName("io.canvass.launch.Launcher").getMethod("main", String[].class).invoke(null, (Object) new String[] {args[1], args[2]});
+            Class.forName("io.canvass.launch.Launcher").getMethod("main", String[].class)
+                    .invoke(null, (Object) new String[] {args[1], args[2]});
             System.out.println("The node has started");
             boolean heap = args[0].equals("heap");
             Throwable caught = CompletableFuture.runAsync(() -> fill(heap)).handle((_, failure) -> failure).join();

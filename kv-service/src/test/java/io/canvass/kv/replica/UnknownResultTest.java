@@ -13,7 +13,8 @@ class UnknownResultTest {
     void anEntryThatTriggeredABugEndsWithAnUnknownOutcomeAndIsNotRetried() {
         Throwable failure = catchThrowable(() -> Replica.requireResult(new Applied<>(7, 1, KvStore.OUTCOME_UNKNOWN)));
         assertThat(failure).hasMessageContaining("log index 7");
-        assertThat(Failures.actionFor(Failures.responseTo(failure))).isEqualTo(new Failures.Fail(ReplicationException.Reason.OUTCOME_UNKNOWN));
+        assertThat(Failures.actionFor(Failures.responseTo(failure)))
+                .isEqualTo(new Failures.Fail(ReplicationException.Reason.OUTCOME_UNKNOWN));
     }
 
     @Test

@@ -88,7 +88,8 @@ class ApplyCostTest {
     }
 
     private Cost fastest(Job job, int size) throws IOException {
-        return Collections.min(List.of(measure(job, size), measure(job, size), measure(job, size)), Comparator.comparingLong(Cost::cpuNanos));
+        return Collections.min(List.of(measure(job, size), measure(job, size), measure(job, size)),
+                Comparator.comparingLong(Cost::cpuNanos));
     }
 
     /** The memtables are large enough to keep all tombstones, which is the worst case and makes the steps repeatable. */

@@ -110,7 +110,8 @@ final class ApplyJobs {
                         (store, n) -> emptied(store, n, each(n / 50, i -> i % 2 == 0 ? put(key(i * 37), "v") : deleteRange(prefix("q/"))))),
                 job("range delete: n keys, and n/10 times again in that batch", 1000,
                         (store, n) -> after(store, puts(n), each(n / 10, _ -> deleteRange(prefix("q/"))))),
-                new Job("lock acquire and release: n/10 handovers, after n withdrawals from another lock", 1000, ApplyJobs::handoversBeforeTombstones),
+                new Job("lock acquire and release: n/10 handovers, after n withdrawals from another lock", 1000,
+                        ApplyJobs::handoversBeforeTombstones),
                 new Job("read: both ends of a prefix n/100 times, after n deletions", 10_000, ApplyJobs::readsOfBothEnds),
                 new Job("read: the lease list n/10 times, after n expiries", 1000, (store, n) -> {
                     run(store, expire(grant(store, n)));
@@ -120,7 +121,8 @@ final class ApplyJobs {
                     run(store, List.of(acquire("l", "holder", TTL, true)));
                     comeAndGo(store, "l", n);
                     run(store, List.of(acquire("l", "last", TTL, true)));
-                    return times(n / 10, () -> assertThat(store.queries().lock(LockSpace.LOCK, Bytes.ofUtf8("l"), 10).waiting()).hasSize(1));
+                    return times(n / 10,
+                            () -> assertThat(store.queries().lock(LockSpace.LOCK, Bytes.ofUtf8("l"), 10).waiting()).hasSize(1));
                 }));
     }
 

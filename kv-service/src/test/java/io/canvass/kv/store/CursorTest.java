@@ -79,7 +79,8 @@ class CursorTest {
             for (int i = round == 0 ? 3 * KEYS : random.nextInt(3); i > 0; i--) {
                 long key = random.nextInt(KEYS);
                 keys.add(key);
-                batch.put(KeyLayout.number(key), KeyState.ABSENT, KeyState.ABSENT.written(batch.revisionOfChange(), 0), StoreTest.string(""));
+                batch.put(KeyLayout.number(key), KeyState.ABSENT, KeyState.ABSENT.written(batch.revisionOfChange(), 0),
+                        StoreTest.string(""));
             }
             assertThat(batch.keysIn(KeySpan.ALL, 5)).map(KeyLayout::number).isEqualTo(keys.stream().limit(5).toList());
             batch.seal();

@@ -55,7 +55,8 @@ class HistorySpaceTest {
 
         await().atMost(Duration.ofMinutes(1))
                 .untilAsserted(() -> assertThat(store.sizeBytes()).isLessThan(4L * KEYS * VALUE_BYTES));
-        assertThat(TestLog.range(store, Bytes.ofUtf8("k"), KEYS, Long.MAX_VALUE).items()).hasSize(KEYS).contains(before.value().orElseThrow());
+        assertThat(TestLog.range(store, Bytes.ofUtf8("k"), KEYS, Long.MAX_VALUE).items())
+                .hasSize(KEYS).contains(before.value().orElseThrow());
     }
 
     @Test

@@ -76,7 +76,8 @@ class GuardedSchedulerTest {
 
     private static boolean createsScheduler(JavaCall<?> call) {
         return call.getName().equals("<init>")
-                ? call.getTargetOwner().isEquivalentTo(ScheduledThreadPoolExecutor.class) || call.getTargetOwner().isEquivalentTo(Timer.class)
+                ? call.getTargetOwner().isEquivalentTo(ScheduledThreadPoolExecutor.class)
+                        || call.getTargetOwner().isEquivalentTo(Timer.class)
                 : call.getTargetOwner().isEquivalentTo(Executors.class) && call.getName().contains("Scheduled");
     }
 }

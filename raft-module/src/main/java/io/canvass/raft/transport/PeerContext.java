@@ -38,9 +38,9 @@ record PeerContext(
             return;
         }
         table.withdraw().forEach(PeerStream::withdraw);
-        String why = "Another process runs as " + config.self() + " on a copy of this node's data directory, and " + by
-                + " refused this process. This process has withdrawn and serves no requests. Stop it, and delete its data"
-                + " directory";
+        String why = "Another process runs as " + config.self() + " on a copy of this node's data directory, or the directory was"
+                + " rolled back, so " + by + " refused this process. This process has withdrawn and serves no requests. Stop it,"
+                + " and delete its data directory";
         duplicates.found(config.self(), why);
         // The listener closes this transport, so give the peers time to receive the withdrawal.
         var _ = loop.schedule(() -> listener.withdrawn(why), WITHDRAWAL_NANOS);

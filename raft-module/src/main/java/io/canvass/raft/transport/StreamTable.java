@@ -236,8 +236,9 @@ public final class StreamTable<S> {
     }
 
     private static String outdatedCopy(Line<?> line, Incarnation holder) {
-        return "The data directory of " + line.peer() + " was rolled back or copied: " + line.incarnation() + " is refused, because it lacks"
-                + " the changes of " + holder + ", which is no longer connected. If the disk was rolled back, treat it as lost";
+        return "The data directory of " + line.peer() + " was rolled back or copied: " + line.incarnation() + " is refused,"
+                + " because it lacks the changes of " + holder + ", which is no longer connected. If the disk was rolled back, treat"
+                + " it as lost";
     }
 
     private Welcome<S> use(Line<S> line) {
