@@ -1,5 +1,7 @@
 package io.canvass.kv.config;
 
+import io.canvass.raft.system.OpenFiles;
+
 /**
  * Divides the process's file descriptors, so that clients cannot take those that storage and peers need.
  *
@@ -16,10 +18,11 @@ public record FileShares(int state, int log, int peers, int management, int clie
     private static final int LEAST = 32;
 
     public static FileShares of(long openFiles) {
-        int state = Math.clamp(openFiles / 8, LEAST, 2048);
-        int log = Math.clamp(openFiles / 16, LEAST, 512);
-        int peers = Math.clamp(openFiles / 16, LEAST, 256);
-        int management = Math.clamp(openFiles / 32, LEAST, 128);
+        OpenFiles files = new OpenFiles(openFiles);
+        int state = files.state();
+        int log = files.log();
+        int peers = files.peerConnections();
+        int management = files.share(32, 128);
         long left = openFiles - OTHER_FILES - state - log - peers - management;
         return new FileShares(state, log, peers, management, Math.clamp(left, LEAST, Integer.MAX_VALUE));
     }

@@ -31,6 +31,29 @@ public final class RaftSettings {
                 : config;
     }
 
+    /** Lowers the limits on entries in memory to the node's capacity. Entries in flight and cached entries each get half as much. */
+    public static KvProperties.Raft fitted(KvProperties.Raft raft, Capacity capacity) {
+        return new KvProperties.Raft(
+                raft.electionTimeout(),
+                raft.heartbeatInterval(),
+                raft.commitDelay(),
+                raft.diskStallLimit(),
+                raft.protocolVersion(),
+                raft.maxAppendSize(),
+                raft.maxInFlightAppends(),
+                atMost(raft.maxInFlightSize(), capacity.logBytes() / 2),
+                atMost(raft.maxUncommittedSize(), capacity.logBytes()),
+                raft.maxPendingReads(),
+                atMost(raft.maxTailSize(), capacity.logBytes() / 2),
+                raft.log(),
+                raft.snapshot(),
+                raft.promotion());
+    }
+
+    private static DataSize atMost(DataSize setting, long bytes) {
+        return DataSize.ofBytes(Math.min(setting.toBytes(), bytes));
+    }
+
     private static int bytes(DataSize size) {
         return Math.toIntExact(size.toBytes());
     }

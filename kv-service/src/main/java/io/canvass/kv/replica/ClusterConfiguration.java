@@ -2,6 +2,7 @@ package io.canvass.kv.replica;
 
 import java.util.List;
 
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.disk.FreeSpace;
@@ -68,12 +69,12 @@ public class ClusterConfiguration {
     }
 
     @Bean(destroyMethod = "close")
-    ForwardClient forwardClient(PeerAccess peers, RaftAccess raft, KvProperties properties, ThreadDelays delays) {
+    ForwardClient forwardClient(PeerAccess peers, RaftAccess raft, KvProperties properties, Capacity capacity, ThreadDelays delays) {
         KvProperties.Forward bounds = properties.forward();
         return new ForwardClient(
                 peers,
                 raft.status().clusterId(),
-                new ForwardClient.Bounds(bounds.maxInFlight(), bounds.maxInFlightSize().toBytes()),
+                new ForwardClient.Bounds(bounds.maxInFlight(), Math.min(bounds.maxInFlightSize().toBytes(), capacity.logBytes())),
                 delays);
     }
 

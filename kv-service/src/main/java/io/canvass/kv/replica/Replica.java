@@ -11,6 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.config.InvalidSettingException;
@@ -78,6 +79,7 @@ public final class Replica implements RaftAccess, PeerAccess {
     public static Replica open(
             ClusterPlan plan,
             KvProperties properties,
+            Capacity capacity,
             StoreLimits limits,
             Bootstrapper begin,
             PeerSecurity security,
@@ -98,7 +100,7 @@ public final class Replica implements RaftAccess, PeerAccess {
             KvStore store = KvStore.open(properties.stateDirectory(), limits);
             try {
                 hooks.forEach(hook -> hook.beforeApply(store));
-                return open(plan, properties, maxMessageBytes, security, services, listener, raftStore, store);
+                return open(plan, properties, capacity, maxMessageBytes, security, services, listener, raftStore, store);
             } catch (RuntimeException e) {
                 store.close();
                 throw e;
@@ -129,6 +131,7 @@ public final class Replica implements RaftAccess, PeerAccess {
     private static Replica open(
             ClusterPlan plan,
             KvProperties properties,
+            Capacity capacity,
             int maxMessageBytes,
             PeerSecurity security,
             List<BindableService> services,
@@ -136,7 +139,7 @@ public final class Replica implements RaftAccess, PeerAccess {
             RaftStore raftStore,
             KvStore store) {
         RaftConfig raft = RaftSettings.of(
-                properties.raft(),
+                RaftSettings.fitted(properties.raft(), capacity),
                 properties.read().lease(),
                 raftStore.identity().clusterId(),
                 raftStore.identity().replica());

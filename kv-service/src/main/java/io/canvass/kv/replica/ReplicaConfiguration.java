@@ -5,6 +5,7 @@ import java.util.Optional;
 
 import javax.net.ssl.SSLContext;
 
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.MemoryPlan;
@@ -31,6 +32,7 @@ public class ReplicaConfiguration {
             ClusterPlan plan,
             KvProperties properties,
             MemoryPlan memory,
+            Capacity capacity,
             Bootstrapper begin,
             PeerSecurity security,
             ForwardService forwards,
@@ -44,7 +46,7 @@ public class ReplicaConfiguration {
         HttpPorts.requireFree(environment);
         RaftListener listener = RaftListener.ofAll(listeners.orderedStream().toList());
         Replica replica = Replica.open(
-                plan, properties, limits(memory), answering(begin, plan, properties, environment, bundles), security,
+                plan, properties, capacity, limits(memory), answering(begin, plan, properties, environment, bundles), security,
                 services.orderedStream().toList(), listener, hooks.orderedStream().toList());
         versions.know(new LeaseReuse(replica.store().queries()));
         forwards.limitResults(new ResultSizes(replica.store())::of, results);

@@ -13,6 +13,8 @@ import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsServer;
+import io.canvass.kv.config.FileShares;
+import io.canvass.kv.config.Resources;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +40,8 @@ final class StartingHttp implements AutoCloseable {
      * @param tls empty for plain HTTP
      */
     StartingHttp(InetSocketAddress address, Optional<SSLContext> tls) {
+        // The JDK's server has no other way to limit its connections, and the search for peers needs descriptors too.
+        System.setProperty("jdk.httpserver.maxConnections", Integer.toString(FileShares.of(Resources.ofThisProcess().openFiles()).clients()));
         Optional<HttpServer> opened;
         try {
             opened = Optional.of(open(address, tls));

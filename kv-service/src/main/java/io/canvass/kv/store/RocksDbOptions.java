@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.util.List;
 
 import io.canvass.raft.storage.RocksLibrary;
+import io.canvass.raft.system.OpenFiles;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
@@ -23,7 +24,7 @@ final class RocksDbOptions implements AutoCloseable {
         RocksLibrary.load();
     }
 
-    private static final int MAX_OPEN_FILES = 2048;
+    private static final int MAX_OPEN_FILES = OpenFiles.ofThisProcess().state();
     /** The limit on open files is divided among the shards. With the default of 64 shards, files are closed long before the limit. */
     private static final int OPEN_FILE_SHARD_BITS = 2;
     private static final int MAX_BACKGROUND_JOBS = 2;

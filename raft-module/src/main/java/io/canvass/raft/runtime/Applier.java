@@ -85,6 +85,7 @@ final class Applier<R> implements Runnable {
     private final Deque<Work> work = new ArrayDeque<>();
     private final Map<Long, Waiter<R>> waiters = new HashMap<>();
     private final PriorityQueue<ReadWaiter> reads = new PriorityQueue<>(Comparator.comparingLong(ReadWaiter::index));
+    private long maxWaitingBytes = MAX_WAITING_BYTES;
     private long waitingBytes;
     /** The epoch of the last applied entry. Guarded by {@code lock}. */
     private long appliedEpoch;
@@ -101,6 +102,11 @@ final class Applier<R> implements Runnable {
         this.listener = listener;
         this.appliedIndex = appliedIndex;
         this.logTime = new EntryClock.Seen(machine.timeMillis(), host.nanoTime());
+    }
+
+    /** Lowers the limit on queued entries, for a replica with little memory. Call it before the thread starts. */
+    void queueAtMost(long bytes) {
+        maxWaitingBytes = Math.clamp(bytes, MAX_CHUNK_BYTES, MAX_WAITING_BYTES);
     }
 
     /** The timestamp of the last command that was applied. */
@@ -124,7 +130,7 @@ final class Applier<R> implements Runnable {
     /** Whether the queue has space for entries. If not, submit only their index range. */
     boolean hasRoom() {
         synchronized (lock) {
-            return waitingBytes < MAX_WAITING_BYTES;
+            return waitingBytes < maxWaitingBytes;
         }
     }
 

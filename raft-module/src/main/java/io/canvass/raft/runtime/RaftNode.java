@@ -98,6 +98,7 @@ public final class RaftNode<R> implements AutoCloseable {
         this.connections = new Connections(transport, store.bootstrap(), config.addresses(), listener);
         this.writer = new LogWriter(store, inbox, listener, host);
         this.applier = new Applier<>(machine, store, inbox, applied, listener, host);
+        applier.queueAtMost(config.raft().maxUncommittedBytes() / 2);
         String name = config.raft().self().nodeId();
         this.logReader = singleThread(task -> host.newThread("raft-log-reader-" + name, task));
         this.compactor = singleThread(task -> host.newThread("raft-compactor-" + name, task));

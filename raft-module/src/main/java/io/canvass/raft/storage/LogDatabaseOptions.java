@@ -2,6 +2,7 @@ package io.canvass.raft.storage;
 
 import java.util.Properties;
 
+import io.canvass.raft.system.OpenFiles;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.Cache;
 import org.rocksdb.ColumnFamilyOptions;
@@ -32,7 +33,7 @@ final class LogDatabaseOptions {
     /** The cache also holds index blocks, which limits their memory. Log reads are sequential, so it can be small. */
     static final long BLOCK_CACHE_BYTES = 4 * MIB;
     static final long LOG_TABLE_BYTES = 2 * LOG_MEMTABLE_BYTES;
-    static final int OPEN_FILES_AT_MOST = 512;
+    static final int OPEN_FILES_AT_MOST = OpenFiles.ofThisProcess().log();
     /** Limits the WAL's disk space and its replay time at startup. */
     static final long WAL_BYTES_AT_MOST = 4 * LOG_MEMTABLE_BYTES;
 

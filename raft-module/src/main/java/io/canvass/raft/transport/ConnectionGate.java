@@ -2,13 +2,14 @@ package io.canvass.raft.transport;
 
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.canvass.raft.system.OpenFiles;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 
 /** Limits the number of open connections on the listening socket, and adds a guard to each new one. */
 final class ConnectionGate extends ChannelInboundHandlerAdapter {
-    static final int MAX_CONNECTIONS = 512;
+    static final int MAX_CONNECTIONS = OpenFiles.ofThisProcess().peerConnections();
 
     private final Refusals refusals;
     private final InboundTls tls;
