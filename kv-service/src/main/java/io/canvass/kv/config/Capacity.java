@@ -11,6 +11,7 @@ package io.canvass.kv.config;
  * @param watchBufferBytes changes buffered for all watch streams
  * @param activeRequests requests that hold a thread and Tomcat's full buffers
  * @param connections open connections on the HTTP port; always more than can wait
+ * @param slowClientBytes incomplete headers, and output that clients have not taken
  * @param logBytes uncommitted log entries on a leader, and forwarded writes in flight on a follower
  * @param files the descriptors that clients of the HTTP port cannot take
  */
@@ -22,6 +23,7 @@ public record Capacity(
         long watchBufferBytes,
         int activeRequests,
         int connections,
+        long slowClientBytes,
         long logBytes,
         FileShares files) {
     private static final long KIB = 1 << 10;
@@ -54,6 +56,7 @@ public record Capacity(
     private static final int RESULT_PERCENT = 20;
     private static final int LOG_PERCENT = 22;
     private static final int WATCH_BUFFER_PERCENT = 8;
+    private static final int SLOW_CLIENT_PERCENT = 8;
 
     /** One connection in this many is kept from waiting requests. */
     private static final int FREE_CONNECTION_SHARE = 5;
@@ -112,6 +115,7 @@ public record Capacity(
                         settings.watch().maxBufferedSize().toBytes()),
                 (int) Math.min(active, open),
                 connections,
+                percent(rest, SLOW_CLIENT_PERCENT),
                 Math.max(percent(rest, LOG_PERCENT) / LOG_COPIES, 2 * largest),
                 files);
     }

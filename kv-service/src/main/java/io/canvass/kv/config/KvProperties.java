@@ -532,6 +532,7 @@ public record KvProperties(
      * @param adminTokenFile File with the initial admin token, or with sha256: followed by the token's hash
      * @param auditEntries Number of recent audit entries kept in memory for GET /v1/audit
      * @param auditWrites Whether to also audit changes to keys, leases and locks
+     * @param trustedOrigins Origins of other sites whose web pages may send writes, such as https://app.example
      */
     public record Security(
             @DefaultValue("false") boolean authentication,
@@ -539,7 +540,13 @@ public record KvProperties(
             @DefaultValue("") String adminTokenFile,
             @Min(value = 1, message = AUDIT_RANGE) @Max(value = 100_000, message = AUDIT_RANGE) @DefaultValue("1000")
                     int auditEntries,
-            @DefaultValue("false") boolean auditWrites) {
+            @DefaultValue("false") boolean auditWrites,
+            @DefaultValue List<@Pattern(regexp = "https?://[^/?#@*\\s]+", message = ORIGIN_FORM) String> trustedOrigins) {
         private static final String AUDIT_RANGE = "must be from 1 to 100000";
+        static final String ORIGIN_FORM = "must be a scheme, a host and an optional port, such as https://app.example";
+
+        public Security {
+            trustedOrigins = List.copyOf(trustedOrigins);
+        }
     }
 }

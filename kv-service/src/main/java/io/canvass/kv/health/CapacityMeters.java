@@ -25,6 +25,7 @@ final class CapacityMeters implements MeterBinder {
                 "body_bytes", capacity.bodyBytes(),
                 "result_bytes", capacity.resultBytes(),
                 "watch_buffer_bytes", capacity.watchBufferBytes(),
+                "slow_client_bytes", capacity.slowClientBytes(),
                 "log_bytes", capacity.logBytes());
         limits.forEach((name, limit) -> Gauge.builder("kv.capacity", () -> limit)
                 .tag("budget", name)

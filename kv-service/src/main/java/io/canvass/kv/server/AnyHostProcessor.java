@@ -2,18 +2,18 @@ package io.canvass.kv.server;
 
 import java.nio.charset.StandardCharsets;
 
-import org.apache.coyote.Adapter;
+import io.canvass.kv.server.connection.LeanProcessor;
+import org.apache.catalina.connector.Connector;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
-import org.apache.coyote.http11.Http11Processor;
 import org.apache.tomcat.util.buf.MessageBytes;
 
 /**
  * Accepts host names such as {@code canvass_backend} or {@code kv_1:8080}, which Tomcat rejects with 400. Containers and
  * nginx upstreams often have such names. The API does not depend on the host.
  */
-final class AnyHostProcessor extends Http11Processor {
-    AnyHostProcessor(AbstractHttp11Protocol<?> protocol, Adapter adapter) {
-        super(protocol, adapter);
+final class AnyHostProcessor extends LeanProcessor {
+    AnyHostProcessor(AbstractHttp11Protocol<?> protocol, Connector connector) {
+        super(protocol, connector);
     }
 
     @Override

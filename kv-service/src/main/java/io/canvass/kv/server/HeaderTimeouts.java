@@ -42,7 +42,7 @@ public final class HeaderTimeouts implements AutoCloseable {
         var _ = executor.scheduleWithFixedDelay(this::look, millis, millis, TimeUnit.MILLISECONDS);
     }
 
-    private void look() {
+    void look() {
         for (Connector connector : connectors) {
             if (connector.getProtocolHandler() instanceof OpenHttp11Protocol http) {
                 int ended = http.endHeadsOlderThan(limit);

@@ -2,15 +2,18 @@ package io.canvass.kv.server;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.Set;
 
 import io.canvass.kv.http.request.OpenStreams;
 import io.canvass.kv.server.fast.FastPath;
 import io.canvass.kv.server.fast.LendingEndpoint;
+import org.apache.catalina.connector.Connector;
 import org.apache.coyote.Processor;
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +27,8 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
 
     private static final Logger LOG = LoggerFactory.getLogger(OpenHttp11Protocol.class);
 
+    private @Nullable Connector connector;
+
     public OpenHttp11Protocol() {
         super(new LendingEndpoint());
     }
@@ -33,9 +38,14 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
         return (LendingEndpoint) getEndpoint();
     }
 
+    /** Must be called before the connector starts. */
+    void servedBy(Connector owner) {
+        connector = owner;
+    }
+
     @Override
     protected Processor createProcessor() {
-        return new AnyHostProcessor(this, getAdapter());
+        return new AnyHostProcessor(this, Objects.requireNonNull(connector));
     }
 
     /**
@@ -57,7 +67,7 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
 
     /**
      * Closes connections whose request headers are still incomplete after the limit. A connection that holds a
-     * synchronous processor is always waiting for headers. Thread-safe.
+     * synchronous HTTP/1.1 processor is always waiting for headers. Thread-safe.
      *
      * @return the number of closed connections
      */
@@ -65,7 +75,7 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
         int ended = 0;
         long now = System.nanoTime();
         for (SocketWrapperBase<NioChannel> connection : getEndpoint().getConnections()) {
-            if (connection.getCurrentProcessor() instanceof Processor processor && !processor.isAsync()) {
+            if (connection.getCurrentProcessor() instanceof Processor processor && !processor.isAsync() && !processor.isUpgrade()) {
                 long began = processor.getRequest().getStartTimeNanos();
                 if (began != NOT_BEGUN && now - began > limit.toNanos()) {
                     connection.close();

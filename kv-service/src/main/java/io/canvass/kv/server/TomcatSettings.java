@@ -1,7 +1,9 @@
 package io.canvass.kv.server;
 
+import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.error.ProblemErrorReportValve;
 import io.canvass.kv.http.error.ProblemReplies;
+import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.http.request.OpenStreams;
 import org.apache.catalina.Host;
@@ -29,13 +31,22 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
     private final ObjectProvider<LameDuck> lameDuck;
     private final ObjectProvider<HeaderTimeouts> headerTimeouts;
     private final OpenStreams streams;
+    private final PortLimits ports;
+    private final CrossOriginWrites.Rule origins;
+    private final ObjectProvider<ProblemResolver> problems;
 
     /** @param replies resolved at the first error, because the server is configured before the cluster's beans exist */
     TomcatSettings(
             ObjectProvider<ProblemReplies> replies,
             ObjectProvider<LameDuck> lameDuck,
             ObjectProvider<HeaderTimeouts> headerTimeouts,
-            OpenStreams streams) {
+            OpenStreams streams,
+            PortLimits ports,
+            KvProperties properties,
+            ObjectProvider<ProblemResolver> problems) {
+        this.ports = ports;
+        this.origins = CrossOriginWrites.Rule.of(properties.security());
+        this.problems = problems;
         this.headerTimeouts = headerTimeouts;
         this.streams = streams;
         this.replies = replies;
@@ -46,11 +57,16 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
     public void customize(ConfigurableTomcatWebServerFactory factory) {
         factory.addConnectorCustomizers(TomcatSettings::customize);
         lameDuck.ifAvailable(duck -> factory.addConnectorCustomizers(connector -> duck.watch(connector, streams)));
-        customizeManagement(factory);
+        factory.addConnectorCustomizers(ports::limitApi);
+        customizeAnyPort(factory);
     }
 
-    /** The settings that also apply to the management port. */
     void customizeManagement(ConfigurableTomcatWebServerFactory factory) {
+        factory.addConnectorCustomizers(ports::limitManagement);
+        customizeAnyPort(factory);
+    }
+
+    private void customizeAnyPort(ConfigurableTomcatWebServerFactory factory) {
         headerTimeouts.ifAvailable(slow -> factory.addConnectorCustomizers(slow::watch));
         if (factory instanceof TomcatWebServerFactory tomcat) {
             tomcat.setProtocol(OpenHttp11Protocol.class.getName());
@@ -79,6 +95,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
         pipeline.addValve(new UnreadBodies());
         pipeline.addValve(new RequestScopes());
         pipeline.addValve(new ProblemErrorReportValve(replies::getObject));
+        pipeline.addValve(new CrossOriginWrites(origins, problems::getObject));
         pipeline.addValve(new ClientConnection.Known());
         if (host instanceof StandardHost standard) {
             // Otherwise Tomcat adds its default error report valve at startup.

@@ -7,6 +7,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 import io.canvass.kv.http.request.BodyTime;
 import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.server.connection.LeanProcessor;
 import jakarta.servlet.ServletException;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
@@ -37,7 +38,9 @@ final class UnreadBodies extends ValveBase {
                 && !isBroken(request)
                 && OpenStreams.HTTP_1_1.equals(request.getServletConnection().getProtocol())) {
             response.finishResponse();
-            if (!drop(request)) {
+            Duration limit = limit(request);
+            boolean later = LeanProcessor.of(request).filter(processor -> processor.discardBodyLater(limit)).isPresent();
+            if (!later && !drop(request, limit)) {
                 request.getCoyoteRequest().action(ActionCode.CLOSE_NOW, null);
             }
         }
@@ -50,11 +53,15 @@ final class UnreadBodies extends ValveBase {
         return broken.get();
     }
 
-    /** Returns true if the end of the body was reached. */
-    private static boolean drop(Request request) {
+    private static Duration limit(Request request) {
         // A request that Tomcat rejected for its headers has no context.
         Duration most = request.getContext() == null ? LONGEST : BodyTime.of(request);
-        long limitNanos = Math.min(most.toNanos(), LONGEST.toNanos());
+        return most.compareTo(LONGEST) < 0 ? most : LONGEST;
+    }
+
+    /** Returns true if the end of the body was reached. */
+    private static boolean drop(Request request, Duration limit) {
+        long limitNanos = limit.toNanos();
         long startNanos = System.nanoTime();
         Dropped dropped = new Dropped();
         try {

@@ -145,7 +145,7 @@ public final class TestServer {
     }
 
     /** Available only if the actuator has a separate port. */
-    int managementPort() {
+    public int managementPort() {
         return context.getEnvironment().getRequiredProperty("local.management.port", Integer.class);
     }
 

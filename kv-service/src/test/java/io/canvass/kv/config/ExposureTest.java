@@ -1,5 +1,7 @@
 package io.canvass.kv.config;
 
+import java.util.List;
+
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -10,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 class ExposureTest {
     private static KvProperties.Security settings(boolean authentication, boolean insecure) {
-        return new KvProperties.Security(authentication, insecure, "", 1000, false);
+        return new KvProperties.Security(authentication, insecure, "", 1000, false, List.of());
     }
 
     private static MockEnvironment at(String address) {

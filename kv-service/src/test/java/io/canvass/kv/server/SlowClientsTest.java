@@ -29,6 +29,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.boot.web.servlet.ServletContextInitializer;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatNoException;
 import static org.awaitility.Awaitility.await;
 
 /** Clients that send nothing, or that send endlessly with pauses too short to time out. */
@@ -264,6 +265,22 @@ class SlowClientsTest {
             }
         }
         await().until(() -> ended() == 1);
+    }
+
+    @Test
+    void theHeaderTimeoutAppliesWhileAnHttp2ConnectionIsOpen() throws IOException {
+        server = TestServer.start(
+                TestServer.SMALL, List.of(heads), "--server.http2.enabled=true", "--server.tomcat.connection-timeout=1h");
+        http = new Wire(server.port());
+        try (Socket multiplexed = http.connect(); Socket slow = http.connect()) {
+            // The preface and an empty SETTINGS frame.
+            send(multiplexed, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");
+            assertThat(multiplexed.getInputStream().read()).isNotNegative();
+            send(slow, "GET /livez HTTP/1.1\r\nHost:");
+            assertThat(hungUp(slow)).isTrue();
+            // The periodic task would survive an exception, but skip the remaining connections each time.
+            assertThatNoException().isThrownBy(heads::look);
+        }
     }
 
     @Test

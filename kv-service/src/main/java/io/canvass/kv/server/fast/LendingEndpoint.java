@@ -4,15 +4,18 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
+import io.canvass.kv.server.connection.BoundedEndpoint;
+import io.canvass.kv.server.connection.Connection;
 import org.apache.tomcat.util.net.NioChannel;
-import org.apache.tomcat.util.net.NioEndpoint;
 import org.apache.tomcat.util.net.SSLHostConfig.CertificateVerification;
 import org.apache.tomcat.util.net.SocketEvent;
-import org.apache.tomcat.util.net.SocketProcessorBase;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 
 /** Tomcat's socket endpoint, extended to lend connections to event loops. Tomcat ignores a connection while it is lent. */
-public final class LendingEndpoint extends NioEndpoint {
+public final class LendingEndpoint extends BoundedEndpoint {
+    /** A lent connection without buffers costs this many times less than a request on a thread. */
+    private static final int LENT_PER_ACTIVE_REQUEST = 4;
+
     private final Set<SocketWrapperBase<NioChannel>> lent = ConcurrentHashMap.newKeySet();
     private volatile List<EventLoop> loops = List.of();
     private volatile boolean asksForCertificates;
@@ -35,29 +38,29 @@ public final class LendingEndpoint extends NioEndpoint {
         return !loops.isEmpty() && getMaxKeepAliveRequests() < 0 && !isPaused();
     }
 
-    @Override
-    protected SocketProcessorBase<NioChannel> createSocketProcessor(SocketWrapperBase<NioChannel> wrapper, SocketEvent first) {
-        return new SocketProcessor(wrapper, first) {
-            // Tomcat holds the connection's lock here, so no other request thread is using it.
-            @Override
-            protected void doRun() {
-                try {
-                    if (lent.contains(socketWrapper) || (event == SocketEvent.OPEN_READ && lend(socketWrapper))) {
-                        return;
-                    }
-                } catch (RuntimeException | Error e) {
-                    closeLent(socketWrapper);
-                    throw e;
-                }
-                super.doRun();
-            }
-        };
+    /** Whether so many connections are lent that they must not keep their buffers between requests. */
+    boolean isCrowded() {
+        return lent.size() > limits().activeRequests();
     }
 
-    /** @return false if Tomcat must process the connection */
-    private boolean lend(SocketWrapperBase<NioChannel> wrapper) {
+    @Override
+    protected boolean isLent(SocketWrapperBase<NioChannel> wrapper) {
+        return lent.contains(wrapper);
+    }
+
+    @Override
+    protected boolean lend(SocketWrapperBase<NioChannel> wrapper) {
+        try {
+            return tryToLend(wrapper);
+        } catch (RuntimeException | Error e) {
+            closeLent(wrapper);
+            throw e;
+        }
+    }
+
+    private boolean tryToLend(SocketWrapperBase<NioChannel> wrapper) {
         List<EventLoop> borrowers = loops;
-        if (borrowers.isEmpty() || !isBetweenRequests(wrapper)) {
+        if (borrowers.isEmpty() || lent.size() / LENT_PER_ACTIVE_REQUEST >= limits().activeRequests() || !isBetweenRequests(wrapper)) {
             return false;
         }
         LentSocket socket = new LentSocket(this, wrapper);
@@ -88,6 +91,9 @@ public final class LendingEndpoint extends NioEndpoint {
     void takeBack(SocketWrapperBase<NioChannel> wrapper) {
         boolean idle = isLending() && wrapper.getSocketBufferHandler().isReadBufferEmpty();
         wrapper.setReadTimeout(getKeepAliveTimeout());
+        if (idle) {
+            Connection.of(wrapper).ifPresent(this::rest);
+        }
         lent.remove(wrapper);
         if (idle) {
             wrapper.registerReadInterest();

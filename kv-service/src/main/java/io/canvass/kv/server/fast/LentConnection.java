@@ -76,6 +76,7 @@ final class LentConnection {
     private void answer(PendingReply reply, LoopRequest request, LoopResponse response) throws IOException {
         if (!reply.inMemory().getAsBoolean()) {
             offLoop(response, () -> {
+                response.sendLargeBodyBy(body -> socket.writeThrough(request, response, body));
                 finish(reply, request);
                 socket.write(request, response, true);
             });
@@ -110,6 +111,7 @@ final class LentConnection {
 
     private void sent(LoopResponse response) throws IOException {
         current = null;
+        socket.sent();
         idleSinceNanos = System.nanoTime();
         if (response.closesConnection()) {
             end(socket::close);

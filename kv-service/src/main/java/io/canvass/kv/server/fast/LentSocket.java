@@ -6,6 +6,7 @@ import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 
+import io.canvass.kv.server.connection.Connection;
 import jakarta.servlet.ServletContext;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
@@ -76,7 +77,7 @@ final class LentSocket {
         ByteBuffer in = wrapper.getSocketBufferHandler().getReadBuffer();
         byte[] body = new byte[taken.totalBytes() - taken.headBytes()];
         in.position(in.position() + taken.headBytes()).get(body);
-        ((NioSocketWrapper) wrapper).updateLastRead();
+        dropBuffersIfCrowded();
         LoopRequest request = new LoopRequest(taken, body, wrapper.getRemoteAddr(), context);
         X509Certificate[] chain = endpoint.asksForCertificates() ? wrapper.getSslSupport().getPeerCertificateChain() : null;
         if (chain != null) {
@@ -87,10 +88,39 @@ final class LentSocket {
 
     /** @return whether everything was sent; if not, call {@link #flush} */
     boolean write(LoopRequest request, LoopResponse response, boolean block) throws IOException {
+        if (!response.isCommitted()) {
+            writeHead(request, response, block);
+            wrapper.write(block, response.body(), 0, response.body().length);
+        }
+        if (!wrapper.flush(block)) {
+            return true;
+        }
+        Connection.of(wrapper).ifPresent(connection -> connection.holdsUnsent(2L * response.body().length));
+        return false;
+    }
+
+    private void writeHead(LoopRequest request, LoopResponse response, boolean block) throws IOException {
         byte[] bytes = response.head(request.getHeader("Connection") == null ? 0 : endpoint.getKeepAliveTimeout());
         wrapper.write(block, bytes, 0, bytes.length);
-        wrapper.write(block, response.body(), 0, response.body().length);
-        return !wrapper.flush(block);
+    }
+
+    /** Sends the headers and the body of a response, and blocks like {@link #flush}. */
+    void writeThrough(LoopRequest request, LoopResponse response, ByteBuffer body) throws IOException {
+        writeHead(request, response, true);
+        wrapper.write(true, body);
+    }
+
+    /** Call this after each response. As in Tomcat, the idle timeout starts now. */
+    void sent() {
+        ((NioSocketWrapper) wrapper).updateLastRead();
+        Connection.of(wrapper).ifPresent(Connection::allSent);
+        dropBuffersIfCrowded();
+    }
+
+    private void dropBuffersIfCrowded() {
+        if (endpoint.isCrowded()) {
+            Connection.of(wrapper).ifPresent(Connection::dropBuffers);
+        }
     }
 
     /** Blocks until everything is sent, or until Tomcat's write timeout. */

@@ -1,5 +1,7 @@
 package io.canvass.kv.server.fast;
 
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -10,11 +12,19 @@ import jakarta.servlet.WriteListener;
 import jakarta.servlet.http.HttpServletResponse;
 import jakarta.servlet.http.HttpServletResponseWrapper;
 import org.apache.tomcat.util.http.FastHttpDateFormat;
+import org.jspecify.annotations.Nullable;
 
 /** Collects a handler's response and encodes it exactly as Tomcat would. Methods that the handlers do not need throw. */
 final class LoopResponse extends HttpServletResponseWrapper {
     private static final HttpServletResponse UNSUPPORTED = LoopRequest.unsupported(HttpServletResponse.class);
     private static final byte[] EMPTY = {};
+    /** The size of Tomcat's write buffer. */
+    private static final int LARGE_BYTES = 8192;
+
+    /** Sends the response's headers and this body, and may block. */
+    interface Sender {
+        void send(ByteBuffer body) throws IOException;
+    }
 
     /** Names and values, alternating. */
     private final List<String> headers = new ArrayList<>(32);
@@ -23,10 +33,21 @@ final class LoopResponse extends HttpServletResponseWrapper {
     private int status = SC_OK;
     private String contentType = "";
     private byte[] body = EMPTY;
+    private int declaredLength;
+    private @Nullable Sender sender;
+    private boolean committed;
 
     LoopResponse(LoopRequest request) {
         super(UNSUPPORTED);
         closeRequested = "close".equalsIgnoreCase(request.getHeader("Connection"));
+    }
+
+    /**
+     * Sends a large body while the handler writes it. The body is then not copied, and the handler's reservation of memory lasts
+     * until the client has taken it.
+     */
+    void sendLargeBodyBy(Sender blocking) {
+        sender = blocking;
     }
 
     /** Like Tomcat, closes the connection after certain errors. */
@@ -47,7 +68,7 @@ final class LoopResponse extends HttpServletResponseWrapper {
             head.append("Content-Type: ").append(contentType).append("\r\n");
         }
         if (status != SC_NO_CONTENT && status != SC_NOT_MODIFIED) {
-            head.append("Content-Length: ").append(body.length).append("\r\n");
+            head.append("Content-Length: ").append(committed ? declaredLength : body.length).append("\r\n");
         }
         head.append("Date: ").append(FastHttpDateFormat.getCurrentDate()).append("\r\n");
         if (closesConnection()) {
@@ -95,12 +116,12 @@ final class LoopResponse extends HttpServletResponseWrapper {
 
     @Override
     public void setContentLength(int length) {
-        // The length is taken from the body.
+        declaredLength = length;
     }
 
     @Override
     public boolean isCommitted() {
-        return false;
+        return committed;
     }
 
     @Override
@@ -123,12 +144,17 @@ final class LoopResponse extends HttpServletResponseWrapper {
 
     private final class Body extends ServletOutputStream {
         @Override
-        public void write(int value) {
+        public void write(int value) throws IOException {
             write(new byte[] {(byte) value}, 0, 1);
         }
 
         @Override
-        public void write(byte[] bytes, int offset, int length) {
+        public void write(byte[] bytes, int offset, int length) throws IOException {
+            if (sender != null && !committed && body.length == 0 && length > LARGE_BYTES && length == declaredLength) {
+                committed = true;
+                sender.send(ByteBuffer.wrap(bytes, offset, length));
+                return;
+            }
             body = Arrays.copyOf(body, body.length + length);
             System.arraycopy(bytes, offset, body, body.length - length, length);
         }

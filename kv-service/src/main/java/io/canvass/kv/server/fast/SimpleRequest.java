@@ -20,10 +20,11 @@ record SimpleRequest(String method, String path, List<String> headers, int headB
     private static final int MAX_HEADERS = 32;
     private static final List<String> METHODS = List.of("GET", "PUT", "DELETE");
     /**
-     * A request with any of these headers is left to Tomcat. {@code Prefer} can ask for a long poll, and Tomcat itself acts
-     * on the other headers.
+     * A request with any of these headers is left to Tomcat. {@code Prefer} can ask for a long poll, a valve checks the origin
+     * of a browser's request, and Tomcat itself acts on the other headers.
      */
-    private static final List<String> TOMCAT_HEADERS = List.of("Transfer-Encoding", "TE", "Expect", "Upgrade", "Cookie", "Prefer");
+    private static final List<String> TOMCAT_HEADERS =
+            List.of("Transfer-Encoding", "TE", "Expect", "Upgrade", "Cookie", "Prefer", "Origin", "Sec-Fetch-Site");
     private static final String VERSION = " HTTP/1.1\r\n";
     private static final boolean[] PATH = alphanumericOr("/-_.~:@,=+");
     private static final boolean[] NAME = alphanumericOr("-_");

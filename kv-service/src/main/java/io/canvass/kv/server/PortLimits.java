@@ -1,0 +1,73 @@
+package io.canvass.kv.server;
+
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.server.connection.BoundedEndpoint;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.apache.catalina.connector.Connector;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.stereotype.Component;
+
+/** Applies the node's {@link Capacity} to Tomcat's ports, and reports what the HTTP port uses. */
+@Component
+final class PortLimits implements MeterBinder {
+    /** The management port has only the endpoint's spare threads, and these. */
+    private static final int MANAGEMENT_REQUESTS = 4;
+
+    private static final long MANAGEMENT_SLOW_CLIENT_BYTES = 1 << 20;
+
+    private final Capacity capacity;
+    private final ObjectProvider<MeterRegistry> meters;
+    private volatile @Nullable BoundedEndpoint api;
+
+    PortLimits(ObjectProvider<Capacity> capacity, KvProperties properties, ObjectProvider<MeterRegistry> meters) {
+        this.capacity = capacity.getIfAvailable(() -> Capacity.of(properties));
+        this.meters = meters;
+    }
+
+    void limitApi(Connector connector) {
+        api = limit(connector, capacity.connections(), capacity.activeRequests(), capacity.slowClientBytes());
+    }
+
+    void limitManagement(Connector connector) {
+        limit(connector, capacity.files().management(), MANAGEMENT_REQUESTS, MANAGEMENT_SLOW_CLIENT_BYTES);
+    }
+
+    private BoundedEndpoint limit(Connector connector, int connections, int requests, long slowClientBytes) {
+        OpenHttp11Protocol http = (OpenHttp11Protocol) connector.getProtocolHandler();
+        http.servedBy(connector);
+        // A cached processor has its buffers, so it costs as much as an active request.
+        http.setProcessorCache(Math.min(http.getProcessorCache() < 0 ? requests : http.getProcessorCache(), requests / 2));
+        int allowed = http.getMaxConnections() < 0 ? connections : Math.min(http.getMaxConnections(), connections);
+        http.lendingEndpoint().limit(new BoundedEndpoint.Limits(allowed, requests, slowClientBytes), this::count);
+        return http.lendingEndpoint();
+    }
+
+    private void count(String limit) {
+        meters.ifAvailable(registry -> registry.counter("kv.limit.refusals", "limit", limit).increment());
+    }
+
+    int connections() {
+        BoundedEndpoint endpoint = api;
+        return endpoint == null ? 0 : endpoint.openConnections();
+    }
+
+    long slowClientBytes() {
+        BoundedEndpoint endpoint = api;
+        return endpoint == null ? 0 : endpoint.slowClientBytes();
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        Gauge.builder("kv.http.connections", this, PortLimits::connections)
+                .description("Open connections on the HTTP port")
+                .register(registry);
+        Gauge.builder("kv.http.slow.clients", this, PortLimits::slowClientBytes)
+                .baseUnit("bytes")
+                .description("Memory held for incomplete headers, and for output that clients have not taken")
+                .register(registry);
+    }
+}

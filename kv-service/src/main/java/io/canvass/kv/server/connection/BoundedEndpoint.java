@@ -1,0 +1,239 @@
+package io.canvass.kv.server.connection;
+
+import java.nio.channels.SocketChannel;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
+
+import org.apache.coyote.Processor;
+import org.apache.tomcat.util.net.NioChannel;
+import org.apache.tomcat.util.net.NioEndpoint;
+import org.apache.tomcat.util.net.SocketBufferHandler;
+import org.apache.tomcat.util.net.SocketEvent;
+import org.apache.tomcat.util.net.SocketProcessorBase;
+import org.apache.tomcat.util.net.SocketWrapperBase;
+
+/** Tomcat's socket endpoint, with limits on descriptors, on threads and on the memory of connections that wait. */
+public class BoundedEndpoint extends NioEndpoint {
+    /** The name of the limit when an idle connection is closed to make room for a new one. */
+    public static final String CONNECTIONS = "server.tomcat.max-connections";
+    /** The name of the limit when a slow client is disconnected. */
+    public static final String SLOW_CLIENTS = "slow-client-memory";
+
+    /** Threads beyond the active requests, which answer probes and refuse the other requests. */
+    private static final int SPARE_THREADS = 32;
+    /** Sockets that may be closed but still have their descriptor. */
+    private static final int MOST_CLOSING = 16;
+    /** With fewer connections than the active requests divided by this number, idle ones keep their buffers. */
+    private static final int WARM_SHARE = 4;
+
+    private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
+    /**
+     * The limits of one port.
+     *
+     * @param activeRequests requests that the application serves on threads at once
+     * @param slowClientBytes see {@link Stalls}
+     */
+    public record Limits(int connections, int activeRequests, long slowClientBytes) {}
+
+    private final IdleConnections idle = new IdleConnections();
+    private final Queue<SocketChannel> closing = new ConcurrentLinkedQueue<>();
+    private final AtomicInteger closingCount = new AtomicInteger();
+    private Limits limits = new Limits(Integer.MAX_VALUE - 1, Integer.MAX_VALUE - SPARE_THREADS, Long.MAX_VALUE);
+    private Semaphore threads = new Semaphore(Integer.MAX_VALUE);
+    private Stalls stalls = new Stalls(Long.MAX_VALUE, () -> {});
+    private Consumer<String> exceeded = _ -> {};
+
+    public BoundedEndpoint() {
+        // A pooled channel would bring the state of its last connection.
+        getSocketProperties().setBufferPool(0);
+    }
+
+    /**
+     * Call this before the endpoint starts.
+     *
+     * @param onExceeded gets the name of the limit for each connection that is closed because of it
+     */
+    public void limit(Limits chosen, Consumer<String> onExceeded) {
+        limits = chosen;
+        exceeded = onExceeded;
+        threads = new Semaphore(chosen.activeRequests() + SPARE_THREADS, true);
+        stalls = new Stalls(chosen.slowClientBytes(), () -> onExceeded.accept(SLOW_CLIENTS));
+        // The additional connection is the one that waits for its place.
+        setMaxConnections(chosen.connections() + 1);
+    }
+
+    protected final Limits limits() {
+        return limits;
+    }
+
+    Stalls stalls() {
+        return stalls;
+    }
+
+    public long slowClientBytes() {
+        return stalls.bytes();
+    }
+
+    public int openConnections() {
+        return connections.size();
+    }
+
+    @Override
+    protected NioChannel createChannel(SocketBufferHandler unused) {
+        Connection connection = new Connection(
+                this, new LazyBuffers(getSocketProperties().getAppReadBufSize(), getSocketProperties().getAppWriteBufSize()));
+        return isSSLEnabled() ? new LeanChannel.Secure(connection, this) : new LeanChannel.Plain(connection);
+    }
+
+    @Override
+    protected boolean setSocketOptions(SocketChannel socket) {
+        makeRoom();
+        return super.setSocketOptions(socket);
+    }
+
+    /** Waits only while every connection has a request in progress or has just become idle. */
+    private void makeRoom() {
+        while (isRunning() && !isPaused()) {
+            int lingering = lingeringDescriptors();
+            if (getConnectionCount() > limits.connections()) {
+                if (idle.closeOldest()) {
+                    exceeded.accept(CONNECTIONS);
+                    continue;
+                }
+            } else if (getConnectionCount() + lingering - MOST_CLOSING <= limits.connections()) {
+                return;
+            } else {
+                getPoller().getSelector().wakeup();
+            }
+            LockSupport.parkNanos(RETRY_NANOS);
+        }
+    }
+
+    /** A closed socket keeps its descriptor until the next turn of each selector that knows it. */
+    private int lingeringDescriptors() {
+        for (SocketChannel first = closing.peek(); first != null && !first.isRegistered(); first = closing.peek()) {
+            closing.remove();
+            closingCount.decrementAndGet();
+        }
+        return closingCount.get();
+    }
+
+    void opened(Connection connection) {
+        idle.add(connection);
+    }
+
+    void closed(Connection connection) {
+        closingCount.incrementAndGet();
+        closing.add(connection.channel());
+        idle.remove(connection);
+        stalls.update(connection);
+    }
+
+    @Override
+    public boolean processSocket(SocketWrapperBase<NioChannel> wrapper, SocketEvent event, boolean dispatch) {
+        Connection.of(wrapper).ifPresent(idle::remove);
+        return super.processSocket(wrapper, event, dispatch);
+    }
+
+    /** Whether another thread than Tomcat's serves the connection now. */
+    protected boolean isLent(SocketWrapperBase<NioChannel> wrapper) {
+        return false;
+    }
+
+    /** Called with the connection's lock when input has arrived. Returns false if Tomcat must process it. */
+    protected boolean lend(SocketWrapperBase<NioChannel> wrapper) {
+        return false;
+    }
+
+    /** Records that the connection waits for its client. No other thread may be using it. */
+    protected final void rest(Connection connection) {
+        if (connection.wrapper().getCurrentProcessor() instanceof LeanProcessor incomplete) {
+            connection.holdsRequest(incomplete.shrinkIncomplete() + connection.dropBuffers());
+        } else if (!connection.isUpgraded()) {
+            connection.holdsRequest(getConnectionCount() > limits.activeRequests() / WARM_SHARE ? connection.dropBuffers() : 0);
+        }
+        idle.add(connection);
+    }
+
+    @Override
+    protected SocketProcessorBase<NioChannel> createSocketProcessor(SocketWrapperBase<NioChannel> wrapper, SocketEvent event) {
+        return new Turn(wrapper, event);
+    }
+
+    /** Handles one event of a connection. Tomcat holds the connection's lock meanwhile. */
+    private final class Turn extends SocketProcessor {
+        Turn(SocketWrapperBase<NioChannel> wrapper, SocketEvent event) {
+            super(wrapper, event);
+        }
+
+        @Override
+        protected void doRun() {
+            // Tomcat reuses this object as soon as its own doRun ends.
+            SocketWrapperBase<NioChannel> wrapper = socketWrapper;
+            Connection connection = Connection.of(wrapper).orElse(null);
+            if (connection == null || isLent(wrapper)) {
+                return;
+            }
+            boolean lent = false;
+            if (event != SocketEvent.OPEN_READ || isParked(wrapper) || connection.isUpgraded()) {
+                super.doRun();
+            } else {
+                // A burst waits here, where it has no buffers yet.
+                threads.acquireUninterruptibly();
+                try {
+                    lent = read(connection, wrapper);
+                } finally {
+                    threads.release();
+                }
+            }
+            if (!lent && !wrapper.isClosed() && !isParked(wrapper)) {
+                rest(connection);
+            }
+        }
+
+        /** Returns true if the connection was lent. */
+        private boolean read(Connection connection, SocketWrapperBase<NioChannel> wrapper) {
+            if (!discardUnread(connection, wrapper)) {
+                return false;
+            }
+            if (lend(wrapper)) {
+                return true;
+            }
+            super.doRun();
+            // The rest may be in a buffer already, where the selector does not see it.
+            if (connection.unread() != null) {
+                processSocket(wrapper, SocketEvent.OPEN_READ, true);
+            }
+            return false;
+        }
+
+        /** Returns true if the next input belongs to a new request. */
+        private boolean discardUnread(Connection connection, SocketWrapperBase<NioChannel> wrapper) {
+            UnreadBody body = connection.unread();
+            if (body == null) {
+                return true;
+            }
+            if (!body.discard(wrapper)) {
+                wrapper.close();
+                return false;
+            }
+            if (!body.isDiscarded()) {
+                wrapper.registerReadInterest();
+                return false;
+            }
+            connection.unread(null);
+            wrapper.setReadTimeout(getKeepAliveTimeout());
+            return true;
+        }
+
+        private static boolean isParked(SocketWrapperBase<NioChannel> wrapper) {
+            return wrapper.getCurrentProcessor() instanceof Processor processor && processor.isAsync();
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.canvass.kv.server.connection;
+
+import java.io.IOException;
+
+import org.apache.tomcat.util.net.SocketWrapperBase;
+
+/** The rest of a request body that arrives after its response. Discarding it needs no waiting thread and no buffer. */
+final class UnreadBody {
+    /** What becomes of the connection after the body. */
+    enum Then {
+        CLOSE,
+        KEEP_ALIVE
+    }
+
+    private static final int READ_BYTES = 8 << 10;
+
+    private final long deadlineNanos;
+    private final Then then;
+    private long leftBytes;
+
+    UnreadBody(long leftBytes, long deadlineNanos, Then then) {
+        this.leftBytes = leftBytes;
+        this.deadlineNanos = deadlineNanos;
+        this.then = then;
+    }
+
+    /** Discards what has arrived. Returns false if the connection must be closed. */
+    boolean discard(SocketWrapperBase<?> wrapper) {
+        byte[] dropped = new byte[READ_BYTES];
+        try {
+            int read = 1;
+            while (leftBytes > 0 && read > 0) {
+                if (System.nanoTime() - deadlineNanos > 0) {
+                    return false;
+                }
+                read = wrapper.read(false, dropped, 0, (int) Math.min(dropped.length, leftBytes));
+                leftBytes -= read;
+            }
+        } catch (IOException _) {
+            return false;
+        }
+        return leftBytes > 0 || then == Then.KEEP_ALIVE;
+    }
+
+    boolean isDiscarded() {
+        return leftBytes == 0;
+    }
+}
