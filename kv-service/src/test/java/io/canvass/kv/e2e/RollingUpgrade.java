@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 
-import io.canvass.raft.core.RaftConfig;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -87,9 +86,10 @@ abstract class RollingUpgrade {
     private void awaitNewestProtocol() {
         for (LocalNode node : cluster.nodes()) {
             lead(node);
+            int newest = succeed(() -> node.http().get(node.url() + "/actuator/info")).requiredAt("/protocol/max").asInt();
             await("the recorded protocol version of " + node).atMost(PATIENCE).until(
                     () -> succeed(() -> node.http().get(node.url() + "/v1/cluster")).required("members").valueStream()
-                            .allMatch(member -> member.path("peerProtocol").path("max").asInt(0) == RaftConfig.NEWEST_VERSION));
+                            .allMatch(member -> member.path("peerProtocol").path("max").asInt(0) == newest));
         }
     }
 
