@@ -7,10 +7,10 @@ server:
   # A key of 1024 bytes may be 3072 characters of percent-encoding, and If-Match may list revisions.
   max-http-request-header-size: 16KB
   tomcat:
-    # An idle connection costs a file descriptor and some buffers, not a thread.
+    # An idle connection costs a file descriptor and no thread or buffer. The node lowers this limit to fit (docs/sizing.md).
     max-connections: 10000
     accept-count: 1024
-    # The number of request buffers (about 60 KB each) kept for reuse. Requests beyond this number allocate new ones.
+    # The number of request buffers (about 45 KB each) kept for reuse. A node with a small heap keeps fewer.
     processor-cache: 512
     # The longest pause while a request is being received.
     connection-timeout: 20s

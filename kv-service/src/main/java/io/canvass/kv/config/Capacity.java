@@ -13,7 +13,7 @@ package io.canvass.kv.config;
  * @param connections open connections on the HTTP port; always more than can wait
  * @param slowClientBytes incomplete headers, and output that clients have not taken
  * @param logBytes uncommitted log entries on a leader, and forwarded writes in flight on a follower
- * @param files the descriptors that clients of the HTTP port cannot take
+ * @param files how the file descriptors are divided
  */
 public record Capacity(
         int watches,
@@ -30,33 +30,25 @@ public record Capacity(
     private static final long MIB = 1 << 20;
 
     /** The heap of an idle node, including the store's cache of recent keys. */
-    static final long BASE_BYTES = 40 * MIB;
-    /** Heap for an idle connection. */
-    static final long CONNECTION_BYTES = 2 * KIB;
-    /** Heap for a waiting request, in addition to its connection. */
-    static final long WAITING_BYTES = 12 * KIB;
-    /** Heap for a request on a thread, without its body and result. */
-    static final long ACTIVE_BYTES = 64 * KIB;
-    /** Additional heap for a connection with TLS. */
-    static final long TLS_BYTES = 72 * KIB;
+    static final long BASE_BYTES = 36 * MIB;
 
     /** A body is copied into the command and into the log entry. */
     static final int BODY_COPIES = 3;
     /** A result is read from the store and then encoded. */
     static final int RESULT_COPIES = 2;
-    /** Uncommitted entries, half as much waiting to be applied, and half as much in the cache of recent entries. */
-    static final int LOG_COPIES = 2;
+    /** The log takes the bodies of this many nodes, so that large writes cannot crowd small ones out of it. */
+    private static final int LOG_PER_BODY = 4;
 
     /** The maximum share of the heap for connections and waiting requests. */
-    private static final int CONNECTIONS_PERCENT = 48;
+    private static final int CONNECTIONS_PERCENT = 52;
 
-    // Shares of the remaining heap, including all copies. The rest is free space for the garbage collector.
-    private static final int ACTIVE_PERCENT = 18;
-    private static final int BODY_PERCENT = 22;
-    private static final int RESULT_PERCENT = 20;
-    private static final int LOG_PERCENT = 22;
+    // Shares of the remaining heap, including all copies. The log takes another 30%: uncommitted entries, and half as much in
+    // committed ones, which its queues and its cache share.
+    private static final int ACTIVE_PERCENT = 22;
+    private static final int BODY_PERCENT = 15;
+    private static final int RESULT_PERCENT = 18;
     private static final int WATCH_BUFFER_PERCENT = 8;
-    private static final int SLOW_CLIENT_PERCENT = 8;
+    private static final int SLOW_CLIENT_PERCENT = 6;
 
     /** One connection in this many is kept from waiting requests. */
     private static final int FREE_CONNECTION_SHARE = 5;
@@ -67,15 +59,33 @@ public record Capacity(
     private static final int LEAST_ACTIVE_REQUESTS = 32;
 
     /**
-     * The settings of the HTTP port.
+     * The settings of the HTTP port, and the heap that they cost.
      *
      * @param maxConnections {@code server.tomcat.max-connections}; negative for no limit
      */
-    public record Port(int maxConnections, boolean tls) {
-        public static final Port DEFAULT = new Port(10_000, false);
+    public record Port(int maxConnections, boolean tls, boolean http2) {
+        public static final Port DEFAULT = new Port(10_000, false, false);
+
+        /** Tomcat's buffers for TLS, and those for one connection or request over HTTP/2, which it never drops. */
+        private static final long BUFFER_BYTES = 64 * KIB;
 
         int wantedConnections() {
             return maxConnections < 0 ? Integer.MAX_VALUE : maxConnections;
+        }
+
+        /** An idle connection. */
+        long connectionBytes() {
+            return 3 * KIB / 2 + (tls ? 10 * KIB : 0) + (http2 ? BUFFER_BYTES * (tls ? 2 : 1) : 0);
+        }
+
+        /** A waiting request, without its connection. */
+        long waitingBytes() {
+            return 13 * KIB + (http2 ? BUFFER_BYTES : 0);
+        }
+
+        /** A request on a thread, without its body and result, and its part of Tomcat's caches and of the fast path. */
+        long activeBytes() {
+            return 96 * KIB + (tls ? BUFFER_BYTES : 0);
         }
     }
 
@@ -87,36 +97,32 @@ public record Capacity(
     public static Capacity of(KvProperties settings, Port port, Resources resources) {
         FileShares files = FileShares.of(resources.openFiles());
         long shared = Math.max(resources.heapBytes() - BASE_BYTES, LEAST_SHARED_BYTES);
-        long connectionBytes = CONNECTION_BYTES + (port.tls() ? TLS_BYTES : 0);
-        int wantedWatches = settings.watch().maxStreams();
-        int wantedWaiters = settings.lock().maxWaiting();
-
         long room = percent(shared, CONNECTIONS_PERCENT);
         long open = Math.min(port.wantedConnections(), files.clients());
         // Each waiting request also pays for its part of the connections that stay free.
-        long perWaiting = WAITING_BYTES + connectionBytes * FREE_CONNECTION_SHARE / (FREE_CONNECTION_SHARE - 1);
+        long perWaiting = port.waitingBytes() + port.connectionBytes() * FREE_CONNECTION_SHARE / (FREE_CONNECTION_SHARE - 1);
         long waiting = Math.min(room / perWaiting, open - Math.ceilDiv(open, FREE_CONNECTION_SHARE));
-        int waiters = Math.clamp(Math.max(waiting - wantedWatches, waiting / WAITER_SHARE), 1, wantedWaiters);
+        int wantedWatches = settings.watch().maxStreams();
+        int waiters = Math.clamp(Math.max(waiting - wantedWatches, waiting / WAITER_SHARE), 1, settings.lock().maxWaiting());
         int watches = Math.clamp(waiting - waiters, 1, wantedWatches);
-        long waitingBytes = (watches + waiters) * WAITING_BYTES;
-        int connections = (int) Math.min(open, (room - waitingBytes) / connectionBytes);
+        long waitingBytes = (watches + waiters) * port.waitingBytes();
+        int connections = (int) Math.min(open, (room - waitingBytes) / port.connectionBytes());
 
-        long rest = shared - waitingBytes - connections * connectionBytes;
+        long rest = shared - waitingBytes - connections * port.connectionBytes();
         long largest = Math.max(settings.value().maxSize().toBytes(), settings.request().maxSize().toBytes());
-        long active = Math.max(percent(rest, ACTIVE_PERCENT) / ACTIVE_BYTES, LEAST_ACTIVE_REQUESTS);
+        long bodyBytes = Math.max(percent(rest, BODY_PERCENT) / BODY_COPIES, 2 * largest);
+        long active = Math.max(percent(rest, ACTIVE_PERCENT) / port.activeBytes(), LEAST_ACTIVE_REQUESTS);
+        KvProperties.Watch watch = settings.watch();
         return new Capacity(
                 watches,
                 waiters,
-                Math.max(percent(rest, BODY_PERCENT) / BODY_COPIES, 2 * largest),
+                bodyBytes,
                 Math.max(percent(rest, RESULT_PERCENT) / RESULT_COPIES, 2 * largest),
-                Math.clamp(
-                        percent(rest, WATCH_BUFFER_PERCENT),
-                        settings.watch().bufferSize().toBytes(),
-                        settings.watch().maxBufferedSize().toBytes()),
+                Math.clamp(percent(rest, WATCH_BUFFER_PERCENT), watch.bufferSize().toBytes(), watch.maxBufferedSize().toBytes()),
                 (int) Math.min(active, open),
                 connections,
                 percent(rest, SLOW_CLIENT_PERCENT),
-                Math.max(percent(rest, LOG_PERCENT) / LOG_COPIES, 2 * largest),
+                LOG_PER_BODY * bodyBytes,
                 files);
     }
 

@@ -50,8 +50,9 @@ public class ConfigConfiguration {
     Capacity capacity(KvProperties properties, Environment environment) {
         int connections = environment.getProperty(
                 "server.tomcat.max-connections", Integer.class, Capacity.Port.DEFAULT.maxConnections());
+        boolean http2 = environment.getProperty("server.http2.enabled", Boolean.class, false);
         CapacityReport report =
-                new CapacityReport(properties, new Capacity.Port(connections, usesTls(environment)), Resources.ofThisProcess());
+                new CapacityReport(properties, new Capacity.Port(connections, usesTls(environment), http2), Resources.ofThisProcess());
         LOG.info("{}", report.limits());
         report.lowered().ifPresent(lowered -> LOG.info("{}", lowered));
         return report.capacity();

@@ -32,6 +32,7 @@ final class LocalNode implements AutoCloseable {
     private Access access = Access.OPEN;
     private Http http = new Http(Duration.ofSeconds(2));
     private List<String> application;
+    private List<String> launcher = List.of();
     private @Nullable Process process;
 
     /** @param folder the working directory, which also holds the log */
@@ -60,6 +61,11 @@ final class LocalNode implements AutoCloseable {
 
     String url() {
         return settings.url();
+    }
+
+    /** Applies from the next start. The hard limit is lowered too, because the JVM raises the soft limit to it. */
+    void limitOpenFiles(int limit) {
+        launcher = List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh");
     }
 
     /** Starts the process without waiting for readiness. */
@@ -236,7 +242,8 @@ final class LocalNode implements AutoCloseable {
     }
 
     private List<String> commandLine() {
-        List<String> command = new ArrayList<>(List.of(Repository.java()));
+        List<String> command = new ArrayList<>(launcher);
+        command.add(Repository.java());
         command.addAll(application);
         command.addAll(settings.arguments());
         return command;

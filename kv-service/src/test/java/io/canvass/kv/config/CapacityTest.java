@@ -1,0 +1,80 @@
+package io.canvass.kv.config;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+class CapacityTest {
+    private static final long MIB = 1 << 20;
+    private static final KvProperties DEFAULTS =
+            new Binder(new MapConfigurationPropertySource()).bindOrCreate(KvProperties.PREFIX, KvProperties.class);
+    /** What the JVM reports for the flags of {@code bin/cluster}. */
+    private static final Resources CLUSTER_SCRIPT = new Resources(241 * MIB, 20_000);
+
+    private static List<Capacity.Port> ports() {
+        List<Capacity.Port> ports = new ArrayList<>();
+        for (int connections : List.of(-1, 100, 10_000)) {
+            for (int features = 0; features < 4; features++) {
+                ports.add(new Capacity.Port(connections, features % 2 == 1, features >= 2));
+            }
+        }
+        return ports;
+    }
+
+    @Test
+    void theHeapOfTheClusterScriptServesAllWatches() {
+        assertThat(Capacity.of(DEFAULTS, Capacity.Port.DEFAULT, CLUSTER_SCRIPT).watches()).isEqualTo(5000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {210, 241, 410, 820, 3277, 65_536})
+    void allBudgetsTogetherFitTheHeap(long mebibytes) {
+        for (Capacity.Port port : ports()) {
+            Capacity capacity = Capacity.of(DEFAULTS, port, new Resources(mebibytes * MIB, 1 << 20));
+            long worst = Capacity.BASE_BYTES
+                    + capacity.connections() * port.connectionBytes()
+                    + (capacity.watches() + capacity.waiters()) * port.waitingBytes()
+                    + capacity.activeRequests() * port.activeBytes()
+                    + capacity.bodyBytes() * Capacity.BODY_COPIES
+                    + capacity.resultBytes() * Capacity.RESULT_COPIES
+                    + capacity.watchBufferBytes()
+                    + capacity.slowClientBytes()
+                    + capacity.logBytes() * 3 / 2;
+            assertThat(worst).as("%s", port).isLessThanOrEqualTo(mebibytes * MIB);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {512, 1024, 4096, 20_000, 1 << 20})
+    void allDescriptorsFitTheLimitAndWaitingRequestsLeaveConnectionsFree(long openFiles) {
+        for (long heap : List.of(48 * MIB, 241 * MIB, 4096 * MIB)) {
+            for (Capacity.Port port : ports()) {
+                Capacity capacity = Capacity.of(DEFAULTS, port, new Resources(heap, openFiles));
+                FileShares files = capacity.files();
+                assertThat((long) FileShares.OTHER_FILES + files.state() + files.log() + files.peers() + files.management()
+                                + capacity.connections())
+                        .isLessThanOrEqualTo(openFiles);
+                assertThat(capacity.watches() + capacity.waiters()).as("%s", capacity).isLessThanOrEqualTo(capacity.connections() * 4 / 5 + 1);
+            }
+        }
+    }
+
+    @Test
+    void theReportNamesEachLoweredLimitAndTheRemedy() {
+        assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, new Resources(4096 * MIB, 1024)).lowered().orElseThrow())
+                .contains("server.tomcat.max-connections from 10000 to 480", "kv.watch.max-streams from 5000 to 308",
+                        "kv.lock.max-waiting from 2000 to 76", "ulimit -n")
+                .doesNotContain("heap");
+        assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, CLUSTER_SCRIPT).lowered().orElseThrow())
+                .contains("kv.watch.max-buffered-size from 64 MiB to ", "kv.raft.max-uncommitted-size from 64 MiB to ", "larger heap")
+                .doesNotContain("kv.watch.max-streams", "ulimit");
+        assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, new Resources(4096 * MIB, 20_000)).lowered()).isEmpty();
+    }
+}
