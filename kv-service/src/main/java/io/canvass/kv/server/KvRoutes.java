@@ -7,7 +7,7 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 
-import io.canvass.kv.auth.Gate;
+import io.canvass.kv.http.auth.Gate;
 import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.problem.ContainerProblems;

@@ -17,7 +17,7 @@ import io.canvass.kv.store.StoreException;
  * caught up, and then subscribes to the hub. It reads the remaining gap from history and all later changes from its
  * buffer. Not thread-safe.
  */
-final class Watch implements AutoCloseable {
+public final class Watch implements AutoCloseable {
     /** The size of a history page, which bounds the memory used while catching up. */
     private static final long PAGE_BYTES = 64L << 10;
 
@@ -41,7 +41,7 @@ final class Watch implements AutoCloseable {
     private boolean ended;
 
     /** The kinds of change that a watch can select. */
-    enum Kind {
+    public enum Kind {
         PUT,
         DELETE,
         QUEUE;
@@ -55,7 +55,7 @@ final class Watch implements AutoCloseable {
         }
 
         /** All changes to keys. */
-        static final Set<Kind> OF_KEYS = Set.of(PUT, DELETE);
+        public static final Set<Kind> OF_KEYS = Set.of(PUT, DELETE);
     }
 
     Watch(WatchHub hub, KvQueries queries, Buffer buffer, long from) {
@@ -74,7 +74,7 @@ final class Watch implements AutoCloseable {
     }
 
     /** Waits for the next result. Returns {@link WatchResult.Quiet} early after a history page with no matching change. */
-    WatchResult next(long timeoutNanos) throws InterruptedException {
+    public WatchResult next(long timeoutNanos) throws InterruptedException {
         if (read.isEmpty() && isCatchingUp()) {
             if (hub.isClosed()) {
                 return ended(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN));
@@ -128,12 +128,12 @@ final class Watch implements AutoCloseable {
      * The revision up to which {@link #next} has returned all changes. It may be reported as progress once they are
      * sent. It never decreases.
      */
-    long through() {
+    public long through() {
         return takenThrough;
     }
 
     /** Whether {@link #next} would return something at once. */
-    boolean hasNext() {
+    public boolean hasNext() {
         return !read.isEmpty() || isCatchingUp() || !buffer.isIdle();
     }
 

@@ -107,7 +107,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      * @throws StoreException if the state cannot be read
      */
-    Watch watch(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
+    public Watch watch(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
         Watch watch = watchLater(filter, kinds, previous, from);
         try {
             watch.begin();
@@ -122,7 +122,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * Like {@link #watch}, but reads and buffers nothing until first used, for callers that send other data first. The watch
      * ends if its start revision is compacted meanwhile.
      */
-    Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
+    public Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
         admit();
         return new Watch(this, queries, new Buffer(filter, kinds, previous, limits), from);
     }

@@ -3,7 +3,7 @@ package io.canvass.kv.watch;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 
 /** The next result of a watch. */
-sealed interface WatchResult {
+public sealed interface WatchResult {
     /** No change is available yet. */
     record Quiet() implements WatchResult {}
 

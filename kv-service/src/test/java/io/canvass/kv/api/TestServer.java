@@ -194,11 +194,8 @@ public final class TestServer {
     /** Has no stereotype annotation, so that other tests' component scans skip it. */
     @EnableAutoConfiguration
     @ComponentScan(
-            basePackages = {
-                "io.canvass.kv.server", "io.canvass.kv.http", "io.canvass.kv.keys", "io.canvass.kv.lease",
-                "io.canvass.kv.watch", "io.canvass.kv.admin", "io.canvass.kv.auth"
-            },
-            excludeFilters = @ComponentScan.Filter(type = FilterType.REGEX, pattern = ".*\\.(Api|Admin|Watch|Lease)Configuration"))
+            basePackages = {"io.canvass.kv.server", "io.canvass.kv.http"},
+            excludeFilters = @ComponentScan.Filter(type = FilterType.REGEX, pattern = ".*\\.ApiConfiguration"))
     @Import(HttpTlsConfiguration.class)
     static class App {
         @Bean

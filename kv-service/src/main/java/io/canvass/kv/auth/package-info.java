@@ -1,8 +1,0 @@
-/**
- * The gate that authorizes every request, and the endpoints for tokens, certificates, roles and the audit log.
- * {@link io.canvass.kv.security.Security} defines what rights mean.
- */
-@NullMarked
-package io.canvass.kv.auth;
-
-import org.jspecify.annotations.NullMarked;

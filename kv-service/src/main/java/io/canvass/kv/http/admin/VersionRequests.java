@@ -1,0 +1,49 @@
+package io.canvass.kv.http.admin;
+
+import java.io.IOException;
+import java.util.List;
+
+import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RequestHeaders;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.info.BuildProperties;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+
+/** {@code GET /v1/version}: returns this node's Canvass and Java versions. */
+@Component
+final class VersionRequests implements Endpoints {
+    private final String version;
+    private final AdminCalls calls;
+
+    /** @param build absent when running from unpackaged classes */
+    VersionRequests(ObjectProvider<BuildProperties> build, AdminCalls calls) {
+        BuildProperties properties = build.getIfAvailable();
+        String known = properties == null ? null : properties.getVersion();
+        this.version = known == null ? "unknown" : known;
+        this.calls = calls;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.control("/v1/version", "GET", Access.KNOWN, this::version));
+    }
+
+    private void version(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        QueryParameters.parse(request.getQueryString(), List.of());
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
+        Replies.stamp(request, response, calls.view());
+        Replies.mustRevalidate(response);
+        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+            json.writeStringProperty("version", version);
+            json.writeStringProperty("java", Runtime.version().toString());
+        }));
+    }
+}

@@ -1,0 +1,74 @@
+package io.canvass.kv.http.auth;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.List;
+
+import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.Pages;
+import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.store.Right;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code GET /v1/audit?after=…}: lists this node's recent audit entries, oldest first. */
+@Component
+final class AuditRequests implements Endpoints {
+    private final AuditLog audit;
+    private final ClusterCalls cluster;
+
+    AuditRequests(AuditLog audit, ClusterCalls cluster) {
+        this.audit = audit;
+        this.cluster = cluster;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.of("/v1/audit", "GET", Access.to(Right.ADMIN), this::get));
+    }
+
+    private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of("after", "limit"));
+        long after = query.number("after", 0).orElse(0);
+        int limit = Pages.limit(query);
+        AuditLog.Page page = audit.page(after, limit);
+        Replies.stamp(request, response, cluster.view());
+        response.setHeader("Cache-Control", "no-store");
+        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+            json.writeStringProperty("node", cluster.view().nodeId());
+            json.writeNumberProperty("oldest", page.oldest());
+            json.writeNumberProperty("newest", page.newest());
+            json.writeArrayPropertyStart("items");
+            page.entries().forEach(entry -> write(json, entry));
+            json.writeEndArray();
+        }));
+    }
+
+    private static void write(JsonGenerator json, AuditLog.Entry entry) {
+        json.writeStartObject();
+        json.writeNumberProperty("sequence", entry.sequence());
+        json.writeStringProperty("time", Instant.ofEpochMilli(entry.timeMillis()).toString());
+        json.writeStringProperty("event", entry.event().word());
+        json.writeStringProperty("principal", entry.principal());
+        json.writeStringProperty("remote", entry.remote());
+        json.writeStringProperty("method", entry.method());
+        json.writeStringProperty("path", entry.path());
+        if (entry.status() != 0) {
+            json.writeNumberProperty("status", entry.status());
+        }
+        json.writeStringProperty("requestId", entry.requestId());
+        if (!entry.detail().isEmpty()) {
+            json.writeStringProperty("detail", entry.detail());
+        }
+        json.writeEndObject();
+    }
+}

@@ -1,0 +1,174 @@
+package io.canvass.kv.http.auth;
+
+import java.io.ByteArrayInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+import io.canvass.kv.http.json.JsonBody;
+import io.canvass.kv.http.json.JsonReader;
+import io.canvass.kv.http.request.Base64Url;
+import io.canvass.kv.http.request.PercentDecoding;
+import io.canvass.kv.http.request.RequestBody;
+import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.Principal;
+import io.canvass.kv.store.Right;
+import io.canvass.kv.store.Role;
+import io.canvass.raft.core.Bytes;
+import jakarta.servlet.http.HttpServletRequest;
+import org.springframework.http.MediaType;
+import tools.jackson.core.JsonGenerator;
+
+/** Roles, tokens and certificates as JSON. */
+final class AuthJson {
+    static final int MAX_BODY_BYTES = 64 * 1024;
+    private static final int MAX_TEXT_CHARACTERS = 16 * 1024;
+
+    private AuthJson() {}
+
+    /** The requested properties of a token or certificate. */
+    record Wanted(Optional<String> name, Optional<String> certificate, List<String> roles, Optional<String> ttl) {}
+
+    /** Reads a body with some of {@code name}, {@code certificate}, {@code roles} and {@code ttl}. */
+    static Wanted wanted(HttpServletRequest request, List<String> known) throws IOException {
+        List<String> roles = new ArrayList<>();
+        String[] texts = new String[3];
+        read(request, json -> json.object(known, member -> {
+            switch (member) {
+                case "name" -> texts[0] = json.text();
+                case "certificate" -> texts[1] = json.text();
+                case "ttl" -> texts[2] = json.text();
+                default -> json.array(() -> {
+                    if (roles.size() > ApplyLimits.MAX_PRINCIPAL_ROLES) {
+                        throw json.invalid("exceeds the limit on roles: at most " + ApplyLimits.MAX_PRINCIPAL_ROLES);
+                    }
+                    roles.add(json.text());
+                });
+            }
+        }));
+        return new Wanted(
+                Optional.ofNullable(texts[0]), Optional.ofNullable(texts[1]), roles, Optional.ofNullable(texts[2]));
+    }
+
+    /**
+     * A request to rotate a token.
+     *
+     * @param overlap how long the previous secret stays valid
+     */
+    record Rotation(Optional<String> ttl, Optional<String> overlap) {}
+
+    static Rotation rotation(HttpServletRequest request) throws IOException {
+        JsonBody body = JsonBody.read(request, List.of("ttl", "overlap"));
+        return new Rotation(body.text("ttl"), body.text("overlap"));
+    }
+
+    /** Reads {@code {"rights":[{"right":"read","prefix":"app/"}]}}. */
+    static List<Role.Grant> grants(HttpServletRequest request) throws IOException {
+        List<Role.Grant> grants = new ArrayList<>();
+        read(request, json -> json.object(List.of("rights"), _ -> json.array(() -> {
+            if (grants.size() > ApplyLimits.MAX_GRANTS) {
+                throw json.invalid("exceeds the limit on rights: at most " + ApplyLimits.MAX_GRANTS);
+            }
+            grants.add(grant(json));
+        })));
+        return grants;
+    }
+
+    private static Role.Grant grant(JsonReader json) {
+        List<Right> right = new ArrayList<>();
+        List<Bytes> prefix = new ArrayList<>();
+        json.object(List.of("right", "prefix", "prefix64"), member -> {
+            switch (member) {
+                case "right" -> {
+                    String word = json.text();
+                    right.add(Right.ofWord(word).orElseThrow(() ->
+                            json.invalid("must be read, write, lock, monitor, backup or admin")));
+                }
+                case "prefix" -> prefix.add(json.utf8());
+                default -> prefix.add(Base64Url.decode(json.text())
+                        .orElseThrow(() -> json.invalid("is not base64url (RFC 4648, section 5)")));
+            }
+        });
+        if (right.isEmpty()) {
+            throw json.invalid("names no right");
+        }
+        if (prefix.size() > 1) {
+            throw json.invalid("has both prefix and prefix64");
+        }
+        if (prefix.isEmpty() && right.getFirst().isOnNames()) {
+            throw json.invalid("names no prefix; use \"\" for all keys");
+        }
+        return new Role.Grant(right.getFirst(), prefix.isEmpty() ? Bytes.EMPTY : prefix.getFirst());
+    }
+
+    private interface Reading {
+        void read(JsonReader json);
+    }
+
+    private static void read(HttpServletRequest request, Reading reading) throws IOException {
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
+        try (InputStream body = RequestBody.bounded(request, MAX_BODY_BYTES);
+                JsonReader json = new JsonReader(
+                        "The body", new ByteArrayInputStream(body.readAllBytes()), MAX_TEXT_CHARACTERS)) {
+            json.begin();
+            reading.read(json);
+            json.end();
+        }
+    }
+
+    static void role(JsonGenerator json, Role role) {
+        json.writeStringProperty("name", role.name());
+        rights(json, role.grants());
+    }
+
+    static void rights(JsonGenerator json, List<Role.Grant> grants) {
+        json.writeArrayPropertyStart("rights");
+        for (Role.Grant grant : grants) {
+            json.writeStartObject();
+            json.writeStringProperty("right", grant.right().word());
+            if (grant.right().isOnNames()) {
+                Optional<String> text = PercentDecoding.utf8(grant.prefix().array());
+                if (text.isPresent()) {
+                    json.writeStringProperty("prefix", text.get());
+                } else {
+                    json.writeStringProperty("prefix64", Base64Url.encode(grant.prefix()));
+                }
+            }
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** Never writes the token's hash. */
+    static void principal(JsonGenerator json, Principal principal) {
+        json.writeStringProperty("name", principal.name());
+        if (principal.credential() instanceof Principal.Credential.Certificate(String identity)) {
+            json.writeStringProperty("certificate", identity);
+        }
+        json.writeArrayPropertyStart("roles");
+        principal.roles().forEach(json::writeString);
+        json.writeEndArray();
+        json.writeStringProperty("createdAt", Instant.ofEpochMilli(principal.createdMillis()).toString());
+        expiry(json, principal.expiresMillis());
+        if (principal.credential() instanceof Principal.Credential.Token token) {
+            token.previous().stream().findFirst().ifPresent(previous -> previousExpiry(json, previous.untilMillis()));
+        }
+    }
+
+    /** Writes when the previous secret expires. */
+    static void previousExpiry(JsonGenerator json, long untilMillis) {
+        json.writeStringProperty("previousExpiresAt", Instant.ofEpochMilli(untilMillis).toString());
+    }
+
+    static void expiry(JsonGenerator json, long expiresMillis) {
+        if (expiresMillis == 0) {
+            json.writeNullProperty("expiresAt");
+        } else {
+            json.writeStringProperty("expiresAt", Instant.ofEpochMilli(expiresMillis).toString());
+        }
+    }
+}

@@ -1,0 +1,56 @@
+package io.canvass.kv.http.auth;
+
+import java.util.Optional;
+
+import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.Consistency;
+import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.store.AuthState;
+import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.Right;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Warns when a change leaves no principal with the {@code admin} right. */
+final class LastAdmin {
+    private static final String WARNING = "No token or certificate has the right 'admin' any more. Only the token in"
+            + " kv.security.admin-token-file can change rights or members now.";
+    private static final Logger LOG = LoggerFactory.getLogger(LastAdmin.class);
+
+    private final ClusterCalls cluster;
+    private final Security security;
+
+    LastAdmin(ClusterCalls cluster, Security security) {
+        this.cluster = cluster;
+        this.security = security;
+    }
+
+    /**
+     * Returns the warning for the response to a successful change, if one is needed.
+     *
+     * @param before the rights before the change
+     */
+    Optional<String> warning(AuthState before) {
+        if (!hasAdmin(before)) {
+            return Optional.empty();
+        }
+        try {
+            cluster.awaitFreshness(Consistency.LINEARIZABLE);
+        } catch (ProblemException e) {
+            // The change succeeded. Omitting the warning is better than reporting a failure.
+            return Optional.empty();
+        }
+        if (hasAdmin(security.auth())) {
+            return Optional.empty();
+        }
+        LOG.warn(WARNING);
+        return Optional.of(WARNING);
+    }
+
+    private static boolean hasAdmin(AuthState state) {
+        long now = System.currentTimeMillis();
+        return state.principals().values().stream()
+                .anyMatch(principal -> !principal.isExpired(now) && state.grants(principal, RequiredPermission.of(Right.ADMIN)));
+    }
+}

@@ -1,0 +1,80 @@
+package io.canvass.kv.http.auth;
+
+import java.util.Optional;
+
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.store.Right;
+import jakarta.servlet.DispatcherType;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.webmvc.error.ErrorController;
+import org.springframework.web.method.HandlerMethod;
+import org.springframework.web.servlet.HandlerInterceptor;
+import org.springframework.web.servlet.HandlerMapping;
+
+/**
+ * Applies the {@link Gate} to the handlers that Spring provides: the actuator on either port, the OpenAPI document and the
+ * error page. It checks the matched handler, so a different spelling of the path cannot bypass it. Any other handler is
+ * denied.
+ */
+final class SpringGate implements HandlerInterceptor {
+    private static final String ACCESS = SpringGate.class.getName();
+    private static final String ACTUATOR = "org.springframework.boot.webmvc.actuate.";
+    private static final String API_DESCRIPTION = "org.springdoc.";
+
+    private final Gate gate;
+
+    SpringGate(Gate gate) {
+        this.gate = gate;
+    }
+
+    @Override
+    public boolean preHandle(HttpServletRequest request, HttpServletResponse response, Object handler) {
+        if (request.getDispatcherType() == DispatcherType.ERROR) {
+            return true;
+        }
+        Optional<Access> access = access(request, handler);
+        if (access.isEmpty()) {
+            throw gate.undeclared(request);
+        }
+        gate.admitControl(request, access.get());
+        request.setAttribute(ACCESS, access.get());
+        return true;
+    }
+
+    @Override
+    public void afterCompletion(
+            HttpServletRequest request, HttpServletResponse response, Object handler, @Nullable Exception failure) {
+        if (request.getAttribute(ACCESS) instanceof Access access) {
+            gate.answered(request, access, response.getStatus());
+        }
+    }
+
+    /** Returns empty for an unknown kind of handler. */
+    private static Optional<Access> access(HttpServletRequest request, Object handler) {
+        if (handler instanceof HandlerMethod method) {
+            if (ErrorController.class.isAssignableFrom(method.getBeanType())) {
+                return Optional.of(Access.OPEN);
+            }
+            String type = method.getBeanType().getName();
+            if (type.startsWith(ACTUATOR)) {
+                return Optional.of(isProbe(request) ? Access.OPEN : Access.to(Right.MONITOR));
+            }
+            if (type.startsWith(API_DESCRIPTION)) {
+                return Optional.of(Access.OPEN);
+            }
+            if (request.getMethod().equals("OPTIONS")) {
+                // Spring's built-in handler, which lists the methods of a path.
+                return Optional.of(Access.KNOWN);
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Uses the matched pattern, which the client cannot forge. */
+    private static boolean isProbe(HttpServletRequest request) {
+        Object pattern = request.getAttribute(HandlerMapping.BEST_MATCHING_PATTERN_ATTRIBUTE);
+        return pattern != null && (pattern.toString().equals("/livez") || pattern.toString().equals("/readyz"));
+    }
+}

@@ -1,0 +1,264 @@
+package io.canvass.kv.http.keys;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.Conflicts;
+import io.canvass.kv.http.calls.IdempotencyKeys;
+import io.canvass.kv.http.calls.WriteRefusals;
+import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.json.NdjsonLines;
+import io.canvass.kv.http.problem.Problem;
+import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.security.DeniedException;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.KvReader;
+import io.canvass.kv.store.StoredValue;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Deleted;
+import io.canvass.proto.kv.v1.KeyValue;
+import io.canvass.proto.kv.v1.Operation;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.proto.kv.v1.Written;
+import io.canvass.raft.core.Bytes;
+import tools.jackson.core.JsonGenerator;
+
+/**
+ * Runs one batch. Lines are pipelined, and their results are returned in order. A line waits for earlier lines with the same
+ * key, and a range delete waits for all earlier lines. The results are therefore the same as if the lines ran one by one. Not
+ * thread-safe.
+ */
+final class BatchRun {
+    /** The maximum number of lines in flight. Their total size is limited to that of one transaction. */
+    static final int MAX_IN_FLIGHT = 64;
+
+    private final ClusterCalls cluster;
+    private final KvQueries queries;
+    private final BatchOperations operations;
+    private final long maxBytes;
+    private final Optional<ByteString> idempotencyKey;
+    private final NdjsonLines lines;
+    private final Consumer<Problem> refusals;
+    private final OutputStream out;
+    private final Deque<Begun> begun = new ArrayDeque<>();
+    private long begunBytes;
+
+    /** @param key empty if the line has no single key */
+    private record Begun(long line, ByteString key, int bytes, Answer answer) {}
+
+    /** Waits for a line's result, and returns a writer for its JSON members. */
+    private interface Answer {
+        Consumer<JsonGenerator> await();
+    }
+
+    BatchRun(
+            ClusterCalls cluster,
+            KvQueries queries,
+            BatchOperations operations,
+            long maxBytes,
+            Optional<ByteString> idempotencyKey,
+            NdjsonLines lines,
+            Consumer<Problem> refusals,
+            OutputStream out) {
+        this.cluster = cluster;
+        this.queries = queries;
+        this.operations = operations;
+        this.maxBytes = maxBytes;
+        this.idempotencyKey = idempotencyKey;
+        this.lines = lines;
+        this.refusals = refusals;
+        this.out = out;
+    }
+
+    void run() throws IOException {
+        lines.beforeReading(this::answerBeforeReading);
+        boolean more = true;
+        while (more) {
+            more = step();
+        }
+        answerAll();
+    }
+
+    /**
+     * Sends pending results before a read of the request body blocks, because the client may be waiting for them. Flushing
+     * also commits the response. If the response were uncommitted and the rest of the body were malformed, Tomcat would
+     * discard the results or report that nothing was done.
+     */
+    private void answerBeforeReading() throws IOException {
+        if (lines.number() > 1) {
+            if (lines.waits()) {
+                answerAll();
+            }
+            out.flush();
+        }
+    }
+
+    private boolean step() throws IOException {
+        Optional<byte[]> line;
+        try {
+            line = lines.next();
+        } catch (ProblemException e) {
+            // The start of the next line cannot be found, so the batch ends.
+            begin(ByteString.EMPTY, 0, failed(e.problem(), true));
+            return false;
+        }
+        if (line.isPresent()) {
+            try {
+                begin(operations.read(line.get()));
+            } catch (ProblemException e) {
+                begin(ByteString.EMPTY, 0, failed(e.problem(), true));
+            }
+        }
+        return line.isPresent();
+    }
+
+    private void begin(Operation operation) throws IOException {
+        ByteString key = BatchOperations.key(operation);
+        if (operation.hasDeleteRange()) {
+            answerAll();
+        }
+        int bytes = operation.getSerializedSize();
+        while (!begun.isEmpty() && (begun.size() >= MAX_IN_FLIGHT || begunBytes + bytes > maxBytes || isBusy(key))) {
+            answerFirst();
+        }
+        begin(key, bytes, operation.hasGet() ? read(key) : write(operation));
+        if (operation.hasDeleteRange() || returnsPrevious(operation)) {
+            answerAll();
+        }
+    }
+
+    private void begin(ByteString key, int bytes, Answer answer) {
+        begun.add(new Begun(lines.number(), key, bytes, answer));
+        begunBytes += bytes;
+    }
+
+    /** The size of a previous value is not known in advance, so lines that return a previous value run one at a time. */
+    private static boolean returnsPrevious(Operation operation) {
+        return operation.getPut().getReturnPrevious() || operation.getDelete().getReturnPrevious();
+    }
+
+    private boolean isBusy(ByteString key) {
+        return !key.isEmpty() && begun.stream().anyMatch(before -> before.key().equals(key));
+    }
+
+    private void answerAll() throws IOException {
+        while (!begun.isEmpty()) {
+            answerFirst();
+        }
+    }
+
+    private void answerFirst() throws IOException {
+        Begun first = begun.removeFirst();
+        begunBytes -= first.bytes();
+        Consumer<JsonGenerator> members = first.answer().await();
+        out.write(KvJson.object(json -> {
+            json.writeNumberProperty("line", first.line());
+            members.accept(json);
+        }));
+    }
+
+    private Answer write(Operation operation) {
+        Command command = BatchOperations.command(operation);
+        long line = lines.number();
+        Command keyed = idempotencyKey
+                .map(key -> IdempotencyKeys.under(IdempotencyKeys.ofPart(key, line), command))
+                .orElse(command);
+        Problem.Repeat repeat = idempotencyKey.isPresent() ? Problem.Repeat.SAFE : BatchOperations.repeat(operation);
+        CompletableFuture<Result> result = cluster.begin(keyed);
+        return () -> {
+            try {
+                return written(operation, cluster.await(result, repeat));
+            } catch (ProblemException e) {
+                return failed(e.problem(), true).await();
+            }
+        };
+    }
+
+    /** The store is read when it is this line's turn to respond. No later line with this key starts before then. */
+    private Answer read(ByteString key) {
+        CompletableFuture<Void> fresh = cluster.beginRead();
+        return () -> {
+            try {
+                cluster.awaitRead(fresh);
+                KvReader.Lookup lookup = queries.get(Bytes.wrap(key.toByteArray()));
+                return lookup.value()
+                        .<Consumer<JsonGenerator>>map(entry -> json -> {
+                            json.writeNumberProperty("status", 200);
+                            KvJson.entry(json, entry);
+                        })
+                        .orElseThrow(() -> Problem.of(ProblemType.KEY_NOT_FOUND, "There is no such key at revision "
+                                        + lookup.revision() + " of the store.")
+                                .asException());
+            } catch (ProblemException e) {
+                return failed(e.problem(), false).await();
+            } catch (DeniedException e) {
+                return failed(Problem.denied(e), false).await();
+            }
+        };
+    }
+
+    private Consumer<JsonGenerator> written(Operation operation, Result result) {
+        return switch (result.getOutcomeCase()) {
+            case WRITTEN -> json -> {
+                Written written = result.getWritten();
+                json.writeNumberProperty("status", written.getEntry().getVersion() == 1 ? 201 : 200);
+                replayed(json, result);
+                KvJson.receipt(json, WriteRefusals.stored(written.getEntry()));
+                if (operation.getPut().getReturnPrevious()) {
+                    KvJson.previous(json, stored(written.hasPrevious(), written.getPrevious()));
+                }
+            };
+            case DELETED -> json -> {
+                Deleted deleted = result.getDeleted();
+                json.writeNumberProperty("status", 200);
+                replayed(json, result);
+                json.writeNumberProperty("deleted", deleted.getDeleted());
+                json.writeNumberProperty("revision", result.getRevision());
+                if (operation.getDelete().getReturnPrevious()) {
+                    KvJson.previous(json, stored(deleted.hasPrevious(), deleted.getPrevious()));
+                }
+            };
+            case PRECONDITION_FAILED -> {
+                KeyValue current = result.getPreconditionFailed().getCurrent();
+                Problem unmet = Conflicts.unmet(
+                        stored(result.getPreconditionFailed().hasCurrent(), current), Conflicts.Show.REVISION);
+                yield failed(unmet, true).await();
+            }
+            case REFUSED -> throw WriteRefusals.of(result.getRefused());
+            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
+        };
+    }
+
+    private static void replayed(JsonGenerator json, Result result) {
+        if (result.getReplayed()) {
+            json.writeBooleanProperty("replayed", true);
+        }
+    }
+
+    private Answer failed(Problem problem, boolean mayWrite) {
+        refusals.accept(problem);
+        return () -> json -> {
+            json.writeNumberProperty("status", problem.status());
+            json.writeStringProperty("type", problem.reference());
+            json.writeStringProperty("title", problem.title());
+            json.writeStringProperty("detail", problem.detail());
+            if (mayWrite && problem.outcome() != ProblemType.Outcome.NONE) {
+                json.writeStringProperty("outcome", problem.outcome().word());
+            }
+            json.writeBooleanProperty("retryable", problem.retryable());
+            problem.members().write(json);
+        };
+    }
+
+    private static Optional<StoredValue> stored(boolean present, KeyValue entry) {
+        return present ? Optional.of(WriteRefusals.stored(entry)) : Optional.empty();
+    }
+}

@@ -1,0 +1,77 @@
+package io.canvass.kv.http.keys;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.IdempotencyKeys;
+import io.canvass.kv.http.calls.KeysInFlight;
+import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.error.ProblemReplies;
+import io.canvass.kv.http.json.NdjsonLines;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.ETagCondition;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.Right;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+
+/** {@code POST /v1/batch}: runs one operation per line. Each succeeds or fails independently. */
+@Component
+final class Batches implements Endpoints {
+    private final KvQueries queries;
+    private final ClusterCalls cluster;
+    private final KvProperties settings;
+    private final ProtectedPrefixes protection;
+    private final KeysInFlight inFlight;
+    private final ProblemReplies replies;
+
+    Batches(
+            KvQueries queries,
+            ClusterCalls cluster,
+            KvProperties settings,
+            ProtectedPrefixes protection,
+            KeysInFlight inFlight,
+            ProblemReplies replies) {
+        this.queries = queries;
+        this.cluster = cluster;
+        this.settings = settings;
+        this.protection = protection;
+        this.inFlight = inFlight;
+        this.replies = replies;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.of("/v1/batch", "POST", Access.to(Right.READ, Right.WRITE), this::post));
+    }
+
+    private void post(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        QueryParameters.parse(request.getQueryString(), List.of());
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
+            throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. In a batch, use ifRevision or"
+                    + " ifExists on each line.");
+        }
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_NDJSON);
+        Optional<ByteString> key = IdempotencyKeys.of(request);
+        try (KeysInFlight.Hold _ = inFlight.hold(key)) {
+            NdjsonLines lines = new NdjsonLines(request, settings);
+            Replies.stamp(request, response, cluster.view());
+            response.setContentType(NdjsonLines.MEDIA_TYPE);
+            response.setHeader("X-Content-Type-Options", "nosniff");
+            BatchOperations operations = new BatchOperations(settings, protection);
+            long maxBytes = settings.request().maxSize().toBytes();
+            new BatchRun(cluster, queries, operations, maxBytes, key, lines, replies::count, response.getOutputStream()).run();
+        }
+    }
+}

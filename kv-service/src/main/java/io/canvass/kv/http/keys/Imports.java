@@ -1,0 +1,95 @@
+package io.canvass.kv.http.keys;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.IdempotencyKeys;
+import io.canvass.kv.http.calls.KeysInFlight;
+import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.json.NdjsonLines;
+import io.canvass.kv.http.problem.Problem;
+import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.ETagCondition;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.store.Right;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+
+/** {@code POST /v1/import}: writes the output of {@code GET /v1/export} as a series of transactions. */
+@Component
+final class Imports implements Endpoints {
+    private final ClusterCalls cluster;
+    private final KvProperties settings;
+    private final ProtectedPrefixes protection;
+    private final KeysInFlight inFlight;
+
+    Imports(
+            ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection, KeysInFlight inFlight) {
+        this.cluster = cluster;
+        this.settings = settings;
+        this.protection = protection;
+        this.inFlight = inFlight;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.of("/v1/import", "POST", Access.to(Right.WRITE), this::post));
+    }
+
+    private void post(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        QueryParameters.parse(request.getQueryString(), List.of());
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
+            throw QueryParameters.invalid("An import always overwrites, and does not support If-Match or If-None-Match. For"
+                    + " conditional writes, use POST /v1/batch.");
+        }
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_NDJSON);
+        Optional<ByteString> key = IdempotencyKeys.of(request);
+        try (KeysInFlight.Hold _ = inFlight.hold(key)) {
+            ImportRun run = new ImportRun(
+                    cluster, settings, protection, key, new NdjsonLines(request, settings));
+            try {
+                run.run();
+            } catch (ProblemException e) {
+                throw broken(e.problem(), run);
+            }
+            Replies.stamp(request, response, cluster.view());
+            response.setHeader("Kv-Revision", Long.toString(run.revision()));
+            Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+                json.writeNumberProperty("imported", run.imported());
+                json.writeNumberProperty("revision", run.revision());
+            }));
+        }
+    }
+
+    /** Earlier transactions are not rolled back, so the outcome of a partial import is {@code unknown}. */
+    private static ProblemException broken(Problem problem, ImportRun run) {
+        ProblemType.Outcome outcome = run.imported() > 0 ? ProblemType.Outcome.UNKNOWN : problem.outcome();
+        String detail = run.place() + " the import stopped: " + problem.detail() + " "
+                + (run.imported() == 0
+                        ? "No earlier entries were written."
+                        : "The first " + run.imported() + " entries were written and remain.")
+                + " You can safely send the whole import again.";
+        return new Problem(
+                        problem.reference(), problem.status(), problem.title(), detail, outcome, problem.retryable(),
+                        problem.headers(), json -> {
+                            problem.members().write(json);
+                            json.writeNumberProperty("imported", run.imported());
+                            json.writeNumberProperty("line", run.line());
+                        },
+                        problem.limit())
+                .asException();
+    }
+}

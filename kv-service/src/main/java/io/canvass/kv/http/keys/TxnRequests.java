@@ -1,0 +1,201 @@
+package io.canvass.kv.http.keys;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.calls.WriteRefusals;
+import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.problem.Excerpt;
+import io.canvass.kv.http.problem.Problem;
+import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.ETagCondition;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RequestBody;
+import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.store.Right;
+import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.Validity;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Compare;
+import io.canvass.proto.kv.v1.Deleted;
+import io.canvass.proto.kv.v1.KeyValue;
+import io.canvass.proto.kv.v1.Operation;
+import io.canvass.proto.kv.v1.OperationResult;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.proto.kv.v1.Txn;
+import io.canvass.proto.kv.v1.TxnDone;
+import io.canvass.proto.kv.v1.Written;
+import io.canvass.raft.core.Bytes;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+import tools.jackson.core.JsonGenerator;
+
+/** {@code POST /v1/txn}: evaluates comparisons, then runs one of two lists of operations in a single revision. */
+@Component
+final class TxnRequests implements Endpoints {
+    private static final String ON_FAIL = "on-fail";
+    private static final List<String> PARAMETERS = List.of(ON_FAIL);
+    /** A JSON escape takes six bytes for one byte of data. The other two bytes allow for names, brackets and whitespace. */
+    private static final long RAW_PER_BYTE = 8;
+
+    private static final long RAW_OVERHEAD_BYTES = 1 << 20;
+    /** Larger results are streamed without a Content-Length, because JSON can make them six times as large. */
+    private static final int MAX_BUFFERED_BYTES = 64 << 10;
+
+    private final ClusterCalls cluster;
+    private final KvProperties settings;
+    private final ProtectedPrefixes protection;
+
+    TxnRequests(ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection) {
+        this.cluster = cluster;
+        this.settings = settings;
+        this.protection = protection;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(Endpoint.of("/v1/txn", "POST", Access.to(Right.READ, Right.WRITE), this::post));
+    }
+
+    private void post(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
+        boolean failIs412 = failIs412(query);
+        RequestHeaders.requirePlainBody(request);
+        if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
+            throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. Put a transaction's conditions in 'if'.");
+        }
+        RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
+        Txn txn = TxnJson.read(
+                RequestBody.bounded(request, RAW_PER_BYTE * settings.request().maxSize().toBytes() + RAW_OVERHEAD_BYTES), settings);
+        if (failIs412 && txn.getOtherwiseList().stream().anyMatch(operation -> !operation.hasGet())) {
+            throw QueryParameters.invalid("With on-fail=412, 'else' can only read, because a 412 response means that nothing"
+                    + " was changed.");
+        }
+        Command command = Command.newBuilder().setTxn(txn).build();
+        Optional<Refused> problem = Validity.problem(command);
+        if (problem.isPresent()) {
+            throw WriteRefusals.of(problem.get());
+        }
+        requireUnprotected(txn);
+
+        Result result = cluster.write(request, command, Problem.Repeat.UNSAFE);
+        switch (result.getOutcomeCase()) {
+            case TXN -> reply(txn, result, failIs412, request, response);
+            case REFUSED -> throw WriteRefusals.of(result.getRefused());
+            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
+        }
+    }
+
+    private static boolean failIs412(QueryParameters query) {
+        Optional<String> onFail = query.text(ON_FAIL);
+        if (onFail.isPresent() && !onFail.get().equals("412")) {
+            throw QueryParameters.invalid("The query parameter '" + ON_FAIL + "' is '" + Excerpt.of(onFail.get())
+                    + "'. It must be 412. Without the parameter, the status is 200 even if a comparison fails.");
+        }
+        return onFail.isPresent();
+    }
+
+    /** A transaction may write a protected key only if it also compares that key. */
+    private void requireUnprotected(Txn txn) {
+        Set<ByteString> compared = new HashSet<>();
+        txn.getCompareList().stream().map(Compare::getKey).forEach(compared::add);
+        List<Operation> operations = new ArrayList<>(txn.getThenList());
+        operations.addAll(txn.getOtherwiseList());
+        for (Operation operation : operations) {
+            if (operation.hasDeleteRange()) {
+                protection.require(KeyRanges.span(operation.getDeleteRange()));
+            } else if (!operation.hasGet()) {
+                ByteString key = operation.hasPut() ? operation.getPut().getKey() : operation.getDelete().getKey();
+                if (!compared.contains(key)) {
+                    protection.require(Bytes.wrap(key.toByteArray()), "Compare the key in 'if', by its revision or whether it"
+                            + " exists.");
+                }
+            }
+        }
+    }
+
+    private void reply(
+            Txn txn, Result result, boolean failIs412, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        TxnDone done = result.getTxn();
+        List<Operation> operations = done.getSucceeded() ? txn.getThenList() : txn.getOtherwiseList();
+        if (failIs412 && !done.getSucceeded()) {
+            throw Problem.of(ProblemType.PRECONDITION_FAILED, "A comparison in 'if' failed. Nothing was changed. Read the"
+                    + " keys again, and retry with their current state.")
+                    .withMembers(json -> done(json, operations, result))
+                    .asException();
+        }
+        Replies.stamp(request, response, cluster.view());
+        response.setHeader("Kv-Revision", Long.toString(result.getRevision()));
+        if (result.getSerializedSize() <= MAX_BUFFERED_BYTES) {
+            Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> done(json, operations, result)));
+        } else {
+            Replies.begin(response, MediaType.APPLICATION_JSON_VALUE);
+            KvJson.write(response.getOutputStream(), json -> done(json, operations, result));
+        }
+    }
+
+    private static void done(JsonGenerator json, List<Operation> operations, Result result) {
+        json.writeBooleanProperty("succeeded", result.getTxn().getSucceeded());
+        json.writeNumberProperty("revision", result.getRevision());
+        json.writeArrayPropertyStart("results");
+        for (int i = 0; i < operations.size(); i++) {
+            json.writeStartObject();
+            result(json, operations.get(i), result.getTxn().getResults(i));
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+    }
+
+    /** Writes the result under the operation's name. */
+    private static void result(JsonGenerator json, Operation operation, OperationResult result) {
+        switch (result.getOutcomeCase()) {
+            case WRITTEN -> {
+                Written written = result.getWritten();
+                json.writeObjectPropertyStart("put");
+                KvJson.receipt(json, WriteRefusals.stored(written.getEntry()));
+                if (operation.getPut().getReturnPrevious()) {
+                    KvJson.previous(json, stored(written.hasPrevious(), written.getPrevious()));
+                }
+                json.writeEndObject();
+            }
+            case DELETED -> {
+                Deleted deleted = result.getDeleted();
+                json.writeObjectPropertyStart("delete");
+                json.writeNumberProperty("deleted", deleted.getDeleted());
+                if (operation.getDelete().getReturnPrevious()) {
+                    KvJson.previous(json, stored(deleted.hasPrevious(), deleted.getPrevious()));
+                }
+                json.writeEndObject();
+            }
+            case GOT -> {
+                if (result.getGot().hasEntry()) {
+                    json.writeObjectPropertyStart("get");
+                    KvJson.entry(json, WriteRefusals.stored(result.getGot().getEntry()));
+                    json.writeEndObject();
+                } else {
+                    json.writeNullProperty("get");
+                }
+            }
+            case OUTCOME_NOT_SET -> throw new IllegalStateException("The store returned no result for an operation");
+        }
+    }
+
+    private static Optional<StoredValue> stored(boolean present, KeyValue entry) {
+        return present ? Optional.of(WriteRefusals.stored(entry)) : Optional.empty();
+    }
+}

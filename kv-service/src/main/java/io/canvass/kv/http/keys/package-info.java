@@ -1,0 +1,10 @@
+/**
+ * The endpoints for keys: single reads and writes, history, ranges, transactions, batches, counters, import and export.
+ *
+ * <p>A PUT goes from {@code server.KvRoutes} to {@code KvWrites}, which builds the command. {@code http.calls.ClusterCalls}
+ * replicates it, and {@code KvWrites} turns the result into the response.
+ */
+@NullMarked
+package io.canvass.kv.http.keys;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,255 @@
+package io.canvass.kv.http.lease;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+
+import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.Consistency;
+import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.json.JsonBody;
+import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.problem.Excerpt;
+import io.canvass.kv.http.problem.Problem;
+import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.Pages;
+import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.http.request.RawPath;
+import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.lease.LeaseDeadlines;
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.store.ApplyLimits;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.Right;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseEnded;
+import io.canvass.proto.kv.v1.LeaseGrant;
+import io.canvass.proto.kv.v1.LeaseInfo;
+import io.canvass.proto.kv.v1.LeaseKeepAlive;
+import io.canvass.proto.kv.v1.LeaseRevoke;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.raft.core.Bytes;
+import jakarta.servlet.http.HttpServletRequest;
+import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.http.MediaType;
+import org.springframework.stereotype.Component;
+
+/** The endpoints that grant, renew, read and revoke leases. */
+@Component
+final class LeaseRequests implements Endpoints {
+    static final String ROOT = "/v1/leases";
+
+    static final Duration MIN_TTL = Duration.ofMillis(1);
+    static final Duration MAX_TTL = Duration.ofMillis(ApplyLimits.MAX_TTL_MILLIS);
+
+    /** A principal sees only its own leases. */
+    private static final Access HOLDERS = Access.to(Right.WRITE, Right.LOCK);
+
+    private static final String KEEP_ALIVE = "/keepalive";
+    private static final String TTL = "ttl";
+    private static final String KEYS = "keys";
+    private static final String LIMIT = "limit";
+    private static final String CURSOR = "cursor";
+    /** Matches only the canonical hexadecimal form. */
+    private static final Pattern ID = Pattern.compile("[1-9a-f][0-9a-f]{0,15}");
+
+    private final KvQueries reader;
+    private final ClusterCalls cluster;
+    private final LeaseDeadlines deadlines;
+    private final Security security;
+
+    LeaseRequests(
+            KvQueries reader, ClusterCalls cluster, LeaseDeadlines deadlines, Security security) {
+        this.security = security;
+        this.reader = reader;
+        this.cluster = cluster;
+        this.deadlines = deadlines;
+    }
+
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                Endpoint.of(ROOT, "GET", Access.to(Right.ADMIN), this::list).and("POST", HOLDERS, this::grant),
+                Endpoint.of(ROOT + "/{id}", "GET", HOLDERS, this::get).and("DELETE", HOLDERS, this::revoke),
+                Endpoint.of(ROOT + "/{id}" + KEEP_ALIVE, "POST", HOLDERS, this::keepAlive));
+    }
+
+    private void grant(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        long beganNanos = System.nanoTime();
+        RequestHeaders.requirePlainBody(request);
+        QueryParameters.parse(request.getQueryString(), List.of());
+        Duration ttl = ttl(JsonBody.read(request, List.of(TTL)).required(TTL));
+        Command command = Command.newBuilder()
+                .setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis()))
+                .build();
+        Result result = cluster.write(request, command, Problem.Repeat.UNSAFE);
+        LeaseInfo lease = granted(result);
+        response.setStatus(HttpServletResponse.SC_CREATED);
+        response.setHeader("Location", ROOT + "/" + KvJson.lease(lease.getId()));
+        replyWithLease(request, response, lease, beganNanos);
+    }
+
+    /** Parses the {@code ttl} field of a request body. */
+    static Duration ttl(String text) {
+        return Durations.parse("The field 'ttl'", text, MIN_TTL, MAX_TTL);
+    }
+
+    private void keepAlive(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        long beganNanos = System.nanoTime();
+        String path = RawPath.of(request);
+        long id = id(path.substring(ROOT.length() + 1, path.length() - KEEP_ALIVE.length()));
+        QueryParameters.parse(request.getQueryString(), List.of());
+        JsonBody.read(request, List.of());
+        Command command = Command.newBuilder()
+                .setLeaseKeepAlive(LeaseKeepAlive.newBuilder().setLease(id))
+                .build();
+        // Ignore any idempotency key, because a stored result would not renew the lease.
+        LeaseInfo lease = granted(cluster.write(command, Problem.Repeat.SAFE));
+        replyWithLease(request, response, lease, beganNanos);
+    }
+
+    private static LeaseInfo granted(Result result) {
+        return switch (result.getOutcomeCase()) {
+            case LEASE -> result.getLease();
+            case REFUSED -> throw LeaseProblems.of(result.getRefused()).asException();
+            default -> throw new IllegalStateException("Unexpected result of a lease command: " + result.getOutcomeCase());
+        };
+    }
+
+    /** The remaining time is a lower bound, because the leader starts the TTL after this node received the request. */
+    private void replyWithLease(HttpServletRequest request, HttpServletResponse response, LeaseInfo lease, long beganNanos)
+            throws IOException {
+        long left = Math.max(
+                0, lease.getTtlMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
+        Replies.stamp(request, response, cluster.view());
+        reply(response, KvJson.object(json -> {
+            json.writeStringProperty("id", KvJson.lease(lease.getId()));
+            json.writeStringProperty(TTL, Durations.format(Duration.ofMillis(lease.getTtlMillis())));
+            json.writeNumberProperty("expiresInMs", left);
+        }));
+    }
+
+    private void revoke(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        long id = idOf(request);
+        QueryParameters.parse(request.getQueryString(), List.of());
+        requireMayEnd(id);
+        Command command = Command.newBuilder()
+                .setLeaseRevoke(LeaseRevoke.newBuilder().setLease(id))
+                .build();
+        Result result = cluster.write(request, command, Problem.Repeat.SAFE);
+        if (result.hasRefused()) {
+            throw LeaseProblems.of(result.getRefused()).asException();
+        }
+        LeaseEnded ended = result.getLeaseEnded();
+        Replies.stamp(request, response, cluster.view());
+        reply(response, KvJson.object(json -> {
+            json.writeStringProperty("id", KvJson.lease(id));
+            json.writeNumberProperty("removed", ended.getRemoved());
+            json.writeBooleanProperty("more", ended.getMore());
+            json.writeNumberProperty("revision", result.getRevision());
+        }));
+    }
+
+    /** Revoking deletes the attached keys and locks, so the caller needs rights to all of them. */
+    private void requireMayEnd(long id) {
+        if (security.isAdmin()) {
+            return;
+        }
+        cluster.awaitFreshness(Consistency.LINEARIZABLE);
+        Caller caller = security.current().caller();
+        if (reader.lease(id).isPresent() && !reader.mayEnd(id, need -> security.may(caller, need))) {
+            throw security.forbidden("Revoking the lease would delete keys or locks that the principal may not change.");
+        }
+    }
+
+    private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        long id = idOf(request);
+        QueryParameters query =
+                QueryParameters.parse(request.getQueryString(), List.of(KEYS, LIMIT, CURSOR, Consistency.PARAMETER));
+        boolean withKeys = query.flag(KEYS);
+        if (!withKeys && (query.text(LIMIT).isPresent() || query.text(CURSOR).isPresent())) {
+            throw QueryParameters.invalid("The query parameters 'limit' and 'cursor' apply only to the lease's keys. Add keys=true.");
+        }
+        int limit = Pages.limit(query);
+        Optional<Bytes> after = query.text(CURSOR).map(PageCursors::key);
+        Consistency consistency = Consistency.of(query);
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
+
+        cluster.awaitFreshness(consistency);
+        LeaseInfo lease = reader.lease(id)
+                .orElseThrow(() -> LeaseProblems.notFound(id).asException());
+        List<Bytes> keys = withKeys ? reader.leaseKeys(id, after, limit + 1) : List.of();
+        boolean more = keys.size() > limit;
+        List<Bytes> page = more ? keys.subList(0, limit) : keys;
+        Map<Long, Long> left = remaining(List.of(id), consistency);
+
+        Replies.stamp(request, response, cluster.view());
+        response.setHeader("Kv-Consistency", consistency.word());
+        if (more) {
+            PageCursors.link(response, ROOT + "/" + KvJson.lease(id) + "?keys=true&limit=" + limit,
+                    PageCursors.of(page.getLast()));
+        }
+        reply(response, KvJson.object(json -> {
+            LeaseJson.lease(json, lease, left);
+            if (withKeys) {
+                LeaseJson.keys(json, page, more ? Optional.of(PageCursors.of(page.getLast())) : Optional.empty());
+            }
+        }));
+    }
+
+    private void list(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        QueryParameters query =
+                QueryParameters.parse(request.getQueryString(), List.of(LIMIT, CURSOR, Consistency.PARAMETER));
+        int limit = (int) query.count(LIMIT, Pages.DEFAULT_ITEMS, Math.min(Pages.MAX_ITEMS, LeaseDeadlines.MAX_LEASES));
+        long after = query.text(CURSOR).map(PageCursors::number).orElse(0L);
+        Consistency consistency = Consistency.of(query);
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
+
+        cluster.awaitFreshness(consistency);
+        KvQueries.LeasePage page = reader.leases(after, limit);
+        Map<Long, Long> left =
+                remaining(page.leases().stream().map(LeaseInfo::getId).toList(), consistency);
+
+        Replies.stamp(request, response, cluster.view());
+        response.setHeader("Kv-Consistency", consistency.word());
+        Optional<String> next = page.more()
+                ? Optional.of(PageCursors.of(page.leases().getLast().getId()))
+                : Optional.empty();
+        next.ifPresent(cursor -> PageCursors.link(response, ROOT + "?limit=" + limit, cursor));
+        reply(response, KvJson.object(json -> LeaseJson.page(json, page, left, next)));
+    }
+
+    /** A local read never waits for the leader. */
+    private Map<Long, Long> remaining(List<Long> leases, Consistency consistency) {
+        return deadlines.remainingMillis(
+                leases,
+                consistency == Consistency.LOCAL ? LeaseDeadlines.Whom.THIS_NODE : LeaseDeadlines.Whom.LEADER);
+    }
+
+    private static void reply(HttpServletResponse response, byte[] body) throws IOException {
+        response.setHeader("Cache-Control", "no-store");
+        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, body);
+    }
+
+    private static long idOf(HttpServletRequest request) {
+        return id(RawPath.of(request).substring(ROOT.length() + 1));
+    }
+
+    /** @throws ProblemException 400 {@code invalid-request} if the text is not a lease ID */
+    static long id(String text) {
+        if (!ID.matcher(text).matches()) {
+            throw QueryParameters.invalid("'" + Excerpt.of(text) + "' is not a lease ID. Use the lower-case hexadecimal ID that"
+                    + " was returned with the lease, such as 7f3a.");
+        }
+        return Long.parseUnsignedLong(text, 16);
+    }
+}

@@ -1,0 +1,5 @@
+/** The endpoints for leases, locks and elections. */
+@NullMarked
+package io.canvass.kv.http.lease;
+
+import org.jspecify.annotations.NullMarked;

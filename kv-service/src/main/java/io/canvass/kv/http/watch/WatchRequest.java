@@ -1,0 +1,156 @@
+package io.canvass.kv.http.watch;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.calls.ReadOptions;
+import io.canvass.kv.http.problem.Excerpt;
+import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.KeySpans;
+import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.store.KeySpan;
+import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.watch.Watch;
+import io.canvass.kv.watch.WatchFilter;
+import io.canvass.raft.core.Bytes;
+import jakarta.servlet.http.HttpServletRequest;
+
+/**
+ * The parsed options of a watch.
+ *
+ * @param span the watched keys as a range
+ * @param from the first revision; empty to start now
+ * @param initial whether to send the existing keys first; if so, {@code from} is empty
+ * @param options how fresh this node must be when the stream begins
+ */
+record WatchRequest(
+        WatchFilter filter,
+        KeySpan span,
+        OptionalLong from,
+        boolean initial,
+        Previous previous,
+        Set<Watch.Kind> kinds,
+        boolean requireLeader,
+        Duration progressInterval,
+        ReadOptions options) {
+    static final String LAST_EVENT_ID = "Last-Event-ID";
+
+    private static final long MAX_REVISION = 999_999_999_999_999_999L;
+    private static final Pattern REVISION = Pattern.compile("0|[1-9][0-9]{0,17}");
+    private static final List<String> PARAMETERS = List.of(
+            "prefix", "prefix64", "key", "key64", "start", "start64", "end", "end64", "from-revision", "initial", "prev",
+            "events", "require-leader", StreamMonitor.PROGRESS);
+    private static final List<String> KNOWN = ReadOptions.streamParametersAnd(PARAMETERS);
+
+    static WatchRequest of(HttpServletRequest request, KvProperties settings, ReadOptions plain) {
+        QueryParameters query = QueryParameters.parse(request.getQueryString(), KNOWN);
+        WatchFilter filter = new Range(query).filter();
+        OptionalLong resumed = lastEventId(request);
+        long from = query.count("from-revision", 0, MAX_REVISION);
+        boolean initial = query.flag("initial");
+        if (initial && from > 0) {
+            throw QueryParameters.invalid("Both initial=true and from-revision are given. A stream starts with either the"
+                    + " current keys or the history.");
+        }
+        // A reconnecting EventSource sends its original URL, so Last-Event-ID takes precedence.
+        OptionalLong first = resumed.isPresent()
+                ? OptionalLong.of(resumed.getAsLong() + 1)
+                : from > 0 ? OptionalLong.of(from) : OptionalLong.empty();
+        return new WatchRequest(
+                filter,
+                spanOf(filter),
+                first,
+                initial && resumed.isEmpty(),
+                query.flag("prev") ? Previous.WITH : Previous.WITHOUT,
+                kinds(query),
+                query.flag("require-leader"),
+                StreamMonitor.progressInterval(query, settings),
+                ReadOptions.of(query, plain));
+    }
+
+    private static KeySpan spanOf(WatchFilter filter) {
+        return switch (filter) {
+            case WatchFilter.Key(Bytes key) -> KeySpan.between(key, successor(key));
+            case WatchFilter.Prefix(Bytes prefix) -> KeySpan.prefix(prefix);
+            case WatchFilter.Span(KeySpan span) -> span;
+            case WatchFilter.Queue queue -> throw new IllegalArgumentException("A lock queue has no key range");
+        };
+    }
+
+    /** The smallest key that is greater than this one. */
+    private static Bytes successor(Bytes key) {
+        byte[] next = new byte[key.size() + 1];
+        System.arraycopy(key.array(), 0, next, 0, key.size());
+        return Bytes.wrap(next);
+    }
+
+    private static OptionalLong lastEventId(HttpServletRequest request) {
+        String text = request.getHeader(LAST_EVENT_ID);
+        if (text == null || text.isBlank()) {
+            return OptionalLong.empty();
+        }
+        if (!REVISION.matcher(text.strip()).matches()) {
+            throw QueryParameters.invalid("The header " + LAST_EVENT_ID + " is '" + Excerpt.of(text)
+                    + "'. It must be the ID of a watch event, which is a revision.");
+        }
+        return OptionalLong.of(Long.parseLong(text.strip()));
+    }
+
+    private static Set<Watch.Kind> kinds(QueryParameters query) {
+        String text = query.text("events").orElse("put,delete");
+        Set<Watch.Kind> kinds = EnumSet.noneOf(Watch.Kind.class);
+        for (String word : text.split(",", -1)) {
+            Watch.Kind kind = switch (word) {
+                case "put" -> Watch.Kind.PUT;
+                case "delete" -> Watch.Kind.DELETE;
+                default -> throw QueryParameters.invalid("The query parameter 'events' is '" + Excerpt.of(text)
+                        + "'. It must be 'put', 'delete' or 'put,delete' (the default).");
+            };
+            kinds.add(kind);
+        }
+        return kinds;
+    }
+
+    /** Parses the watched keys: a key, a prefix, or a start and an end. */
+    private record Range(QueryParameters query) {
+        WatchFilter filter() {
+            Optional<Bytes> key = KeySpans.bytes(query, "key", KeyPath.MAX_KEY_BYTES);
+            Optional<Bytes> prefix = KeySpans.bytes(query, KeySpans.PREFIX, KeyPath.MAX_KEY_BYTES);
+            // Allow one extra byte, so that a bound can lie just after the longest key.
+            Optional<Bytes> start = KeySpans.bytes(query, KeySpans.START, KeyPath.MAX_KEY_BYTES + 1);
+            Optional<Bytes> end = KeySpans.bytes(query, KeySpans.END, KeyPath.MAX_KEY_BYTES + 1);
+            List<String> ways = new ArrayList<>();
+            key.ifPresent(_ -> ways.add("key"));
+            prefix.ifPresent(_ -> ways.add("prefix"));
+            start.or(() -> end).ifPresent(_ -> ways.add("start and end"));
+            if (ways.size() != 1) {
+                throw QueryParameters.invalid("The keys to watch are "
+                        + (ways.isEmpty() ? "not specified" : "specified in several ways: " + String.join(", ", ways))
+                        + ". Use key, prefix (empty for all keys), or start and end. Append 64 to a parameter's name for base64url.");
+            }
+            if (key.isPresent()) {
+                if (key.get().size() == 0) {
+                    throw QueryParameters.invalid("The key is empty; it must be at least one byte long.");
+                }
+                return new WatchFilter.Key(key.get());
+            }
+            return prefix.<WatchFilter>map(WatchFilter.Prefix::new).orElseGet(() -> new WatchFilter.Span(span(start, end)));
+        }
+
+        private static KeySpan span(Optional<Bytes> start, Optional<Bytes> end) {
+            Bytes first = start.orElse(Bytes.EMPTY);
+            KeySpan span = end.map(last -> KeySpan.between(first, last)).orElseGet(() -> KeySpan.from(first));
+            if (span.isEmpty()) {
+                throw QueryParameters.invalid("The range's end is not after its start, so the range is empty.");
+            }
+            return span;
+        }
+    }
+}
