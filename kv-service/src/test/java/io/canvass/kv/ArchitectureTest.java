@@ -4,9 +4,16 @@ import com.tngtech.archunit.core.importer.ImportOption;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
 import com.tngtech.archunit.lang.ArchRule;
+import io.canvass.kv.replica.Replication;
+import io.canvass.kv.replica.Uuids;
+import io.canvass.kv.store.KvReader;
+import io.canvass.kv.store.KvStore;
+import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.core.Bytes;
 
 import static com.tngtech.archunit.base.DescribedPredicate.not;
+import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
@@ -14,6 +21,10 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 @AnalyzeClasses(packages = "io.canvass.kv", importOptions = ImportOption.DoNotIncludeTests.class)
 class ArchitectureTest {
+    private static final String SERVER = "io.canvass.kv.server..";
+    private static final String HTTP = "io.canvass.kv.http..";
+    private static final String SERVICE = "io.canvass.kv.service..";
+
     @ArchTest
     static final ArchRule STORE_USES_NO_FRAMEWORK_OR_NETWORK = noClasses()
             .that().resideInAPackage("io.canvass.kv.store..")
@@ -27,16 +38,37 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule HTTP_USES_NO_RAFT_GRPC_OR_HEALTH = noClasses()
-            .that().resideInAnyPackage(
-                    "io.canvass.kv.server..", "io.canvass.kv.http..", "io.canvass.kv.keys..", "io.canvass.kv.auth..",
-                    "io.canvass.kv.watch..")
+            .that().resideInAnyPackage(SERVER, HTTP, SERVICE, "io.canvass.kv.watch..")
             .should().dependOnClassesThat(resideInAPackage("io.canvass.raft..").and(not(equivalentTo(Bytes.class))))
             .orShould().dependOnClassesThat().resideInAnyPackage("io.canvass.kv.health..", "io.grpc..");
 
     @ArchTest
-    static final ArchRule REPLICATION_USES_NO_SERVLETS = noClasses()
-            .that().resideInAnyPackage("io.canvass.kv.replica..", "io.canvass.kv.members..", "io.canvass.kv.upkeep..")
-            .should().dependOnClassesThat().resideInAnyPackage("jakarta.servlet..", "io.canvass.kv.http..");
+    static final ArchRule ONLY_THE_HTTP_API_USES_SERVLETS = noClasses()
+            .that().resideOutsideOfPackages(SERVER, HTTP)
+            .should().dependOnClassesThat().resideInAnyPackage("jakarta.servlet..", HTTP);
+
+    @ArchTest
+    static final ArchRule THE_SERVICE_LAYER_USES_NO_API = noClasses()
+            .that().resideInAPackage(SERVICE)
+            .should().dependOnClassesThat()
+            .resideInAnyPackage(SERVER, HTTP, "org.apache..", "org.springframework.http..", "org.springframework.web..", "tools.jackson..");
+
+    /** The exceptions only describe values, and give no access to the replica. */
+    @ArchTest
+    static final ArchRule AN_API_REACHES_THE_REPLICA_ONLY_THROUGH_THE_SERVICE_LAYER = noClasses()
+            .that().resideInAnyPackage(SERVER, HTTP)
+            .should().dependOnClassesThat(resideInAPackage("io.canvass.kv.replica..")
+                    .and(not(equivalentTo(Replication.ClusterView.class)))
+                    .and(not(equivalentTo(Replication.Staleness.class)))
+                    .and(not(equivalentTo(Uuids.class))));
+
+    @ArchTest
+    static final ArchRule AN_API_READS_THE_STORE_ONLY_THROUGH_THE_SERVICE_LAYER = noClasses()
+            .that().resideInAnyPackage(SERVER, HTTP)
+            .should().accessTargetWhere(targetOwner(assignableTo(KvReader.class)
+                    .or(equivalentTo(KvStore.class))
+                    .or(equivalentTo(WatchHub.class))
+                    .and(not(resideInAPackage(SERVICE)))));
 
     @ArchTest
     static final ArchRule PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.(*)..").should().beFreeOfCycles();

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.members.MemberState;
 import io.canvass.kv.members.Removal;
 import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.service.DurationText;
 import io.canvass.raft.runtime.RaftStatus;
 
 /** Interprets the replica's status for the health probes. See the probe table in docs/monitoring.md. */
@@ -123,10 +123,10 @@ record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership
         Duration age = Duration.ofMillis(millis);
         for (ChronoUnit unit : List.of(ChronoUnit.HOURS, ChronoUnit.MINUTES, ChronoUnit.SECONDS)) {
             if (age.dividedBy(unit.getDuration()) >= 2) {
-                return Durations.format(age.truncatedTo(unit));
+                return DurationText.format(age.truncatedTo(unit));
             }
         }
-        return Durations.format(age);
+        return DurationText.format(age);
     }
 
     private long stuckMillis() {

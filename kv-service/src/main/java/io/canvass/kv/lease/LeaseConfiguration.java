@@ -2,6 +2,7 @@ package io.canvass.kv.lease;
 
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.RaftAccess;
@@ -31,8 +32,8 @@ class LeaseConfiguration {
 
     /** Registered as a store observer when the store opens. */
     @Bean
-    QueueWatch queueWatch(KvProperties properties) {
-        return new QueueWatch(properties.lock().maxWait(), properties.lock().maxWaiting());
+    QueueWatch queueWatch(KvProperties properties, Capacity capacity) {
+        return new QueueWatch(properties.lock().maxWait(), capacity.waiters());
     }
 
     @Bean

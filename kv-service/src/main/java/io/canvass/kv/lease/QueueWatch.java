@@ -6,23 +6,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
 
-import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.LeaseChange;
 import io.canvass.kv.store.StoreObserver;
 import io.canvass.kv.store.StoreState;
 
 /**
- * Wakes requests that are waiting for a lock or election when its queue changes. They must then read the queue
- * themselves. Thread-safe.
+ * Wakes a request that waits for a lock or election when its ticket reaches the front or is removed. The request must then
+ * read the queue itself. Thread-safe.
  */
 public final class QueueWatch implements StoreObserver {
     private final Duration maxWait;
     private final int maxWaiting;
-    private final Map<Change.Lock, Set<Waiting>> waiting = new ConcurrentHashMap<>();
+    private final Map<Long, Set<Waiter>> byToken = new ConcurrentHashMap<>();
     private final AtomicInteger count = new AtomicInteger();
 
     /**
@@ -46,69 +44,72 @@ public final class QueueWatch implements StoreObserver {
         return count.get();
     }
 
-    /**
-     * Registers a waiter, or returns empty if there are too many. Read the queue after this call, so that no change is
-     * missed, and close the result when done.
-     */
-    public Optional<Waiting> enter(Change.Lock queue) {
+    /** Counts a waiter, or returns empty if there are too many. Close the result when done. */
+    public Optional<Waiter> enter() {
         if (count.incrementAndGet() > maxWaiting) {
             count.decrementAndGet();
             return Optional.empty();
         }
-        Waiting entered = new Waiting(queue);
-        waiting.compute(queue, (_, others) -> {
-            Set<Waiting> all = others == null ? ConcurrentHashMap.newKeySet() : others;
-            all.add(entered);
-            return all;
-        });
-        return Optional.of(entered);
+        return Optional.of(new Waiter());
     }
 
     @Override
     public void applied(StoreState state, List<LeaseChange> leaseChanges) {
-        // Queue changes arrive through queuesChanged.
+        // Queue changes arrive through ticketsChanged.
     }
 
     @Override
-    public void queuesChanged(List<Change.Lock> locks) {
-        locks.forEach(lock -> waiting.getOrDefault(lock, Set.of()).forEach(Waiting::wake));
+    public void ticketsChanged(List<Long> tokens) {
+        tokens.forEach(token -> byToken.getOrDefault(token, Set.of()).forEach(Waiter::wake));
     }
 
     @Override
     public void installed(StoreState state) {
-        wakeAll();
+        byToken.values().forEach(all -> all.forEach(Waiter::wake));
     }
 
-    public void wakeAll() {
-        waiting.values().forEach(all -> all.forEach(Waiting::wake));
-    }
+    /** One waiting request. A client's retry can wait for the same ticket as its first attempt. */
+    public final class Waiter implements AutoCloseable {
+        private volatile Runnable wakeup = () -> {};
+        /** 0 before the request has a ticket. */
+        private long token;
 
-    /** One waiting request, used by one thread. */
-    public final class Waiting implements AutoCloseable {
-        private final Change.Lock queue;
-        private final Semaphore changes = new Semaphore(0);
+        private Waiter() {}
 
-        private Waiting(Change.Lock queue) {
-            this.queue = queue;
+        /**
+         * Waits for changes to this ticket. Read the queue after this call, so that no change is missed.
+         *
+         * @param action runs on the apply thread, and must not block
+         */
+        public void follow(long ticket, Runnable action) {
+            if (ticket == token) {
+                return;
+            }
+            unfollow();
+            wakeup = action;
+            token = ticket;
+            byToken.compute(ticket, (_, others) -> {
+                Set<Waiter> all = others == null ? new CopyOnWriteArraySet<>() : others;
+                all.add(this);
+                return all;
+            });
         }
 
         private void wake() {
-            changes.release();
+            wakeup.run();
         }
 
-        /** Waits for a wakeup or the timeout. Returns immediately if there was a wakeup since the last call. */
-        public void await(long nanos) throws InterruptedException {
-            if (changes.tryAcquire(nanos, TimeUnit.NANOSECONDS)) {
-                changes.drainPermits();
-            }
-        }
-
-        @Override
-        public void close() {
-            waiting.computeIfPresent(queue, (_, all) -> {
+        private void unfollow() {
+            byToken.computeIfPresent(token, (_, all) -> {
                 all.remove(this);
                 return all.isEmpty() ? null : all;
             });
+        }
+
+        /** Call this once. */
+        @Override
+        public void close() {
+            unfollow();
             count.decrementAndGet();
         }
     }

@@ -1,4 +1,4 @@
-/** Leases, locks and elections: their endpoints, waiting in a queue, and expiry on the leader. */
+/** The timing and expiry of leases on the leader, and the wakeups of requests that wait for a lock or election. */
 @NullMarked
 package io.canvass.kv.lease;
 

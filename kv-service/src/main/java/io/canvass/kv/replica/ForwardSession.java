@@ -43,15 +43,15 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     private int unanswered;
     private int owedRequests;
     /** Memory reserved for responses that the peer may not have read yet. */
-    private final List<ResultMemory.Hold> unread = new ArrayList<>();
+    private final List<MemoryBudget.Hold> unread = new ArrayList<>();
     private boolean peerIsDone;
     private boolean closed;
 
     /** Reserves memory for a command's result, or returns empty if there is not enough. */
     interface Results {
-        Results UNLIMITED = _ -> Optional.of(ResultMemory.NOTHING);
+        Results UNLIMITED = _ -> Optional.of(MemoryBudget.NOTHING);
 
-        Optional<ResultMemory.Hold> reserve(Command command);
+        Optional<MemoryBudget.Hold> reserve(Command command);
     }
 
     ForwardSession(
@@ -87,8 +87,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     private void take(WriteRequest request, Spans.Work work) {
         Optional<RaftAccess> raft = gate.admit(
                 request.getClusterId(),
-                why -> ended(refused(request, Refusal.STOPPING, why), work, ResultMemory.NOTHING),
-                why -> ended(refused(request, Refusal.INVALID, why), work, ResultMemory.NOTHING));
+                why -> ended(refused(request, Refusal.STOPPING, why), work, MemoryBudget.NOTHING),
+                why -> ended(refused(request, Refusal.INVALID, why), work, MemoryBudget.NOTHING));
         if (raft.isEmpty()) {
             return;
         }
@@ -99,7 +99,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             command = Commands.parse(bytes);
         } catch (IllegalArgumentException e) {
             ended(refused(request, Refusal.TOO_NEW, "The leader's version cannot apply the write: " + Failures.messageOf(e)),
-                    work, ResultMemory.NOTHING);
+                    work, MemoryBudget.NOTHING);
             return;
         }
         if (needsDisk(command)) {
@@ -121,22 +121,22 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
 
     private void admit(RaftAccess raft, WriteRequest request, Command command, Bytes bytes, Spans.Work work) {
         Optional<WriteResponse> refused;
-        Optional<ResultMemory.Hold> hold;
+        Optional<MemoryBudget.Hold> hold;
         try {
             refused = refusal(raft, request, command);
             hold = refused.isPresent() ? Optional.empty() : results.reserve(command);
         } catch (RuntimeException e) {
-            ended(failed(request, e), work, ResultMemory.NOTHING);
+            ended(failed(request, e), work, MemoryBudget.NOTHING);
             return;
         }
         if (refused.isPresent()) {
-            ended(refused.get(), work, ResultMemory.NOTHING);
+            ended(refused.get(), work, MemoryBudget.NOTHING);
             return;
         }
         if (hold.isEmpty()) {
             // SUPERSEDED makes the peer retry until its client's deadline.
             String why = "The leader has no memory left for write results";
-            ended(refused(request, Refusal.SUPERSEDED, why), work, ResultMemory.NOTHING);
+            ended(refused(request, Refusal.SUPERSEDED, why), work, MemoryBudget.NOTHING);
             return;
         }
         LOG.debug("Received a forwarded write ({})", command.getKindCase());
@@ -160,7 +160,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             Command command,
             Bytes bytes,
             Spans.Work work,
-            ResultMemory.Hold hold) {
+            MemoryBudget.Hold hold) {
         CompletableFuture<Applied<Result>> proposal = keepAlives.concern(command)
                 ? keepAlives.during(command, () -> proposed(access, bytes))
                 : proposed(access, LeaderMarks.proposed(command, bytes, access.configuration()));
@@ -177,7 +177,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
                 });
     }
 
-    private void ended(WriteResponse response, Spans.Work work, ResultMemory.Hold hold) {
+    private void ended(WriteResponse response, Spans.Work work, MemoryBudget.Hold hold) {
         if (response.getRefusal() != Refusal.NONE) {
             work.fail(response.getRefusal().name());
             LOG.debug("Forwarded write failed with {}: {}", response.getRefusal(), response.getDetail());
@@ -226,7 +226,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
                 .build();
     }
 
-    private void answer(WriteResponse response, ResultMemory.Hold hold) {
+    private void answer(WriteResponse response, MemoryBudget.Hold hold) {
         locked(() -> {
             unanswered--;
             owedRequests++;
@@ -243,7 +243,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     private void requestMore() {
         locked(() -> {
             if (closed || responses.isReady()) {
-                unread.forEach(ResultMemory.Hold::close);
+                unread.forEach(MemoryBudget.Hold::close);
                 unread.clear();
             }
             if (!closed && owedRequests > 0 && responses.isReady()) {

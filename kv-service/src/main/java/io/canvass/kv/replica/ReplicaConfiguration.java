@@ -87,6 +87,11 @@ public class ReplicaConfiguration {
     }
 
     @Bean
+    ResultMemory resultMemory(Capacity capacity) {
+        return new ResultMemory(capacity.resultBytes());
+    }
+
+    @Bean
     KvQueries kvQueries(KvStore store) {
         return store.queries();
     }

@@ -9,6 +9,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
+import io.canvass.kv.replica.Replication.ClusterView;
+import io.canvass.kv.replica.Replication.Staleness;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;
@@ -144,7 +146,9 @@ final class ReplicatedStore implements Replication {
         if (inFlight.incrementAndGet() > maxInFlight) {
             inFlight.decrementAndGet();
             return Optional.of(new ReplicationException(
-                    Reason.OVERLOADED, maxInFlight + " requests are in progress on this node (kv.request.max-in-flight)"));
+                    Reason.OVERLOADED,
+                    maxInFlight + " requests are in progress on this node (kv.request.max-in-flight)",
+                    "kv.request.max-in-flight"));
         }
         return Optional.empty();
     }

@@ -5,14 +5,25 @@ public final class ReplicationException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;
+    private final String limit;
 
     public ReplicationException(Reason reason, String message) {
+        this(reason, message, "");
+    }
+
+    ReplicationException(Reason reason, String message, String limit) {
         super(message, null, false, false);
+        this.limit = limit;
         this.reason = reason;
     }
 
     public Reason reason() {
         return reason;
+    }
+
+    /** The setting whose limit was reached. Empty if there is none, or if the limit belongs to the leader's log. */
+    public String limit() {
+        return limit;
     }
 
     /** Each reason maps to an HTTP problem type. Except for {@link #OUTCOME_UNKNOWN}, the write was not applied. */

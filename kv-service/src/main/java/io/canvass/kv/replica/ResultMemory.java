@@ -1,81 +1,11 @@
 package io.canvass.kv.replica;
 
-import java.time.Duration;
-import java.util.Optional;
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
-
-import org.springframework.stereotype.Component;
-
 /**
- * Limits the memory used by write results. A small transaction can return 8 MiB, so limiting requests is not enough. A
- * write reserves the size of its result before it is proposed, and releases it when the response is sent. Thread-safe.
+ * The memory for results, shared by this node's requests and the writes that other nodes forward. A small transaction can
+ * return 8 MiB, so a write reserves the size of its result before it is proposed.
  */
-@Component
-public final class ResultMemory {
-    /**
-     * The memory limit is the heap size divided by this number. Up to three copies of a result exist while it is encoded or
-     * forwarded.
-     */
-    private static final int HEAP_SHARE = 16;
-
-    private static final long LEAST_BYTES = 1 << 20;
-    private static final int UNIT_BYTES = 1024;
-
-    /** The empty reservation, for a write whose result has no values. */
-    static final Hold NOTHING = new Hold(new Semaphore(0), 0);
-
-    private final int units;
-    /** Fair, so that small results cannot starve a large one. */
-    private final Semaphore free;
-
-    /** Uses a sixteenth of the maximum heap size. */
-    public ResultMemory() {
-        this(Runtime.getRuntime().maxMemory() / HEAP_SHARE);
-    }
-
-    ResultMemory(long maxBytes) {
-        units = (int) Math.min(Math.max(maxBytes, LEAST_BYTES) / UNIT_BYTES, Integer.MAX_VALUE / 2);
-        free = new Semaphore(units, true);
-    }
-
-    /** The memory reserved for one write's result. Close it after sending the response. Closing it again does nothing. */
-    public static final class Hold implements AutoCloseable {
-        private final Semaphore from;
-        private final AtomicInteger held;
-
-        private Hold(Semaphore from, int held) {
-            this.from = from;
-            this.held = new AtomicInteger(held);
-        }
-
-        @Override
-        public void close() {
-            from.release(held.getAndSet(0));
-        }
-    }
-
-    /** The limit for all results together. */
-    public long maxBytes() {
-        return (long) units * UNIT_BYTES;
-    }
-
-    /** Returns empty if the memory is not available in time. A request for more than the limit reserves all of the memory. */
-    public Optional<Hold> reserve(long bytes, Duration timeout) throws InterruptedException {
-        int needed = units(bytes);
-        return needed == 0 || free.tryAcquire(needed, timeout.toNanos(), TimeUnit.NANOSECONDS)
-                ? Optional.of(new Hold(free, needed))
-                : Optional.empty();
-    }
-
-    /** Empty if there is not enough memory now. */
-    Optional<Hold> reserveNow(long bytes) {
-        int needed = units(bytes);
-        return needed == 0 || free.tryAcquire(needed) ? Optional.of(new Hold(free, needed)) : Optional.empty();
-    }
-
-    private int units(long bytes) {
-        return (int) Math.min((bytes + UNIT_BYTES - 1) / UNIT_BYTES, units);
+public final class ResultMemory extends MemoryBudget {
+    public ResultMemory(long maxBytes) {
+        super(maxBytes);
     }
 }

@@ -1,11 +1,15 @@
 package io.canvass.kv.server;
 
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 
+import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.server.connection.LeanProcessor;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.http11.AbstractHttp11Protocol;
 import org.apache.tomcat.util.buf.MessageBytes;
+import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
+import org.apache.tomcat.util.net.SocketWrapperBase;
 
 /**
  * Accepts host names such as {@code canvass_backend} or {@code kv_1:8080}, which Tomcat rejects with 400. Containers and
@@ -14,6 +18,12 @@ import org.apache.tomcat.util.buf.MessageBytes;
 final class AnyHostProcessor extends LeanProcessor {
     AnyHostProcessor(AbstractHttp11Protocol<?> protocol, Connector connector) {
         super(protocol, connector);
+    }
+
+    @Override
+    public SocketState service(SocketWrapperBase<?> socket) throws IOException {
+        getRequest().setNote(ClientConnection.SOCKET_NOTE, socket);
+        return super.service(socket);
     }
 
     @Override

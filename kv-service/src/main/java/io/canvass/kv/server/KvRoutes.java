@@ -6,23 +6,30 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 
 import io.canvass.kv.http.auth.Gate;
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.problem.ContainerProblems;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Call;
+import io.canvass.kv.service.Admission;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Refusal;
 import io.canvass.kv.tracing.Spans;
 import io.micrometer.tracing.Tracer;
+import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.jspecify.annotations.Nullable;
@@ -30,8 +37,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
 
 /**
- * Dispatches every API request. It finds the endpoint, applies the rate limit, checks rights, runs the handler and records
- * the time. Exceptions become error responses.
+ * Dispatches every API request. It finds the endpoint, has the service layer admit the request, runs the handler and
+ * records the time. Exceptions become error responses.
  *
  * <p>HEAD runs the GET handler, and Tomcat drops the body.
  */
@@ -43,8 +50,8 @@ final class KvRoutes implements PendingReply.Handler {
     private final RouteTable table;
     private final ProblemResolver problems;
     private final RequestTimers timers;
-    private final ClusterCalls cluster;
-    private final RateLimits rates;
+    private final ReadBarrier reads;
+    private final Admission admission;
     private final Gate gate;
     private final Spans spans;
 
@@ -52,16 +59,16 @@ final class KvRoutes implements PendingReply.Handler {
             List<Endpoints> components,
             ProblemResolver problems,
             RequestTimers timers,
-            ClusterCalls cluster,
-            RateLimits rates,
+            ReadBarrier reads,
+            Admission admission,
             Gate gate,
             ObjectProvider<Spans> spans) {
         this.table = new RouteTable(
                 components.stream().flatMap(component -> component.endpoints().stream()).toList());
         this.problems = problems;
         this.timers = timers;
-        this.cluster = cluster;
-        this.rates = rates;
+        this.reads = reads;
+        this.admission = admission;
         this.gate = gate;
         this.spans = spans.getIfAvailable(() -> Spans.OFF);
     }
@@ -70,67 +77,73 @@ final class KvRoutes implements PendingReply.Handler {
         return table.endpoints();
     }
 
+    /** Serves a request on Tomcat's thread, until it is over or parks. */
     void route(HttpServletRequest request, HttpServletResponse response) {
+        if (request.getDispatcherType() == DispatcherType.ASYNC) {
+            ParkedRequest.resume(request);
+            return;
+        }
         String path = RawPath.of(request);
         Optional<Endpoint> endpoint = find(path, request);
+        Exchange exchange = new Exchange(uriTag(endpoint, request), request, response);
+        Runnable serve = () -> {
+            exchange.start(path, endpoint, Admitted::holdThread);
+            exchange.finish();
+        };
+        Runnable timed = isData(endpoint, request) ? serve : () -> timers.whileActive(request.getMethod(), serve);
         if (spans.areOn()) {
-            traced(path, endpoint, request, response);
+            exchange.traced(timed);
         } else {
-            timed(path, endpoint, request, response);
-        }
-    }
-
-    /** Names the span as Spring would. */
-    private void traced(
-            String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
-        String template = uriTag(endpoint, request);
-        Spans.Work work = spans.serve("http " + request.getMethod().toLowerCase(Locale.ROOT) + " " + template, request::getHeader);
-        try (Tracer.SpanInScope _ = work.enter()) {
-            timed(path, endpoint, request, response);
-        } finally {
-            work.tag("status", Integer.toString(response.getStatus())).end();
-        }
-    }
-
-    private void timed(
-            String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
-        Runnable serve = () -> new Exchange(path, endpoint, request, response).finish();
-        if (isData(endpoint, request)) {
-            serve.run();
-        } else {
-            timers.whileActive(request.getMethod(), serve);
+            timed.run();
         }
     }
 
     @Override
     public PendingReply begin(HttpServletRequest request, HttpServletResponse response) {
         String path = RawPath.of(request);
-        Exchange exchange = new Exchange(path, find(path, request), request, response);
+        Optional<Endpoint> endpoint = find(path, request);
+        Exchange exchange = new Exchange(uriTag(endpoint, request), request, response);
+        exchange.start(path, endpoint, _ -> {});
         return new PendingReply(exchange.reply.ready(), exchange::isInMemory, exchange::finish);
     }
 
-    /** One request. Creating it checks the rate limit and the caller's rights, and starts the handler. */
+    /** One request, from its admission to its end. */
     private final class Exchange {
         private final long startNanos = System.nanoTime();
         private final String template;
         private final HttpServletRequest request;
         private final HttpServletResponse response;
         private PendingReply reply = PendingReply.DONE;
+        private Access access = Access.OPEN;
         private @Nullable Admitted admitted;
+        private Spans.@Nullable Work span;
 
-        /** @param caller makes the caller known to every read and write of the handler */
-        private record Admitted(Access access, ScopedValue.Carrier caller) {}
-
-        Exchange(String path, Optional<Endpoint> endpoint, HttpServletRequest request, HttpServletResponse response) {
-            this.template = uriTag(endpoint, request);
+        Exchange(String template, HttpServletRequest request, HttpServletResponse response) {
+            this.template = template;
             this.request = request;
             this.response = response;
+        }
+
+        /** Names the span as Spring would. */
+        void traced(Runnable serve) {
+            span = spans.serve("http " + request.getMethod().toLowerCase(Locale.ROOT) + " " + template, request::getHeader);
+            try (Tracer.SpanInScope _ = span.enter()) {
+                serve.run();
+            }
+        }
+
+        /**
+         * Admits the request and starts its handler. A failure is reported by {@link #finish}.
+         *
+         * @param takeThread counts the thread of a data request, if it has one
+         */
+        void start(String path, Optional<Endpoint> found, Consumer<Admitted> takeThread) {
             try {
-                if (isData(endpoint, request)) {
-                    rates.admit(request);
+                if (isData(found, request)) {
+                    admission.limitRate(request.getRemoteAddr());
                     KeyPath.requireNoParameters(path);
                 }
-                start(endpoint.orElseThrow(KvRoutes::notFound));
+                start(found.orElseThrow(KvRoutes::notFound), takeThread);
             } catch (IOException | RuntimeException | Error e) {
                 reply = PendingReply.after(reply.ready(), () -> {
                     throw e;
@@ -138,53 +151,91 @@ final class KvRoutes implements PendingReply.Handler {
             }
         }
 
-        private void start(Endpoint endpoint) throws IOException {
+        private void start(Endpoint endpoint, Consumer<Admitted> takeThread) throws IOException {
             String method = handlerMethod(request);
             Endpoint.@Nullable Handler handler = endpoint.handlers().get(method);
             if (handler == null) {
                 answerOtherMethod(endpoint, request, response);
                 return;
             }
-            Access access = Objects.requireNonNull(endpoint.access().get(method));
-            Call call = endpoint.isControl() ? gate.admitControl(request, access) : gate.admit(request, access);
-            ScopedValue.Carrier caller = ScopedValue.where(Call.CURRENT, call);
-            admitted = new Admitted(access, caller);
-            if (endpoint.isControl() || Routing.takes(request, response, cluster)) {
+            access = Objects.requireNonNull(endpoint.access().get(method));
+            Call call = endpoint.isControl() ? gate.authorizeControl(request, access) : gate.authorize(request, access);
+            admitted = admission.admit(call, ClientConnection.of(request));
+            if (!endpoint.isControl()) {
+                takeThread.accept(admitted);
+            }
+            if (endpoint.isControl() || Routing.takes(request, response, reads)) {
                 reply = handler instanceof PendingReply.Handler staged
-                        ? caller.call(() -> staged.begin(request, response))
+                        ? admitted.run(() -> staged.begin(request, response))
                         : PendingReply.blocking(() -> handler.handle(request, response));
             }
         }
 
         boolean isInMemory() {
-            return admitted == null
-                    || (!gate.isAudited(request, admitted.access()) && admitted.caller().call(reply.inMemory()::getAsBoolean));
+            return admitted == null || (!gate.isAudited(request, access) && admitted.run(reply.inMemory()::getAsBoolean));
         }
 
+        /** Runs the request's next step, and then parks or ends the request. */
         void finish() {
+            boolean parked = false;
             try {
-                if (admitted == null) {
-                    reply.finish().run();
-                } else {
-                    admitted.caller().call(() -> {
-                        reply.finish().run();
-                        return true;
-                    });
-                }
-            } catch (IOException | ProblemException e) {
-                problems.answer(request, response, e);
+                parked = step();
+            } catch (IOException | ProblemException | Refusal e) {
+                answer(e);
             } catch (RuntimeException | Error e) {
                 boolean begun = response.isCommitted();
-                problems.answer(request, response, e instanceof RuntimeException failure ? failure : new IllegalStateException(e));
+                answer(e instanceof RuntimeException failure ? failure : new IllegalStateException(e));
                 if (begun) {
                     // Tomcat then closes the connection, so that the client cannot mistake the response for a complete one.
                     throw e;
                 }
             } finally {
-                if (admitted != null) {
-                    gate.answered(request, admitted.access(), response.getStatus());
+                if (!parked) {
+                    end();
                 }
-                timers.record(request.getMethod(), template, response.getStatus(), System.nanoTime() - startNanos);
+            }
+        }
+
+        /** Returns true if the request has parked. */
+        private boolean step() throws IOException {
+            PendingReply.Step step = reply.finish();
+            // A parked request must not keep what its earlier steps have read.
+            reply = PendingReply.DONE;
+            if (admitted == null) {
+                step.run();
+                return false;
+            }
+            Optional<PendingReply> next = admitted.run(() -> {
+                step.run();
+                return Parking.take(request);
+            });
+            if (next.isPresent()) {
+                reply = next.get();
+                admitted.park(reply.ready(), ParkedRequest.park(request, this::finish, this::end)::dispatch);
+            }
+            return next.isPresent();
+        }
+
+        private void answer(Exception failure) {
+            if (admitted == null) {
+                problems.answer(request, response, failure);
+                return;
+            }
+            admitted.run(() -> {
+                problems.answer(request, response, failure);
+                return true;
+            });
+        }
+
+        private void end() {
+            ClientConnection.end(request);
+            if (admitted != null) {
+                admitted.close();
+                gate.answered(request, access, response.getStatus());
+            }
+            timers.record(request.getMethod(), template, response.getStatus(), System.nanoTime() - startNanos);
+            if (span != null) {
+                span.tag("status", Integer.toString(response.getStatus())).end();
             }
         }
     }
@@ -235,7 +286,7 @@ final class KvRoutes implements PendingReply.Handler {
     private void answerOtherMethod(Endpoint endpoint, HttpServletRequest request, HttpServletResponse response) {
         boolean options = request.getMethod().equals("OPTIONS");
         if (options || !endpoint.isControl()) {
-            gate.admit(request, Access.KNOWN);
+            gate.authorize(request, Access.KNOWN);
         }
         if (!options) {
             throw ContainerProblems.methodNotAllowed(request.getMethod(), List.copyOf(endpoint.handlers().keySet())).asException();

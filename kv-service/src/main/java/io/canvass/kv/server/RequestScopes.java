@@ -3,7 +3,6 @@ package io.canvass.kv.server;
 import java.io.IOException;
 
 import io.canvass.kv.http.request.RequestIds;
-import io.canvass.kv.http.request.ResultHolds;
 import io.canvass.kv.logging.RequestScope;
 import jakarta.servlet.ServletException;
 import org.apache.catalina.connector.Request;
@@ -24,8 +23,6 @@ final class RequestScopes extends ValveBase {
         RequestIds.echo(request, response);
         try (RequestScope _ = RequestScope.open(RequestIds.of(request))) {
             getNext().invoke(request, response);
-        } finally {
-            ResultHolds.release(request);
         }
     }
 }

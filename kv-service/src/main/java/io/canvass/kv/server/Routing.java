@@ -1,6 +1,5 @@
 package io.canvass.kv.server;
 
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
@@ -9,6 +8,7 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.replica.Replication.ClusterView;
+import io.canvass.kv.service.ReadBarrier;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 
@@ -27,12 +27,12 @@ final class Routing {
      *
      * @throws ProblemException 421 {@code not-leader}, 503 {@code no-quorum}, 400
      */
-    static boolean takes(HttpServletRequest request, HttpServletResponse response, ClusterCalls cluster) {
+    static boolean takes(HttpServletRequest request, HttpServletResponse response, ReadBarrier reads) {
         String asked = request.getHeader(HEADER);
         if (asked == null || isRead(request.getMethod())) {
             return true;
         }
-        ClusterView view = cluster.view();
+        ClusterView view = reads.view();
         boolean leads = view.leaderId().equals(view.nodeId());
         return switch (asked) {
             case "forward" -> true;

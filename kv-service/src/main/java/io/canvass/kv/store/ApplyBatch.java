@@ -42,7 +42,7 @@ final class ApplyBatch implements AutoCloseable {
     private final List<byte[]> changes = new ArrayList<>();
 
     private final List<LeaseChange> leaseChanges = new ArrayList<>();
-    private final List<LockName> changedLocks = new ArrayList<>();
+    private final List<Long> changedTickets =  new ArrayList<>();
     private final Optional<byte[]> systemBefore;
     private final SystemState system;
     private final long indexBefore;
@@ -173,8 +173,11 @@ final class ApplyBatch implements AutoCloseable {
         keys.put(key, PendingKey.GONE);
     }
 
+    void ticketChanged(long token) {
+        changedTickets.add(token);
+    }
+
     void lockChanged(LockName lock) {
-        changedLocks.add(lock);
         change(KeyLayout.LOCK, ByteBuffer.allocate(1 + lock.name().length)
                 .put(lock.space())
                 .put(lock.name())
@@ -232,8 +235,8 @@ final class ApplyBatch implements AutoCloseable {
         return leaseChanges;
     }
 
-    List<LockName> changedLocks() {
-        return changedLocks;
+    List<Long> changedTickets() {
+        return changedTickets;
     }
 
     /** The first {@code limit} existing keys in the span, in ascending order, including pending changes. */

@@ -10,13 +10,11 @@ import io.canvass.proto.kv.v1.Compacted;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.Deleted;
-import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.PreconditionFailed;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Written;
-import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.RaftConfig;
 import org.rocksdb.RocksDBException;
@@ -281,11 +279,9 @@ final class CommandBatch implements AutoCloseable {
         return batch.leaseChanges();
     }
 
-    /** The locks and elections whose queues changed, in order. */
-    List<KvQueries.Change.Lock> changedQueues() {
-        return batch.changedLocks().stream()
-                .map(lock -> new KvQueries.Change.Lock(LockSpace.forNumber(lock.space()), Bytes.wrap(lock.name())))
-                .toList();
+    /** The tokens of the tickets that reached the front of their queue or were removed. */
+    List<Long> changedTickets() {
+        return batch.changedTickets();
     }
 
     /** The in-memory size of the pending writes. */

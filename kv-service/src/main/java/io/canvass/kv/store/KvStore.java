@@ -271,14 +271,14 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     }
 
     private void tell(StoreState applied, CommandBatch batch, AuthState authBefore) {
-        List<KvQueries.Change.Lock> queues = batch.changedQueues();
+        List<Long> tickets = batch.changedTickets();
         for (StoreObserver observer : observers) {
             if (batch.auth() != authBefore) {
                 observer.authChanged(batch.auth());
             }
             observer.applied(applied, batch.leaseChanges());
-            if (!queues.isEmpty()) {
-                observer.queuesChanged(queues);
+            if (!tickets.isEmpty()) {
+                observer.ticketsChanged(tickets);
             }
         }
     }

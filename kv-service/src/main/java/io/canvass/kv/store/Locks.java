@@ -242,6 +242,7 @@ final class Locks {
         Queue queue = queue(lock).orElseThrow(() -> StoreException.damaged("a ticket has no lock"));
         byte[] owner = ticket(lock, token).getOwner().toByteArray();
         batch.lockChanged(lock);
+        batch.ticketChanged(token);
         batch.deleteRow(SystemLayout.ticket(lock, token));
         batch.deleteRow(SystemLayout.owner(lock, owner));
         batch.fold(HashChain.Event.TICKET_REMOVED, SystemLayout.owner(lock, owner), token, 0);
@@ -250,6 +251,9 @@ final class Locks {
             return;
         }
         long head = queue.head() == token ? next(lock, token) : queue.head();
+        if (head != queue.head()) {
+            batch.ticketChanged(head);
+        }
         batch.putRow(SystemLayout.lock(lock), new Queue(head, queue.waiters() - 1).encode());
     }
 

@@ -8,11 +8,12 @@ public interface StoreObserver {
     void applied(StoreState state, List<LeaseChange> leaseChanges);
 
     /**
-     * The queues of these locks and elections changed. Called after {@link #applied} for the same entries.
+     * These tickets reached the front of their queue or were removed. A token is a revision, so it identifies a ticket
+     * among all locks and elections. Called after {@link #applied} for the same entries.
      *
-     * @param locks never empty, and may contain duplicates
+     * @param tokens never empty, and may contain duplicates
      */
-    default void queuesChanged(List<KvQueries.Change.Lock> locks) {}
+    default void ticketsChanged(List<Long> tokens) {}
 
     /** Roles or principals changed. Called before {@link #applied} or {@link #installed}. */
     default void authChanged(AuthState auth) {}

@@ -203,7 +203,7 @@ public final class Validity {
     }
 
     /** @param range a range that passed {@link #problem} */
-    static KeySpan span(KeyRange range) {
+    public static KeySpan span(KeyRange range) {
         Bytes start = Bytes.wrap(range.getStart().toByteArray());
         if (range.hasEnd()) {
             return KeySpan.between(start, Bytes.wrap(range.getEnd().toByteArray()));

@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 import io.canvass.kv.config.KvProperties;
@@ -19,8 +18,8 @@ final class Buffer extends Subscription {
     private final Previous previous;
     private final KvProperties.Watch limits;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
-    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
+
+    private final ArrayDeque<Waiting> waiting = new ArrayDeque<>(1);
     private long bytes;
     private Optional<WatchEnd> end = Optional.empty();
     /** Guarded by the hub's lock. */
@@ -66,7 +65,7 @@ final class Buffer extends Subscription {
             waiting.add(new Waiting(revision, List.copyOf(changes), more));
             bytes += more;
             inPart = !revision.isComplete();
-            changed.signal();
+            signal();
             return true;
         } finally {
             lock.unlock();
@@ -90,7 +89,7 @@ final class Buffer extends Subscription {
             // Keep the queued revisions, because they come before the compacted ones and can still be delivered.
             if (end.isEmpty()) {
                 end = Optional.of(gap);
-                changed.signal();
+                signal();
             }
         } finally {
             lock.unlock();
@@ -113,7 +112,7 @@ final class Buffer extends Subscription {
         waiting.clear();
         bytes = 0;
         end = Optional.of(end.filter(earlier -> !(earlier instanceof WatchEnd.Compacted)).orElse(why));
-        changed.signal();
+        signal();
     }
 
     /** The oldest queued revision, if any. */
@@ -128,7 +127,7 @@ final class Buffer extends Subscription {
         }
     }
 
-    /** Whether {@link #take} would block. */
+    /** Whether {@link #take} has nothing to return. */
     boolean isIdle() {
         lock.lock();
         try {
@@ -138,17 +137,20 @@ final class Buffer extends Subscription {
         }
     }
 
-    /** Waits for the next revision, the end of the watch or the timeout. */
-    WatchResult take(long timeoutNanos) throws InterruptedException {
-        long left = timeoutNanos;
-        lock.lockInterruptibly();
+    /** The size of the next revision, or 0 if there is none. */
+    long nextBytes() {
+        lock.lock();
         try {
-            while (waiting.isEmpty() && end.isEmpty()) {
-                if (left <= 0) {
-                    return new WatchResult.Quiet();
-                }
-                left = changed.awaitNanos(left);
-            }
+            return waiting.isEmpty() ? 0 : waiting.getFirst().bytes;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Returns the next revision or the end of the watch. The buffer must not be idle. */
+    WatchResult take() {
+        lock.lock();
+        try {
             if (waiting.isEmpty()) {
                 return new WatchResult.Ended(end.orElseThrow());
             }

@@ -2,7 +2,7 @@ package io.canvass.kv.watch;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.locks.Condition;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.ReentrantLock;
 
 import io.canvass.kv.store.KvQueries.Change;
@@ -11,17 +11,16 @@ import io.canvass.kv.store.KvQueries.Change;
 public final class ChangeSignal extends Subscription implements AutoCloseable {
     private final WatchHub hub;
     private final ReentrantLock lock = new ReentrantLock();
-    private final Condition changed = lock.newCondition();
+
     private boolean fired;
     private Optional<WatchEnd> end = Optional.empty();
-    /** Accessed only by the thread that opened this signal. */
-    private boolean closed;
+    private final AtomicBoolean closed = new AtomicBoolean();
 
-    /** The result of a wait. */
+    /** The result of a poll. */
     public enum Outcome {
         /** At least one change happened since the signal was opened or last returned this result. */
         CHANGED,
-        /** The wait timed out. */
+        /** Nothing has changed. */
         QUIET,
         /** The node is stopping or cannot read its state. {@link #end} gives the reason. */
         ENDED
@@ -32,22 +31,16 @@ public final class ChangeSignal extends Subscription implements AutoCloseable {
         this.hub = hub;
     }
 
-    /** Waits for a change. The change is visible to reads when this method returns. */
-    public Outcome await(long timeoutNanos) throws InterruptedException {
-        long left = timeoutNanos;
-        lock.lockInterruptibly();
+    /** Reports a change once. The change is visible to reads when this method returns. */
+    public Outcome poll() {
+        lock.lock();
         try {
-            while (!fired && end.isEmpty()) {
-                if (left <= 0) {
-                    return Outcome.QUIET;
-                }
-                left = changed.awaitNanos(left);
-            }
             if (end.isPresent()) {
                 return Outcome.ENDED;
             }
+            Outcome outcome = fired ? Outcome.CHANGED : Outcome.QUIET;
             fired = false;
-            return Outcome.CHANGED;
+            return outcome;
         } finally {
             lock.unlock();
         }
@@ -89,7 +82,7 @@ public final class ChangeSignal extends Subscription implements AutoCloseable {
         lock.lock();
         try {
             fired = true;
-            changed.signal();
+            signal();
         } finally {
             lock.unlock();
         }
@@ -102,17 +95,16 @@ public final class ChangeSignal extends Subscription implements AutoCloseable {
             if (end.isEmpty()) {
                 end = Optional.of(why);
             }
-            changed.signal();
+            signal();
         } finally {
             lock.unlock();
         }
     }
 
-    /** Must be called by the thread that opened the signal. A second call does nothing. */
+    /** A second call does nothing. */
     @Override
     public void close() {
-        if (!closed) {
-            closed = true;
+        if (closed.compareAndSet(false, true)) {
             hub.release(this);
         }
     }

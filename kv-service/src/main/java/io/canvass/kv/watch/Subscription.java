@@ -9,9 +9,22 @@ abstract sealed class Subscription permits ChangeSignal, Buffer {
     private final WatchFilter filter;
     /** The first revision to deliver. */
     private long from;
+    private volatile Runnable listener = () -> {};
 
     Subscription(WatchFilter filter) {
         this.filter = filter;
+    }
+
+    /**
+     * Sets the action that runs when there is something new to poll. It runs on the hub's thread and must not block. Poll
+     * once after setting it.
+     */
+    public void onReady(Runnable action) {
+        listener = action;
+    }
+
+    void signal() {
+        listener.run();
     }
 
     WatchFilter filter() {

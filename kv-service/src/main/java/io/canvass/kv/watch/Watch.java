@@ -3,7 +3,9 @@ package io.canvass.kv.watch;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 
+import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
@@ -15,7 +17,7 @@ import io.canvass.kv.store.StoreException;
 /**
  * A stream of changes that delivers each matching revision once, in order. It pages through history until it has nearly
  * caught up, and then subscribes to the hub. It reads the remaining gap from history and all later changes from its
- * buffer. Not thread-safe.
+ * buffer. It never waits: {@link #onReady} signals when to poll, so one thread can serve many watches. Not thread-safe.
  */
 public final class Watch implements AutoCloseable {
     /** The size of a history page, which bounds the memory used while catching up. */
@@ -27,12 +29,13 @@ public final class Watch implements AutoCloseable {
     private final KvQueries queries;
     private final Buffer buffer;
     private final FeedReader history;
+    private final Meter meter;
 
     private FeedPosition position;
     /** The first revision that comes from the hub. */
     private long feedFrom = Long.MAX_VALUE;
     /** Revisions read from history but not yet returned. */
-    private final ArrayDeque<RevisionChanges> read = new ArrayDeque<>();
+    private final ArrayDeque<RevisionChanges> read = new ArrayDeque<>(1);
 
     private boolean inPart;
     private long readThrough;
@@ -58,7 +61,17 @@ public final class Watch implements AutoCloseable {
         public static final Set<Kind> OF_KEYS = Set.of(PUT, DELETE);
     }
 
-    Watch(WatchHub hub, KvQueries queries, Buffer buffer, long from) {
+    /** Admits the memory for the changes that a watch returns. If a method throws, the watch is unchanged. */
+    public interface Meter {
+        /** Reads a page of history. */
+        FeedPage read(Supplier<FeedPage> page);
+
+        /** Called before a revision of this size leaves the hub's buffers. */
+        void reserve(long bytes);
+    }
+
+    Watch(WatchHub hub, KvQueries queries, Buffer buffer, long from, Meter meter) {
+        this.meter = meter;
         this.hub = hub;
         this.queries = queries;
         this.buffer = buffer;
@@ -73,8 +86,23 @@ public final class Watch implements AutoCloseable {
         readPage();
     }
 
-    /** Waits for the next result. Returns {@link WatchResult.Quiet} early after a history page with no matching change. */
-    public WatchResult next(long timeoutNanos) throws InterruptedException {
+    /** The estimated heap of a page. */
+    public static long bytesOf(FeedPage page) {
+        return page.revisions().stream().mapToLong(revision -> SharedRevision.bytesOf(revision.changes())).sum();
+    }
+
+    /** Sets the action that runs when {@link #poll} has something new. It runs on the hub's thread and must not block. */
+    public void onReady(Runnable action) {
+        buffer.onReady(action);
+    }
+
+    /**
+     * Returns the next result. It is also {@link WatchResult.Quiet} after a history page with no matching change, so poll
+     * until {@link #hasNext} is false.
+     *
+     * @throws BusyStoreException if the history cannot be read now; poll again later
+     */
+    public WatchResult poll() {
         if (read.isEmpty() && isCatchingUp()) {
             if (hub.isClosed()) {
                 return ended(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN));
@@ -83,6 +111,8 @@ public final class Watch implements AutoCloseable {
                 readPage();
             } catch (RevisionCompactedException e) {
                 return ended(new WatchEnd.Compacted(e.compactRevision()));
+            } catch (BusyStoreException e) {
+                throw e;
             } catch (StoreException e) {
                 return ended(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
             }
@@ -91,17 +121,19 @@ public final class Watch implements AutoCloseable {
                 return new WatchResult.Quiet();
             }
         }
-        return read.isEmpty() ? live(timeoutNanos) : taken(read.remove());
+        return read.isEmpty() ? live() : taken(read.remove());
     }
 
-    private WatchResult live(long timeoutNanos) throws InterruptedException {
+    private WatchResult live() {
         takenThrough = Math.max(takenThrough, readThrough);
         // Read the hub's position first. If the buffer is idle after that, nothing up to the position is pending.
         long through = hub.through();
         if (buffer.isIdle()) {
             takenThrough = Math.max(takenThrough, through);
+            return new WatchResult.Quiet();
         }
-        return switch (buffer.take(timeoutNanos)) {
+        meter.reserve(buffer.nextBytes());
+        return switch (buffer.take()) {
             case WatchResult.Changed(RevisionChanges revision) -> taken(revision);
             case WatchResult.Ended(WatchEnd end) -> ended(end);
             case WatchResult.Quiet quiet -> quiet;
@@ -125,16 +157,21 @@ public final class Watch implements AutoCloseable {
     }
 
     /**
-     * The revision up to which {@link #next} has returned all changes. It may be reported as progress once they are
+     * The revision up to which {@link #poll} has returned all changes. It may be reported as progress once they are
      * sent. It never decreases.
      */
     public long through() {
         return takenThrough;
     }
 
-    /** Whether {@link #next} would return something at once. */
+    /** Whether {@link #poll} would return something at once. */
     public boolean hasNext() {
         return !read.isEmpty() || isCatchingUp() || !buffer.isIdle();
+    }
+
+    /** Whether the watch keeps a page of history in memory. */
+    public boolean hasReadAhead() {
+        return !read.isEmpty();
     }
 
     private boolean isCatchingUp() {
@@ -142,7 +179,7 @@ public final class Watch implements AutoCloseable {
     }
 
     private void readPage() {
-        FeedPage page = history.read(position, buffer.previous());
+        FeedPage page = meter.read(() -> history.read(position, buffer.previous()));
         for (RevisionChanges revision : page.revisions()) {
             if (revision.revision() < feedFrom) {
                 keep(revision);

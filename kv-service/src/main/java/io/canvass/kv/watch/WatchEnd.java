@@ -16,18 +16,8 @@ public sealed interface WatchEnd {
     record Goodbye(Reason reason) implements WatchEnd {}
 
     enum Reason {
-        SHUTDOWN("shutdown"),
+        SHUTDOWN,
         /** The node can no longer read its state. */
-        DAMAGED("damaged");
-
-        private final String word;
-
-        Reason(String word) {
-            this.word = word;
-        }
-
-        public String word() {
-            return word;
-        }
+        DAMAGED
     }
 }

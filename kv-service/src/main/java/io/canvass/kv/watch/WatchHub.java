@@ -107,8 +107,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      * @throws StoreException if the state cannot be read
      */
-    public Watch watch(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
-        Watch watch = watchLater(filter, kinds, previous, from);
+    public Watch watch(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from, Watch.Meter meter) {
+        Watch watch = watchLater(filter, kinds, previous, from, meter);
         try {
             watch.begin();
             return watch;
@@ -122,9 +122,9 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
      * Like {@link #watch}, but reads and buffers nothing until first used, for callers that send other data first. The watch
      * ends if its start revision is compacted meanwhile.
      */
-    public Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from) {
+    public Watch watchLater(WatchFilter filter, Set<Watch.Kind> kinds, Previous previous, long from, Watch.Meter meter) {
         admit();
-        return new Watch(this, queries, new Buffer(filter, kinds, previous, limits), from);
+        return new Watch(this, queries, new Buffer(filter, kinds, previous, limits), from, meter);
     }
 
     /**
@@ -227,7 +227,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
                 if (!step()) {
                     LockSupport.park(this);
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 // End the watches on any error, so that clients do not wait forever.
                 LOG.error("Cannot read the change feed, ending all watches on this node", e);
                 endAll(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));

@@ -1,7 +1,4 @@
-/**
- * Watches and long polls. {@code WatchHub} reads the change feed on one thread per node and distributes it to subscribers.
- * {@code WatchStreams} and {@code LongPoll} deliver the changes over HTTP.
- */
+/** {@code WatchHub} reads the change feed on one thread per node, and distributes it to watches and change signals. */
 @NullMarked
 package io.canvass.kv.watch;
 

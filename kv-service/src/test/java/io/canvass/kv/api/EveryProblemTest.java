@@ -13,11 +13,11 @@ import java.util.stream.IntStream;
 
 import io.canvass.kv.backup.Backups;
 import io.canvass.kv.backup.Copies;
-import io.canvass.kv.http.calls.KeysInFlight;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.service.KeysInFlight;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.AdminReply.Refusal;
 import io.canvass.proto.kv.v1.Refused;

@@ -19,8 +19,17 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.replica.Replication;
+import io.canvass.kv.replica.Replication.ClusterView;
+import io.canvass.kv.replica.Replication.Staleness;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.KvQueries.FeedPage;
+import io.canvass.kv.store.KvQueries.FeedPosition;
+import io.canvass.kv.store.KvQueries.History;
+import io.canvass.kv.store.KvQueries.LeasePage;
+import io.canvass.kv.store.KvQueries.LockQueue;
+import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.store.KvQueries.RangePage;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.RequiredPermission;
@@ -64,6 +73,8 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     private Optional<Supplier<CompletableFuture<Result>>> writes = Optional.empty();
     private Optional<Supplier<CompletableFuture<Void>>> reads = Optional.empty();
 
+    private volatile Runnable beforeQueueRead = () -> {};
+
     public LocalStore() {
         directory = newDirectory();
         store = KvStore.open(directory.resolve("state"));
@@ -73,6 +84,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     /** Replaces the store with an empty one. */
     public synchronized void reset() {
         commands.clear();
+        beforeQueueRead = () -> {};
         view = HEALTHY;
         writes = Optional.empty();
         reads = Optional.empty();
@@ -108,6 +120,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
 
     public synchronized void answerReadsBy(Supplier<CompletableFuture<Void>> answer) {
         reads = Optional.of(answer);
+    }
+
+    /** Runs the action before each read of a lock's queue. It may throw. */
+    public void beforeQueueReads(Runnable action) {
+        beforeQueueRead = action;
     }
 
     /** All submitted commands, whether or not they were applied. */
@@ -321,6 +338,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
 
     @Override
     public LockQueue lock(LockSpace space, Bytes name, int limit) {
+        beforeQueueRead.run();
         return queries().lock(space, name, limit);
     }
 

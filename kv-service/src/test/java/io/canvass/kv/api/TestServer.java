@@ -7,6 +7,7 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 import io.canvass.kv.backup.Backups;
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.replica.ResultMemory;
@@ -116,7 +117,10 @@ public final class TestServer {
                     context.getBeanFactory().registerSingleton("clusterAlarms", new FakeAlarms());
                     context.getBeanFactory().registerSingleton("kvProperties", limits);
                     if (beans.stream().noneMatch(ResultMemory.class::isInstance)) {
-                        context.getBeanFactory().registerSingleton("resultMemory", new ResultMemory());
+                        context.getBeanFactory().registerSingleton("resultMemory", new ResultMemory(Capacity.of(limits).resultBytes()));
+                    }
+                    if (beans.stream().noneMatch(Capacity.class::isInstance)) {
+                        context.getBeanFactory().registerSingleton("capacity", Capacity.of(limits));
                     }
                     context.getBeanFactory().registerSingleton("queueWatch", queues);
                     context.getBeanFactory().registerSingleton("leaseDeadlines", new FakeDeadlines());
@@ -194,7 +198,7 @@ public final class TestServer {
     /** Has no stereotype annotation, so that other tests' component scans skip it. */
     @EnableAutoConfiguration
     @ComponentScan(
-            basePackages = {"io.canvass.kv.server", "io.canvass.kv.http"},
+            basePackages = {"io.canvass.kv.server", "io.canvass.kv.http", "io.canvass.kv.service"},
             excludeFilters = @ComponentScan.Filter(type = FilterType.REGEX, pattern = ".*\\.ApiConfiguration"))
     @Import(HttpTlsConfiguration.class)
     static class App {

@@ -80,7 +80,7 @@ class ForwardServiceTest {
         limited.attach(raft);
         peers.serve("kv-1", limited);
         StreamObserver<WriteRequest> writes = ForwardGrpc.newStub(peers.channelTo("kv-1")).write(answers);
-        ResultMemory.Hold other = memory.reserveNow(1).orElseThrow();
+        MemoryBudget.Hold other = memory.reserveNow(1).orElseThrow();
 
         writes.onNext(request(1, LONG_MILLIS));
 

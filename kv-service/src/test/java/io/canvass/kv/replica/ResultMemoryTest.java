@@ -13,8 +13,8 @@ class ResultMemoryTest {
 
     @Test
     void reservationsCannotExceedTheLimit() throws InterruptedException {
-        ResultMemory.Hold first = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
-        ResultMemory.Hold second = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
+        MemoryBudget.Hold first = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
+        MemoryBudget.Hold second = memory.reserve(8 * MIB, Duration.ZERO).orElseThrow();
         assertThat(memory.reserve(1, Duration.ZERO)).isEmpty();
         assertThat(memory.reserveNow(1)).isEmpty();
 
@@ -35,7 +35,7 @@ class ResultMemoryTest {
 
     @Test
     void anOversizedResultReservesTheWholeLimit() throws InterruptedException {
-        try (ResultMemory.Hold _ = memory.reserve(17 * MIB, Duration.ZERO).orElseThrow()) {
+        try (MemoryBudget.Hold _ = memory.reserve(17 * MIB, Duration.ZERO).orElseThrow()) {
             assertThat(memory.reserveNow(1)).isEmpty();
         }
         assertThat(memory.reserveNow(16 * MIB)).isPresent();

@@ -27,7 +27,6 @@ class UnfinishedRestoreTest {
                         ConfigConfiguration.class, ReplicaConfiguration.class, ClusterConfiguration.class)
                 .withBean(PeerSecurity.class, PeerSecurity::plain)
                 .withBean(KeepAlives.class, () -> KeepAlives.NONE)
-                .withBean(ResultMemory.class, ResultMemory::new)
                 .withBean(SslBundles.class, DefaultSslBundleRegistry::new)
                 .withBean(Bootstrapper.class, () -> () -> {
                     throw new AssertionError("Startup must fail before bootstrap");

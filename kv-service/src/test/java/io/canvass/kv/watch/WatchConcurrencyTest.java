@@ -119,13 +119,13 @@ class WatchConcurrencyTest {
         }
 
         private void follow() throws InterruptedException {
-            try (Watch watch = hub.watch(filter, Watch.Kind.OF_KEYS, Previous.WITHOUT, through + 1)) {
+            try (Watch watch = hub.watch(filter, Watch.Kind.OF_KEYS, Previous.WITHOUT, through + 1, Blocking.UNMETERED)) {
                 int patience = 1 + random.nextInt(300);
                 for (int i = 0; i < patience; i++) {
                     if (random.nextInt(50) == 0) {
                         Thread.sleep(random.nextInt(20));
                     }
-                    switch (watch.next(TimeUnit.MILLISECONDS.toNanos(5))) {
+                    switch (Blocking.next(watch, TimeUnit.MILLISECONDS.toNanos(5))) {
                         case WatchResult.Changed(RevisionChanges revision) -> {
                             assertThat(revision.complete()).isTrue();
                             assertThat(revision.revision()).isGreaterThan(through);

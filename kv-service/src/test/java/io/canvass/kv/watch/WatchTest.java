@@ -58,7 +58,7 @@ class WatchTest {
     }
 
     private Watch watch(WatchFilter filter, long from) {
-        return hub.watch(filter, Kind.OF_KEYS, Previous.WITHOUT, from);
+        return hub.watch(filter, Kind.OF_KEYS, Previous.WITHOUT, from, Blocking.UNMETERED);
     }
 
     private static WatchFilter prefix(String prefix) {
@@ -67,9 +67,9 @@ class WatchTest {
 
     /** Returns the next result that is not {@code Quiet}. */
     private static WatchResult next(Watch watch) throws InterruptedException {
-        WatchResult signal = watch.next(PATIENCE_NANOS);
+        WatchResult signal = Blocking.next(watch, PATIENCE_NANOS);
         while (signal instanceof WatchResult.Quiet) {
-            signal = watch.next(PATIENCE_NANOS);
+            signal = Blocking.next(watch, PATIENCE_NANOS);
         }
         return signal;
     }
@@ -104,7 +104,7 @@ class WatchTest {
 
     /** Waits for the watch's progress without consuming a change. */
     private static void awaitThrough(Watch watch, long revision) {
-        await().until(() -> watch.next(0) instanceof WatchResult.Quiet && watch.through() == revision);
+        await().until(() -> watch.poll() instanceof WatchResult.Quiet && watch.through() == revision);
     }
 
     @Test
@@ -127,7 +127,7 @@ class WatchTest {
                 Watch prefix = watch(prefix("a/"), 1);
                 Watch span = watch(new WatchFilter.Span(KeySpan.between(Bytes.ofUtf8("a/2"), Bytes.ofUtf8("c"))), 1);
                 Watch queue = hub.watch(
-                        new WatchFilter.Queue(LockSpace.LOCK, Bytes.ofUtf8("b")), Set.of(Kind.QUEUE), Previous.WITHOUT, 1)) {
+                        new WatchFilter.Queue(LockSpace.LOCK, Bytes.ofUtf8("b")), Set.of(Kind.QUEUE), Previous.WITHOUT, 1, Blocking.UNMETERED)) {
             feed.putAll(List.of("a/1", "a/2", "b", "c").stream(), "x");
             feed.acquire("b", "me");
             assertThat(words(key, 1)).containsExactly("1 b=x");
@@ -142,8 +142,8 @@ class WatchTest {
     void eventKindsAndPreviousValuesFollowTheOptions() throws Exception {
         feed.put("a", "1");
         feed.delete("a");
-        try (Watch puts = hub.watch(ALL, Set.of(Kind.PUT), Previous.WITHOUT, 1);
-                Watch deletions = hub.watch(ALL, Set.of(Kind.DELETE), Previous.WITH, 1)) {
+        try (Watch puts = hub.watch(ALL, Set.of(Kind.PUT), Previous.WITHOUT, 1, Blocking.UNMETERED);
+                Watch deletions = hub.watch(ALL, Set.of(Kind.DELETE), Previous.WITH, 1, Blocking.UNMETERED)) {
             feed.put("a", "2");
             feed.put("a", "3");
             feed.delete("a");
@@ -238,7 +238,7 @@ class WatchTest {
                 assertThat(words(watch, 1)).containsExactly(new WatchEnd.Compacted(6).toString());
                 assertThat(watch.through()).isEqualTo(3);
                 assertThat(words(later, 1)).as("it did not wait for what is gone").containsExactly("6 c=6");
-                assertThat(changeSignal.await(PATIENCE_NANOS)).as("it may have").isEqualTo(ChangeSignal.Outcome.CHANGED);
+                assertThat(Blocking.next(changeSignal, PATIENCE_NANOS)).as("it may have").isEqualTo(ChangeSignal.Outcome.CHANGED);
             }
         }
     }
@@ -319,7 +319,7 @@ class WatchTest {
             long last = 0;
             for (int i = 0; i < 20; i++) {
                 assertThat(watch.through()).as("before it is taken").isEqualTo(last);
-                WatchResult.Changed changed = (WatchResult.Changed) watch.next(0);
+                WatchResult.Changed changed = (WatchResult.Changed) watch.poll();
                 last = changed.revision().revision();
                 assertThat(watch.through()).isEqualTo(last);
             }
@@ -384,7 +384,7 @@ class WatchTest {
             hub.close();
             assertThat(next(watch)).isEqualTo(new WatchResult.Ended(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN)));
             assertThat(watch.through()).as("what was not taken is no progress").isZero();
-            assertThat(changeSignal.await(PATIENCE_NANOS)).isEqualTo(ChangeSignal.Outcome.ENDED);
+            assertThat(Blocking.next(changeSignal, PATIENCE_NANOS)).isEqualTo(ChangeSignal.Outcome.ENDED);
             assertThatThrownBy(() -> watch(ALL, 1)).isInstanceOfSatisfying(WatchRefusedException.class, e ->
                     assertThat(e.why()).isEqualTo(WatchRefusedException.Why.CLOSED));
         }
@@ -396,10 +396,10 @@ class WatchTest {
             feed.put("a", "1");
             feed.put("a", "2");
             await().until(() -> hub.through() == 2);
-            assertThat(changeSignal.await(PATIENCE_NANOS)).isEqualTo(ChangeSignal.Outcome.CHANGED);
+            assertThat(Blocking.next(changeSignal, PATIENCE_NANOS)).isEqualTo(ChangeSignal.Outcome.CHANGED);
             feed.put("b", "1");
             await().until(() -> hub.through() == 3);
-            assertThat(changeSignal.await(0)).isEqualTo(ChangeSignal.Outcome.QUIET);
+            assertThat(Blocking.next(changeSignal, 0)).isEqualTo(ChangeSignal.Outcome.QUIET);
         }
     }
 

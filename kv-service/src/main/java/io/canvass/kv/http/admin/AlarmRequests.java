@@ -10,6 +10,8 @@ import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.ClusterOperations;
+import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.Alarm;
 import jakarta.servlet.http.HttpServletRequest;
@@ -21,10 +23,12 @@ import tools.jackson.core.JsonGenerator;
 /** {@code /v1/alarms}: lists and clears the alarms of all members. */
 @Component
 final class AlarmRequests implements Endpoints {
-    private final AdminCalls calls;
+    private final ClusterOperations calls;
+    private final ReadBarrier reads;
 
-    AlarmRequests(AdminCalls calls) {
+    AlarmRequests(ClusterOperations calls, ReadBarrier reads) {
         this.calls = calls;
+        this.reads = reads;
     }
 
     @Override
@@ -93,7 +97,7 @@ final class AlarmRequests implements Endpoints {
     }
 
     private void send(HttpServletRequest request, HttpServletResponse response, byte[] body) throws IOException {
-        Replies.stamp(request, response, calls.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Cache-Control", "no-store");
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, body);
     }

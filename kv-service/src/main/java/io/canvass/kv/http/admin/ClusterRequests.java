@@ -12,6 +12,8 @@ import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.ClusterOperations;
+import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
@@ -30,10 +32,12 @@ import org.springframework.stereotype.Component;
 @Component
 final class ClusterRequests implements Endpoints {
     private static final String ACCEPT_ADVICE = "Accept that type or */*.";
-    private final AdminCalls calls;
+    private final ClusterOperations calls;
+    private final ReadBarrier reads;
 
-    ClusterRequests(AdminCalls calls) {
+    ClusterRequests(ClusterOperations calls, ReadBarrier reads) {
         this.calls = calls;
+        this.reads = reads;
     }
 
     @Override
@@ -79,7 +83,7 @@ final class ClusterRequests implements Endpoints {
 
     private void add(HttpServletRequest request, HttpServletResponse response) throws IOException {
         AdminRequest asked = MemberRequestParser.add(request);
-        AdminReply reply = calls.ask(asked);
+        AdminReply reply = ask(asked);
         if (!asked.getDryRun()) {
             response.setStatus(HttpServletResponse.SC_CREATED);
             response.setHeader("Location", "/v1/cluster/members/" + asked.getAdd().getId());
@@ -90,40 +94,40 @@ final class ClusterRequests implements Endpoints {
     private void update(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String id = MemberRequestParser.memberId(request);
         AdminRequest asked = MemberRequestParser.update(request, id);
-        changed(request, response, "update", asked, calls.ask(asked), id);
+        changed(request, response, "update", asked, ask(asked), id);
     }
 
     private void remove(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String id = MemberRequestParser.memberId(request);
         AdminRequest asked =
                 MemberRequestParser.bare(request).setRemove(RemoveMember.newBuilder().setId(id)).build();
-        changed(request, response, "remove", asked, calls.ask(asked), id);
+        changed(request, response, "remove", asked, ask(asked), id);
     }
 
     private void promote(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String id = MemberRequestParser.memberId(request);
         AdminRequest asked =
                 MemberRequestParser.bare(request).setPromote(PromoteMember.newBuilder().setId(id)).build();
-        changed(request, response, "promote", asked, calls.ask(asked), id);
+        changed(request, response, "promote", asked, ask(asked), id);
     }
 
     private void demote(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String id = MemberRequestParser.memberId(request);
         AdminRequest asked =
                 MemberRequestParser.bare(request).setDemote(DemoteMember.newBuilder().setId(id)).build();
-        changed(request, response, "demote", asked, calls.ask(asked), id);
+        changed(request, response, "demote", asked, ask(asked), id);
     }
 
     private void replace(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String id = MemberRequestParser.memberId(request);
         AdminRequest asked = MemberRequestParser.replace(request, id);
-        changed(request, response, "replace", asked, calls.ask(asked), id);
+        changed(request, response, "replace", asked, ask(asked), id);
     }
 
     private void safeToStop(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String id = MemberRequestParser.memberId(request);
         requireRead(request);
-        AdminReply reply = calls.ask(AdminRequest.newBuilder()
+        AdminReply reply = ask(AdminRequest.newBuilder()
                 .setSafeToStop(SafeToStop.newBuilder().setId(id))
                 .build());
         send(request, response, KvJson.object(json -> {
@@ -135,7 +139,7 @@ final class ClusterRequests implements Endpoints {
 
     private void transfer(HttpServletRequest request, HttpServletResponse response) throws IOException {
         AdminRequest asked = MemberRequestParser.transfer(request);
-        AdminReply reply = calls.ask(asked);
+        AdminReply reply = ask(asked);
         send(request, response, KvJson.object(json -> {
             json.writeBooleanProperty("dryRun", asked.getDryRun());
             ClusterJson.leader(json, reply.getCluster());
@@ -180,8 +184,12 @@ final class ClusterRequests implements Endpoints {
     }
 
     private void send(HttpServletRequest request, HttpServletResponse response, byte[] body) throws IOException {
-        Replies.stamp(request, response, calls.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Cache-Control", "no-store");
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, body);
+    }
+
+    private AdminReply ask(AdminRequest request) {
+        return AdminProblems.requireAccepted(calls.ask(request));
     }
 }

@@ -3,17 +3,18 @@ package io.canvass.kv.http.admin;
 import java.io.IOException;
 import java.util.List;
 
-import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
@@ -28,10 +29,10 @@ import org.springframework.stereotype.Component;
 final class Compactions implements Endpoints {
     private static final String REVISION = "revision";
 
-    private final ClusterCalls cluster;
+    private final Writes writes;
 
-    Compactions(ClusterCalls cluster) {
-        this.cluster = cluster;
+    Compactions(Writes writes) {
+        this.writes = writes;
     }
 
     @Override
@@ -56,10 +57,10 @@ final class Compactions implements Endpoints {
         Command command = Command.newBuilder()
                 .setCompact(Compact.newBuilder().setRevision(revision[0]))
                 .build();
-        Result result = cluster.write(request, command, Problem.Repeat.SAFE);
+        Result result = writes.write(command, IdempotencyKeys.of(request), Repeat.SAFE);
         switch (result.getOutcomeCase()) {
             case COMPACTED -> {
-                Replies.stamp(request, response, cluster.view());
+                Replies.stamp(request, response, writes.view());
                 Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
                     json.writeNumberProperty("compactRevision", result.getCompacted().getCompactRevision());
                     json.writeNumberProperty("revision", result.getRevision());

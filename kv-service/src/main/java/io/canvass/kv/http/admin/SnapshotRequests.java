@@ -14,8 +14,7 @@ import io.canvass.kv.backup.SnapshotCheck;
 import io.canvass.kv.backup.SnapshotFormat;
 import io.canvass.kv.backup.SnapshotHeader;
 import io.canvass.kv.backup.SnapshotTooLargeException;
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Consistency;
+import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
@@ -30,6 +29,8 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.http.request.UploadChecks;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
@@ -49,12 +50,12 @@ final class SnapshotRequests implements Endpoints {
     private static final int START_BYTES = 128;
 
     private final Backups backups;
-    private final ClusterCalls cluster;
+    private final ReadBarrier reads;
     private final Security security;
 
-    SnapshotRequests(Backups backups, ClusterCalls cluster, Security security) {
+    SnapshotRequests(Backups backups, ReadBarrier reads, Security security) {
         this.backups = backups;
-        this.cluster = cluster;
+        this.reads = reads;
         this.security = security;
     }
 
@@ -67,10 +68,10 @@ final class SnapshotRequests implements Endpoints {
 
     /** Sends this node's state as one file. The digest is computed first, because it goes in a header. */
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(Consistency.PARAMETER));
-        Consistency consistency = Consistency.of(query);
+        QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(ReadParameters.CONSISTENCY));
+        Consistency consistency = ReadParameters.consistency(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_OCTET_STREAM_VALUE, "Accept that type or */*.");
-        Consistency had = cluster.awaitFreshness(consistency);
+        Consistency had = reads.awaitFreshness(consistency);
         // Authorize again, because the caller's rights may have changed while this node caught up.
         security.require(Callers.of(request, security), RequiredPermission.of(Right.BACKUP));
         LongWork.call("kv-snapshot", () -> {
@@ -102,7 +103,7 @@ final class SnapshotRequests implements Endpoints {
     private void describe(
             HttpServletRequest request, HttpServletResponse response, Consistency consistency, Backups.Backup backup) {
         SnapshotHeader header = backup.header();
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Consistency", consistency.word());
         response.setHeader("Kv-Revision", Long.toString(header.revision()));
         response.setHeader("Kv-Cluster-Id", header.clusterId().toString());
@@ -125,7 +126,7 @@ final class SnapshotRequests implements Endpoints {
             throw invalid("its SHA-256 is " + Digests.format(verified.sha256()) + ", which does not match the header "
                     + Digests.HEADER + "; the snapshot is intact, but it is a different one");
         }
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Cache-Control", "no-store");
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> report(json, verified)));
     }

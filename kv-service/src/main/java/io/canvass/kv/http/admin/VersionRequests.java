@@ -10,6 +10,7 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.ReadBarrier;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.beans.factory.ObjectProvider;
@@ -21,14 +22,14 @@ import org.springframework.stereotype.Component;
 @Component
 final class VersionRequests implements Endpoints {
     private final String version;
-    private final AdminCalls calls;
+    private final ReadBarrier reads;
 
     /** @param build absent when running from unpackaged classes */
-    VersionRequests(ObjectProvider<BuildProperties> build, AdminCalls calls) {
+    VersionRequests(ObjectProvider<BuildProperties> build, ReadBarrier reads) {
         BuildProperties properties = build.getIfAvailable();
         String known = properties == null ? null : properties.getVersion();
         this.version = known == null ? "unknown" : known;
-        this.calls = calls;
+        this.reads = reads;
     }
 
     @Override
@@ -39,7 +40,7 @@ final class VersionRequests implements Endpoints {
     private void version(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
-        Replies.stamp(request, response, calls.view());
+        Replies.stamp(request, response, reads.view());
         Replies.mustRevalidate(response);
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
             json.writeStringProperty("version", version);

@@ -4,7 +4,6 @@ import java.io.IOException;
 import java.time.Instant;
 import java.util.List;
 
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.request.Access;
@@ -13,6 +12,7 @@ import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -24,11 +24,11 @@ import tools.jackson.core.JsonGenerator;
 @Component
 final class AuditRequests implements Endpoints {
     private final AuditLog audit;
-    private final ClusterCalls cluster;
+    private final ReadBarrier reads;
 
-    AuditRequests(AuditLog audit, ClusterCalls cluster) {
+    AuditRequests(AuditLog audit, ReadBarrier reads) {
         this.audit = audit;
-        this.cluster = cluster;
+        this.reads = reads;
     }
 
     @Override
@@ -41,10 +41,10 @@ final class AuditRequests implements Endpoints {
         long after = query.number("after", 0).orElse(0);
         int limit = Pages.limit(query);
         AuditLog.Page page = audit.page(after, limit);
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Cache-Control", "no-store");
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
-            json.writeStringProperty("node", cluster.view().nodeId());
+            json.writeStringProperty("node", reads.view().nodeId());
             json.writeNumberProperty("oldest", page.oldest());
             json.writeNumberProperty("newest", page.newest());
             json.writeArrayPropertyStart("items");

@@ -12,8 +12,6 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
@@ -30,6 +28,10 @@ import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.security.Tokens;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.AuthState;
 import io.canvass.kv.store.AuthValidity;
 import io.canvass.kv.store.Principal;
@@ -73,15 +75,17 @@ final class AuthRequests implements Endpoints {
 
     private static final Access ADMIN = Access.to(Right.ADMIN);
 
-    private final ClusterCalls cluster;
+    private final ReadBarrier reads;
+    private final Writes writes;
     private final Security security;
     private final LastAdmin lastAdmin;
     private final SecureRandom random = new SecureRandom();
 
-    AuthRequests(ClusterCalls cluster, Security security) {
-        this.cluster = cluster;
+    AuthRequests(ReadBarrier reads, Writes writes, Security security) {
+        this.reads = reads;
+        this.writes = writes;
         this.security = security;
-        this.lastAdmin = new LastAdmin(cluster, security);
+        this.lastAdmin = new LastAdmin(reads, security);
     }
 
     @Override
@@ -175,7 +179,7 @@ final class AuthRequests implements Endpoints {
 
     /** Returns the latest committed rights, after checking that the caller is still an admin. */
     private AuthState fresh() {
-        cluster.awaitFreshness(Consistency.LINEARIZABLE);
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
         security.requireCurrent(RequiredPermission.of(Right.ADMIN));
         return security.auth();
     }
@@ -217,7 +221,7 @@ final class AuthRequests implements Endpoints {
                     .setPrefix(ByteString.copyFrom(grant.prefix().array())));
         }
         AuthState before = security.auth();
-        Result result = change(Command.newBuilder().setRolePut(put).build(), Problem.Repeat.SAFE);
+        Result result = change(Command.newBuilder().setRolePut(put).build(), Repeat.SAFE);
         response.setStatus(result.getAuthChanged().getExisted()
                 ? HttpServletResponse.SC_OK
                 : HttpServletResponse.SC_CREATED);
@@ -230,7 +234,7 @@ final class AuthRequests implements Endpoints {
         AuthState before = security.auth();
         Result result = change(Command.newBuilder()
                 .setRoleDelete(RoleDelete.newBuilder().setName(name))
-                .build(), Problem.Repeat.SAFE);
+                .build(), Repeat.SAFE);
         changed(request, response, name, result, before);
     }
 
@@ -248,7 +252,7 @@ final class AuthRequests implements Endpoints {
                 .setExpiresMillis(expiry(wanted.ttl()))
                 .setMustBeNew(true)
                 .build();
-        Result result = put(put, Problem.Repeat.UNSAFE);
+        Result result = put(put, Repeat.UNSAFE);
         response.setStatus(HttpServletResponse.SC_CREATED);
         response.setHeader("Location", TOKENS + "/" + name);
         reply(request, response, json -> {
@@ -286,7 +290,7 @@ final class AuthRequests implements Endpoints {
                 .setExpiresMillis(expiry(wanted.ttl()))
                 .setPreviousUntilMillis(expires == 0 ? until : Math.min(expires, until))
                 .build();
-        Result result = change(Command.newBuilder().setTokenRotate(rotate).build(), Problem.Repeat.SAFE);
+        Result result = change(Command.newBuilder().setTokenRotate(rotate).build(), Repeat.SAFE);
         reply(request, response, json -> {
             json.writeStringProperty("name", name);
             json.writeStringProperty("token", token.text());
@@ -311,7 +315,7 @@ final class AuthRequests implements Endpoints {
                 .addAllRole(wanted.roles())
                 .setExpiresMillis(expiry(wanted.ttl()))
                 .build();
-        Result result = put(put, Problem.Repeat.SAFE);
+        Result result = put(put, Repeat.SAFE);
         response.setStatus(result.getAuthChanged().getExisted()
                 ? HttpServletResponse.SC_OK
                 : HttpServletResponse.SC_CREATED);
@@ -322,7 +326,7 @@ final class AuthRequests implements Endpoints {
      * Retries without {@code own_leases} if a member runs a release that lacks the field. Such releases identify principals
      * by name only.
      */
-    private Result put(PrincipalPut put, Problem.Repeat repeat) {
+    private Result put(PrincipalPut put, Repeat repeat) {
         try {
             return change(Command.newBuilder().setPrincipalPut(put.toBuilder().setOwnLeases(true)).build(), repeat);
         } catch (ProblemException e) {
@@ -347,16 +351,16 @@ final class AuthRequests implements Endpoints {
         existing(before, root, name);
         Result result = change(Command.newBuilder()
                 .setPrincipalDelete(PrincipalDelete.newBuilder().setName(name))
-                .build(), Problem.Repeat.SAFE);
+                .build(), Repeat.SAFE);
         changed(request, response, name, result, before);
     }
 
-    private Result change(Command command, Problem.Repeat repeat) {
+    private Result change(Command command, Repeat repeat) {
         Optional<Refused> problem = Validity.problem(command);
         if (problem.isPresent()) {
             throw WriteRefusals.of(problem.get());
         }
-        Result result = cluster.write(command, repeat);
+        Result result = writes.write(command, repeat);
         if (result.hasRefused()) {
             throw WriteRefusals.of(result.getRefused());
         }
@@ -391,7 +395,7 @@ final class AuthRequests implements Endpoints {
     private void reply(
             HttpServletRequest request, HttpServletResponse response, Consumer<JsonGenerator> members)
             throws IOException {
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Cache-Control", "no-store");
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(members));
     }

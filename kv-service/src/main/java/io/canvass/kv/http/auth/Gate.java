@@ -1,60 +1,41 @@
 package io.canvass.kv.http.auth;
 
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Consistency;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Callers;
-import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Call;
-import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
-import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.service.Admission;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.stereotype.Component;
 
-/** Authorizes each request before its handler runs, and audits it afterwards. */
+/** Tells the service layer who sent a request, and which rights its endpoint requires. */
 @Component
 public final class Gate {
     private final Security security;
-    private final AuditLog audit;
-    private final ClusterCalls cluster;
+    private final Admission admission;
 
-    Gate(Security security, AuditLog audit, ClusterCalls cluster) {
+    Gate(Security security, Admission admission) {
         this.security = security;
-        this.audit = audit;
-        this.cluster = cluster;
+        this.admission = admission;
     }
 
-    /**
-     * Authenticates and authorizes a request.
-     *
-     * @throws DeniedException if the request is not allowed
-     */
-    public Call admit(HttpServletRequest request, Access access) {
+    /** Authenticates and authorizes a request. */
+    public Call authorize(HttpServletRequest request, Access access) {
         Call call = Callers.of(request, security);
         if (!access.isOpen()) {
-            // Authenticate first, so that unknown callers learn nothing from validation errors.
-            security.requireKnown(call);
-            if (security.isOn()) {
-                for (RequiredPermission need : access.needs().apply(request)) {
-                    security.require(call, need);
-                }
-            }
+            admission.authorize(call, () -> access.needs().apply(request));
         }
         return call;
     }
 
-    /**
-     * Like {@link #admit}, for control endpoints. The state machine does not authorize their changes. This method therefore
-     * catches up with the leader and checks again, so that a revoked token cannot change the cluster through a stale node.
-     */
-    public Call admitControl(HttpServletRequest request, Access access) {
-        Call call = admit(request, access);
-        if (access.isAdministrative() && isChange(request) && call.caller() instanceof Caller.Known) {
-            cluster.awaitFreshness(Consistency.LINEARIZABLE);
-            admit(request, access);
+    /** Like {@link #authorize}, for control endpoints. The state machine does not authorize their changes. */
+    public Call authorizeControl(HttpServletRequest request, Access access) {
+        if (effect(request, access) != Admission.Effect.ADMINISTER) {
+            return authorize(request, access);
         }
+        Call call = Callers.of(request, security);
+        admission.authorizeWithLeader(call, () -> access.needs().apply(request));
         return call;
     }
 
@@ -63,22 +44,22 @@ public final class Gate {
         return security.undeclared(Callers.of(request, security));
     }
 
-    /** Audits an admitted request after its response. */
+    /** Audits an authorized request after its response. */
     public void answered(HttpServletRequest request, Access access, int status) {
-        if (isAudited(request, access) && status != 401 && status != 403) {
-            audit.changed(Callers.of(request, security), status);
+        if (status != 401 && status != 403) {
+            admission.audit(Callers.of(request, security), effect(request, access), status);
         }
     }
 
     /** Whether {@link #answered} writes to the log, which can block. */
     public boolean isAudited(HttpServletRequest request, Access access) {
-        return isChange(request) && (access.isAdministrative() || audit.tellsWrites());
+        return admission.isAudited(effect(request, access));
     }
 
-    private static boolean isChange(HttpServletRequest request) {
+    private static Admission.Effect effect(HttpServletRequest request, Access access) {
         return switch (request.getMethod()) {
-            case "GET", "HEAD", "OPTIONS" -> false;
-            default -> true;
+            case "GET", "HEAD", "OPTIONS" -> Admission.Effect.READ;
+            default -> access.isAdministrative() ? Admission.Effect.ADMINISTER : Admission.Effect.WRITE;
         };
     }
 }

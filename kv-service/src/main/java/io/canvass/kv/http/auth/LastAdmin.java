@@ -2,10 +2,10 @@ package io.canvass.kv.http.auth;
 
 import java.util.Optional;
 
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Consistency;
-import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Refusal;
 import io.canvass.kv.store.AuthState;
 import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
@@ -18,11 +18,11 @@ final class LastAdmin {
             + " kv.security.admin-token-file can change rights or members now.";
     private static final Logger LOG = LoggerFactory.getLogger(LastAdmin.class);
 
-    private final ClusterCalls cluster;
+    private final ReadBarrier reads;
     private final Security security;
 
-    LastAdmin(ClusterCalls cluster, Security security) {
-        this.cluster = cluster;
+    LastAdmin(ReadBarrier reads, Security security) {
+        this.reads = reads;
         this.security = security;
     }
 
@@ -36,8 +36,8 @@ final class LastAdmin {
             return Optional.empty();
         }
         try {
-            cluster.awaitFreshness(Consistency.LINEARIZABLE);
-        } catch (ProblemException e) {
+            reads.awaitFreshness(Consistency.LINEARIZABLE);
+        } catch (Refusal e) {
             // The change succeeded. Omitting the warning is better than reporting a failure.
             return Optional.empty();
         }

@@ -38,7 +38,7 @@ final class SpringGate implements HandlerInterceptor {
         if (access.isEmpty()) {
             throw gate.undeclared(request);
         }
-        gate.admitControl(request, access.get());
+        gate.authorizeControl(request, access.get());
         request.setAttribute(ACCESS, access.get());
         return true;
     }

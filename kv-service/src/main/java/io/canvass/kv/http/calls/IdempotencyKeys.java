@@ -1,8 +1,6 @@
 package io.canvass.kv.http.calls;
 
 import java.nio.charset.StandardCharsets;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -13,7 +11,6 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.store.ApplyLimits;
-import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 import jakarta.servlet.http.HttpServletRequest;
 
@@ -24,7 +21,6 @@ import jakarta.servlet.http.HttpServletRequest;
 public final class IdempotencyKeys {
     public static final String HEADER = "Idempotency-Key";
 
-    private static final String REPLAYED = IdempotencyKeys.class.getName() + ".replayed";
     private static final char QUOTE = '"';
     private static final char ESCAPE = '\\';
     private static final Pattern BARE = Pattern.compile("[\\x21-\\x7E&&[^\",;\\\\]]+");
@@ -89,38 +85,5 @@ public final class IdempotencyKeys {
             key.append(c);
         }
         return Optional.of(key.toString());
-    }
-
-    /** Returns a copy of the command, with the idempotency key and a digest of the original command added. */
-    public static Command under(ByteString key, Command command) {
-        byte[] digest = sha256().digest(command.toByteArray());
-        return command.toBuilder()
-                .setIdempotency(Idempotency.newBuilder().setKey(key).setDigest(ByteString.copyFrom(digest)))
-                .build();
-    }
-
-    /** Derives the key for one command of a batch or import. */
-    public static ByteString ofPart(ByteString key, long number) {
-        MessageDigest digest = sha256();
-        digest.update(key.asReadOnlyByteBuffer());
-        digest.update((byte) 0);
-        return ByteString.copyFrom(digest.digest(Long.toString(number).getBytes(StandardCharsets.US_ASCII)));
-    }
-
-    /** Records that the response is the stored result of an earlier request. */
-    static void markReplayed(HttpServletRequest request) {
-        request.setAttribute(REPLAYED, true);
-    }
-
-    static boolean isReplayed(HttpServletRequest request) {
-        return request.getAttribute(REPLAYED) != null;
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("SHA-256 is not available", e);
-        }
     }
 }

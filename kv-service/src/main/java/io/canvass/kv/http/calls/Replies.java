@@ -1,17 +1,28 @@
 package io.canvass.kv.http.calls;
 
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.OutputStream;
+import java.util.function.Consumer;
 
 import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.http.request.RequestIds;
 import io.canvass.kv.replica.Replication.ClusterView;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Freshness;
 import io.canvass.kv.store.StoredValue;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import org.springframework.http.MediaType;
+import tools.jackson.core.JsonGenerator;
 
 /** Writes the standard response headers and bodies. */
 public final class Replies {
+    /** A longer JSON body is not kept in memory. */
+    private static final int MAX_BUFFERED_BYTES = 32 << 10;
+
     private Replies() {}
 
     /**
@@ -25,7 +36,7 @@ public final class Replies {
             response.setHeader("Kv-Leader", view.leaderId());
         }
         response.setHeader("Kv-Epoch", Long.toString(view.epoch()));
-        if (IdempotencyKeys.isReplayed(request)) {
+        if (Admitted.current().filter(Admitted::isReplayed).isPresent()) {
             response.setHeader("Idempotency-Replayed", "true");
         }
     }
@@ -45,7 +56,7 @@ public final class Replies {
         response.setHeader("Kv-Consistency", freshness.had().word());
         response.setHeader("Kv-Store-Revision", Long.toString(revision));
         if (freshness.staleness().isPresent()) {
-            response.setHeader(StalenessCheck.HEADER, StalenessCheck.format(freshness.staleness().get()));
+            response.setHeader(Refusals.STALENESS_HEADER, Refusals.format(freshness.staleness().get()));
         }
     }
 
@@ -72,8 +83,48 @@ public final class Replies {
         response.getOutputStream().write(body);
     }
 
-    /** Sets the headers for a body of unknown length. */
-    public static void begin(HttpServletResponse response, String mediaType) {
+    /** Sends one JSON object. Set the status and headers first. */
+    public static void sendJson(HttpServletResponse response, Consumer<JsonGenerator> members) throws IOException {
+        sendJson(response, MediaType.APPLICATION_JSON_VALUE, members);
+    }
+
+    /**
+     * JSON can make values six times as large. A long body is therefore written twice: first to learn its length, and then
+     * straight to the client.
+     */
+    public static void sendJson(HttpServletResponse response, String mediaType, Consumer<JsonGenerator> members)
+            throws IOException {
+        Measure measure = new Measure();
+        KvJson.write(measure, members);
+        begin(response, mediaType);
+        response.setContentLength(measure.length);
+        if (measure.length <= MAX_BUFFERED_BYTES) {
+            measure.start.writeTo(response.getOutputStream());
+        } else {
+            KvJson.write(response.getOutputStream(), members);
+        }
+    }
+
+    /** Counts bytes, and keeps them while they are few. */
+    private static final class Measure extends OutputStream {
+        private final ByteArrayOutputStream start = new ByteArrayOutputStream(0);
+        private int length;
+
+        @Override
+        public void write(int one) {
+            write(new byte[] {(byte) one}, 0, 1);
+        }
+
+        @Override
+        public void write(byte[] bytes, int offset, int count) {
+            length += count;
+            if (length <= MAX_BUFFERED_BYTES) {
+                start.write(bytes, offset, count);
+            }
+        }
+    }
+
+    private static void begin(HttpServletResponse response, String mediaType) {
         response.setContentType(mediaType);
         response.setHeader("X-Content-Type-Options", "nosniff");
     }

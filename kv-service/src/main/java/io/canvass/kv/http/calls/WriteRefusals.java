@@ -38,8 +38,6 @@ public final class WriteRefusals {
                             + refused.getActual() + " bytes or more, but at most " + refused.getLimit() + " are allowed." + UNDONE
                             + " Read less at once.")
                     .withMembers(json -> bound(json, refused));
-            case IDEMPOTENCY_KEY_REUSED -> Problem.of(ProblemType.IDEMPOTENCY_KEY_REUSED, "The Idempotency-Key was already"
-                    + " used for a different request." + UNDONE + " Use a new key.");
             case RESULT_DISCARDED, DEADLINE_PASSED, PART_TOO_LATE -> Problem.of(ProblemType.IDEMPOTENCY_EXPIRED,
                     refused.getDetail() + " This attempt changed nothing.");
             case SINCE_UNKNOWN -> Problem.of(ProblemType.IDEMPOTENCY_SINCE_UNKNOWN, detail + " Send it again with the value of"
@@ -62,7 +60,7 @@ public final class WriteRefusals {
             case CERTIFICATE_TAKEN -> Problem.of(ProblemType.CERTIFICATE_TAKEN, detail);
             case TOO_MANY_ROLES, TOO_MANY_PRINCIPALS -> Problem.of(ProblemType.TOO_MANY_PRINCIPALS, detail)
                     .withMembers(json -> bound(json, refused));
-            case LOCK_HELD, QUEUE_FULL, NOT_HOLDER, FORBIDDEN, UNKNOWN, UNRECOGNIZED ->
+            case LOCK_HELD, QUEUE_FULL, NOT_HOLDER, FORBIDDEN, IDEMPOTENCY_KEY_REUSED, UNKNOWN, UNRECOGNIZED ->
                 throw new IllegalStateException("The store refused a write for an unexpected reason: " + refused.getReason());
         };
     }

@@ -1,7 +1,4 @@
-/**
- * Connects request handlers to the cluster: writes, read consistency, idempotency and waits, and the headers and error
- * responses that report their results. Calls block the request's virtual thread.
- */
+/** What the handlers share in calling the service layer: its options in requests, and its results in responses. */
 @NullMarked
 package io.canvass.kv.http.calls;
 

@@ -9,9 +9,9 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Callers;
 import io.canvass.kv.http.request.RequestIds;
-import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.Replication.ClusterView;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.service.ReadBarrier;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -30,12 +30,12 @@ public final class ProblemReplies {
 
     private static final String ANSWERED = ProblemReplies.class.getName() + ".answered";
 
-    private final Replication replication;
+    private final ReadBarrier reads;
     private final Security security;
     private final Optional<MeterRegistry> meters;
 
-    ProblemReplies(Replication replication, Security security, ObjectProvider<MeterRegistry> meters) {
-        this.replication = replication;
+    ProblemReplies(ReadBarrier reads, Security security, ObjectProvider<MeterRegistry> meters) {
+        this.reads = reads;
         this.security = security;
         this.meters = Optional.ofNullable(meters.getIfAvailable());
     }
@@ -67,15 +67,23 @@ public final class ProblemReplies {
 
     void send(HttpServletRequest request, HttpServletResponse response, Problem problem, Occurrence occurrence)
             throws IOException {
-        byte[] body = prepare(request, response, problem, occurrence);
-        Replies.send(response, MEDIA_TYPE, body);
+        ClusterView view = describe(request, response, problem);
+        Replies.sendJson(response, MEDIA_TYPE, json -> write(json, problem, occurrence, view, request));
     }
 
     /** Sets the status and all headers, and returns the body as ASCII. */
     byte[] prepare(HttpServletRequest request, HttpServletResponse response, Problem problem, Occurrence occurrence) {
-        count(problem);
-        ClusterView view = replication.view();
+        ClusterView view = describe(request, response, problem);
         byte[] body = KvJson.object(json -> write(json, problem, occurrence, view, request));
+        response.setContentType(MEDIA_TYPE);
+        response.setContentLength(body.length);
+        return body;
+    }
+
+    /** Sets the status and the headers that do not depend on the body. Returns the view that they show. */
+    private ClusterView describe(HttpServletRequest request, HttpServletResponse response, Problem problem) {
+        count(problem);
+        ClusterView view = reads.view();
         response.setStatus(problem.status());
         if (revealsCluster(request, problem)) {
             Replies.stamp(request, response, view);
@@ -90,9 +98,7 @@ public final class ProblemReplies {
         for (Problem.Header header : problem.headers()) {
             response.setHeader(header.name(), header.value());
         }
-        response.setContentType(MEDIA_TYPE);
-        response.setContentLength(body.length);
-        return body;
+        return view;
     }
 
     /** Returns the last line of a failed NDJSON stream: the problem, wrapped in {@code {"error":{…}}}. */
@@ -100,7 +106,7 @@ public final class ProblemReplies {
         count(problem);
         return KvJson.object(json -> {
             json.writeObjectPropertyStart("error");
-            write(json, problem, Occurrence.of(request), replication.view(), request);
+            write(json, problem, Occurrence.of(request), reads.view(), request);
             json.writeEndObject();
         });
     }
@@ -114,7 +120,7 @@ public final class ProblemReplies {
         if (!occurrence.path().isEmpty()) {
             json.writeStringProperty("instance", occurrence.path());
         }
-        if (occurrence.mayWrite() && problem.outcome() != ProblemType.Outcome.NONE) {
+        if ((occurrence.mayWrite() || problem.isOverload()) && problem.outcome() != ProblemType.Outcome.NONE) {
             json.writeStringProperty("outcome", problem.outcome().word());
         }
         json.writeBooleanProperty("retryable", problem.retryable());
@@ -158,7 +164,7 @@ public final class ProblemReplies {
             return new Occurrence(text(request.getMethod()), text(request.getRequestURI()));
         }
 
-        /** Only writes report an outcome. A request that could not be parsed may have been a write. */
+        /** A request that could not be parsed may have been a write. */
         boolean mayWrite() {
             return switch (method) {
                 case "GET", "HEAD", "OPTIONS", "TRACE" -> false;

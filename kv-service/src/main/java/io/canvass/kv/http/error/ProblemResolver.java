@@ -4,21 +4,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 
-import io.canvass.kv.http.calls.ClusterProblems;
-import io.canvass.kv.http.calls.ClusterProblems.Attempt;
 import io.canvass.kv.http.problem.ContainerProblems;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestIds;
-import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.security.DeniedException;
-import io.canvass.kv.store.BusyStoreException;
-import io.canvass.kv.store.DamagedStateException;
-import io.canvass.kv.store.RevisionCompactedException;
-import io.canvass.kv.store.RevisionInFutureException;
+import io.canvass.kv.service.Refusal;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.apache.tomcat.util.http.InvalidParameterException;
@@ -70,6 +65,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
         // Spring wraps Tomcat's errors about malformed chunks when it reads an actuator request.
         boolean wasBody = exception instanceof HttpMessageNotReadableException;
         return exception instanceof ProblemException
+                || exception instanceof Refusal
                 || exception instanceof DeniedException
                 || exception instanceof IOException
                 || (wasBody && exception.getCause() instanceof IOException);
@@ -77,8 +73,9 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
 
     /** Sends the problem for an exception. */
     public void answer(HttpServletRequest request, HttpServletResponse response, Exception exception) {
-        if (exception instanceof ProblemException known) {
-            ProblemReplies.remember(request, known.problem());
+        boolean known = exception instanceof ProblemException || exception instanceof Refusal;
+        if (known) {
+            ProblemReplies.remember(request, problemOf(request, exception));
         }
         if (response.isCommitted()) {
             if (isCausedByClient(exception)) {
@@ -92,7 +89,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
         }
         Problem problem = problemOf(request, exception);
         try {
-            if (exception instanceof ProblemException) {
+            if (known) {
                 // Keep the headers that the handler has set, such as the revision at which a key was missing.
                 response.resetBuffer();
             } else {
@@ -106,28 +103,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
 
     /** Returns the problem to report for an exception. */
     public Problem problemOf(HttpServletRequest request, Exception exception) {
-        if (exception instanceof ProblemException known) {
-            return known.problem();
-        }
-        if (exception instanceof DeniedException denied) {
-            return Problem.denied(denied);
-        }
-        if (exception instanceof DamagedStateException damaged) {
-            return ClusterProblems.of(Attempt.READ, ReplicationException.Reason.DAMAGED, String.valueOf(damaged.getMessage()));
-        }
-        if (exception instanceof BusyStoreException busy) {
-            return Problem.of(ProblemType.OVERLOADED, busy.getMessage()
-                    + " Nothing was done. Use another node, or retry after a second.");
-        }
-        if (exception instanceof RevisionCompactedException compacted) {
-            return Problem.of(ProblemType.REVISION_COMPACTED, String.valueOf(compacted.getMessage()))
-                    .withMembers(json -> json.writeNumberProperty("compactRevision", compacted.compactRevision()));
-        }
-        if (exception instanceof RevisionInFutureException early) {
-            return Problem.of(ProblemType.REVISION_IN_FUTURE,
-                    early.getMessage() + " Use a revision from an earlier response, or wait for this one with min-revision.");
-        }
-        return frameworkProblem(request, exception);
+        return Refusals.problemOf(exception).orElseGet(() -> frameworkProblem(request, exception));
     }
 
     /** Handles the exceptions of Spring and Tomcat, and unexpected ones. */

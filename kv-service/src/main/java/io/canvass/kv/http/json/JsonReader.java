@@ -19,8 +19,8 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.UploadChecks;
+import io.canvass.kv.service.CommandLimits;
 import io.canvass.raft.core.Bytes;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
@@ -219,9 +219,9 @@ public final class JsonReader implements AutoCloseable {
             return step.get();
         } catch (StreamConstraintsException e) {
             throw Problem.of(ProblemType.VALUE_TOO_LARGE, subject() + " exceeds the size limit for keys and values. Nothing"
-                    + " was done. Store less, or raise " + RequestBody.VALUE_LIMIT_PROPERTY + " on every node.")
-                    .withMembers(members -> members.writeStringProperty("property", RequestBody.VALUE_LIMIT_PROPERTY))
-                    .ofLimit(RequestBody.VALUE_LIMIT_PROPERTY)
+                    + " was done. Store less, or raise " + CommandLimits.VALUE_PROPERTY + " on every node.")
+                    .withMembers(members -> members.writeStringProperty("property", CommandLimits.VALUE_PROPERTY))
+                    .ofLimit(CommandLimits.VALUE_PROPERTY)
                     .asException();
         } catch (JacksonException e) {
             if (e.getCause() instanceof CharacterCodingException || e.getLocation() == null) {

@@ -1,21 +1,27 @@
 package io.canvass.kv.http.json;
 
+import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStreamReader;
 import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
+import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.kv.http.request.Base64Url;
 import io.canvass.kv.http.request.PercentDecoding;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.raft.core.Bytes;
+import tools.jackson.core.Base64Variants;
 import tools.jackson.core.JsonGenerator;
 import tools.jackson.core.ObjectWriteContext;
+import tools.jackson.core.StreamWriteFeature;
 import tools.jackson.core.exc.JacksonIOException;
 import tools.jackson.core.json.JsonFactory;
 import tools.jackson.core.json.JsonWriteFeature;
@@ -26,8 +32,12 @@ import tools.jackson.core.json.JsonWriteFeature;
  * {@code base64 -d} reads. The output is ASCII, so clients cannot pick the wrong charset.
  */
 public final class KvJson {
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+    private static final JsonFactory FACTORY = JsonFactory.builder()
+            .enable(JsonWriteFeature.ESCAPE_NON_ASCII)
+            .disable(StreamWriteFeature.AUTO_CLOSE_TARGET, StreamWriteFeature.FLUSH_PASSED_TO_STREAM)
+            .build();
+    /** A longer value is encoded piece by piece, because a copy for each client would not be counted anywhere. */
+    private static final int MAX_COPIED_BYTES = 4096;
     private static final int TYPICAL_BYTES = 256;
 
     private KvJson() {}
@@ -44,7 +54,7 @@ public final class KvJson {
         return out.toByteArray();
     }
 
-    /** Like {@link #object}, but streams the output. */
+    /** Like {@link #object}, but streams the output. It neither flushes nor closes the stream. */
     public static void write(OutputStream out, Consumer<JsonGenerator> members) throws IOException {
         try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), out)) {
             json.writeStartObject();
@@ -129,11 +139,25 @@ public final class KvJson {
 
     /** Writes {@code value}, or {@code value64} if it is not UTF-8. */
     public static void value(JsonGenerator json, Bytes value) {
+        if (value.size() > MAX_COPIED_BYTES) {
+            largeValue(json, value.array());
+            return;
+        }
         Optional<String> text = PercentDecoding.utf8(value.array());
         if (text.isPresent()) {
             json.writeStringProperty("value", text.get());
         } else {
             json.writeStringProperty("value64", Base64.getEncoder().encodeToString(value.array()));
+        }
+    }
+
+    private static void largeValue(JsonGenerator json, byte[] value) {
+        if (UnsafeByteOperations.unsafeWrap(value).isValidUtf8()) {
+            json.writeName("value");
+            json.writeString(new InputStreamReader(new ByteArrayInputStream(value), StandardCharsets.UTF_8), -1);
+        } else {
+            json.writeName("value64");
+            json.writeBinary(Base64Variants.MIME_NO_LINEFEEDS, value, 0, value.length);
         }
     }
 

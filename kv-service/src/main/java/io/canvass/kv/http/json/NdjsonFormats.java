@@ -3,6 +3,7 @@ package io.canvass.kv.http.json;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.raft.core.Bytes;
+import tools.jackson.core.JsonGenerator;
 
 /** Response formats with one JSON object per line. The last line marks the response as complete. */
 public final class NdjsonFormats {
@@ -10,11 +11,12 @@ public final class NdjsonFormats {
 
     private NdjsonFormats() {}
 
-    /** One response format. Each method returns a line with its newline, or an empty array. */
+    /** One response format. The first and last line include their newline, and may be empty. */
     public interface Lines {
         byte[] first(long revision);
 
-        byte[] item(StoredValue entry);
+        /** Writes the members of an entry's line. */
+        void item(JsonGenerator json, StoredValue entry);
 
         byte[] last(long revision, long count);
     }
@@ -27,8 +29,8 @@ public final class NdjsonFormats {
         }
 
         @Override
-        public byte[] item(StoredValue entry) {
-            return KvJson.object(json -> KvJson.item(json, entry, content));
+        public void item(JsonGenerator json, StoredValue entry) {
+            KvJson.item(json, entry, content);
         }
 
         @Override
@@ -54,8 +56,8 @@ public final class NdjsonFormats {
         }
 
         @Override
-        public byte[] item(StoredValue entry) {
-            return KvJson.object(json -> KvJson.entry(json, entry));
+        public void item(JsonGenerator json, StoredValue entry) {
+            KvJson.entry(json, entry);
         }
 
         @Override

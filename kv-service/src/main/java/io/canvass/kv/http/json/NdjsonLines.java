@@ -2,8 +2,8 @@ package io.canvass.kv.http.json;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
@@ -12,6 +12,7 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.UploadChecks;
+import io.canvass.kv.service.Admitted;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.MediaType;
 
@@ -32,6 +33,7 @@ public final class NdjsonLines {
 
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private BeforeReading beforeReading = () -> {};
+    private LongSupplier keptBytes = () -> 0;
     private long taken;
     private int from;
     private int to;
@@ -43,7 +45,8 @@ public final class NdjsonLines {
 
     /** The line limit allows for the longest key and value, fully escaped. */
     public NdjsonLines(HttpServletRequest request, KvProperties settings) throws IOException {
-        this.in = RequestBody.ofLines(request);
+        // Earlier lines up to the size of a transaction, and the next line.
+        this.in = RequestBody.ofLines(request, settings.request().maxSize().toBytes() + settings.value().maxBytes());
         this.length = request.getContentLengthLong();
         this.maxLineBytes = RAW_PER_BYTE * ((long) settings.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + RAW_OVERHEAD_BYTES;
     }
@@ -58,6 +61,11 @@ public final class NdjsonLines {
         beforeReading = action;
     }
 
+    /** Sets how to learn the size of the earlier lines that are still in memory. It must not exceed that of a transaction. */
+    public void keeping(LongSupplier bytes) {
+        keptBytes = bytes;
+    }
+
     /** Whether the next read would block. */
     public boolean waits() throws IOException {
         return from == to && in.available() == 0;
@@ -67,20 +75,34 @@ public final class NdjsonLines {
      * The next line that is not blank; empty at the end.
      *
      * @throws ProblemException 413 {@code body-too-large} if it is too long; 400, 408 if the body ends early or stalls
+     * @throws Refusal if there is no memory for it
      */
     public Optional<byte[]> next() throws IOException {
+        if (keptBytes.getAsLong() <= Admitted.SMALL_BYTES) {
+            Admitted.current().ifPresent(Admitted::releaseBody);
+        }
         while (true) {
             number++;
             ByteArrayOutputStream line = new ByteArrayOutputStream(256);
             boolean ended = readLine(line);
-            if (!line.toString(StandardCharsets.ISO_8859_1).isBlank()) {
+            byte[] text = line.toByteArray();
+            if (!isBlank(text)) {
                 in.lineArrived();
-                return Optional.of(line.toByteArray());
+                return Optional.of(text);
             }
             if (ended) {
                 return Optional.empty();
             }
         }
+    }
+
+    private static boolean isBlank(byte[] text) {
+        for (byte one : text) {
+            if (!Character.isWhitespace(one & 0xff)) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Returns true if the body ended with this line. */
@@ -104,6 +126,9 @@ public final class NdjsonLines {
             }
             if (line.size() + (long) end - from > maxLineBytes) {
                 throw tooLong();
+            }
+            if (keptBytes.getAsLong() + line.size() + end - from > Admitted.SMALL_BYTES) {
+                in.holdMemory();
             }
             line.write(buffer, from, end - from);
             boolean complete = end < to;

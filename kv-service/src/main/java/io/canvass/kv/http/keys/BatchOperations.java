@@ -5,32 +5,28 @@ import java.io.ByteArrayInputStream;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.json.JsonReader;
-import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.service.Repeat;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Precondition;
-import io.canvass.raft.core.Bytes;
 
 /** Reads the lines of a batch. Thread-safe. */
 final class BatchOperations {
     private final KvProperties settings;
-    private final ProtectedPrefixes protection;
 
-    BatchOperations(KvProperties settings, ProtectedPrefixes protection) {
+    BatchOperations(KvProperties settings) {
         this.settings = settings;
-        this.protection = protection;
     }
 
-    /** @throws ProblemException 400, 413, 428 */
+    /** @throws ProblemException 400, 413 */
     Operation read(byte[] line) {
         try (JsonReader json = new JsonReader(
                 "The line", new ByteArrayInputStream(line), OperationJson.maxTextChars(settings))) {
             json.begin();
             Operation operation = OperationJson.conditional(json, settings, RequestBudget.ofLine(settings)).read();
             json.endOfLine();
-            requireUnprotected(operation);
             return operation;
         }
     }
@@ -57,19 +53,10 @@ final class BatchOperations {
         };
     }
 
-    static Problem.Repeat repeat(Operation operation) {
+    static Repeat repeat(Operation operation) {
         Precondition condition = operation.hasPut()
                 ? operation.getPut().getPrecondition()
                 : operation.getDelete().getPrecondition();
-        return condition.hasAnyOf() || condition.getMustNotExist() ? Problem.Repeat.SAFE : Problem.Repeat.UNSAFE;
-    }
-
-    private void requireUnprotected(Operation operation) {
-        if (operation.hasDeleteRange()) {
-            protection.require(KeyRanges.span(operation.getDeleteRange()));
-        } else if ((operation.hasPut() && !operation.getPut().hasPrecondition())
-                || (operation.hasDelete() && !operation.getDelete().hasPrecondition())) {
-            protection.require(Bytes.wrap(key(operation).toByteArray()), "Add ifRevision or ifExists to the line.");
-        }
+        return condition.hasAnyOf() || condition.getMustNotExist() ? Repeat.SAFE : Repeat.UNSAFE;
     }
 }

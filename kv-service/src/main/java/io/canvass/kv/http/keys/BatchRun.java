@@ -9,17 +9,24 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 
 import com.google.protobuf.ByteString;
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
-import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.security.DeniedException;
-import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.Idempotent;
+import io.canvass.kv.service.Pending;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
+import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.proto.kv.v1.Command;
@@ -40,8 +47,9 @@ final class BatchRun {
     /** The maximum number of lines in flight. Their total size is limited to that of one transaction. */
     static final int MAX_IN_FLIGHT = 64;
 
-    private final ClusterCalls cluster;
-    private final KvQueries queries;
+    private final ReadBarrier reads;
+    private final Writes writes;
+    private final GuardedQueries queries;
     private final BatchOperations operations;
     private final long maxBytes;
     private final Optional<ByteString> idempotencyKey;
@@ -60,15 +68,16 @@ final class BatchRun {
     }
 
     BatchRun(
-            ClusterCalls cluster,
-            KvQueries queries,
+            ReadBarrier reads, Writes writes,
+            GuardedQueries queries,
             BatchOperations operations,
             long maxBytes,
             Optional<ByteString> idempotencyKey,
             NdjsonLines lines,
             Consumer<Problem> refusals,
             OutputStream out) {
-        this.cluster = cluster;
+        this.reads = reads;
+        this.writes = writes;
         this.queries = queries;
         this.operations = operations;
         this.maxBytes = maxBytes;
@@ -80,6 +89,7 @@ final class BatchRun {
 
     void run() throws IOException {
         lines.beforeReading(this::answerBeforeReading);
+        lines.keeping(() -> begunBytes);
         boolean more = true;
         while (more) {
             more = step();
@@ -105,16 +115,16 @@ final class BatchRun {
         Optional<byte[]> line;
         try {
             line = lines.next();
-        } catch (ProblemException e) {
+        } catch (ProblemException | Refusal e) {
             // The start of the next line cannot be found, so the batch ends.
-            begin(ByteString.EMPTY, 0, failed(e.problem(), true));
+            begin(ByteString.EMPTY, 0, failed(Refusals.expected(e), true));
             return false;
         }
         if (line.isPresent()) {
             try {
                 begin(operations.read(line.get()));
-            } catch (ProblemException e) {
-                begin(ByteString.EMPTY, 0, failed(e.problem(), true));
+            } catch (ProblemException | Refusal e) {
+                begin(ByteString.EMPTY, 0, failed(Refusals.expected(e), true));
             }
         }
         return line.isPresent();
@@ -159,35 +169,36 @@ final class BatchRun {
         Begun first = begun.removeFirst();
         begunBytes -= first.bytes();
         Consumer<JsonGenerator> members = first.answer().await();
-        out.write(KvJson.object(json -> {
+        KvJson.write(out, json -> {
             json.writeNumberProperty("line", first.line());
             members.accept(json);
-        }));
+        });
+        Admitted.current().ifPresent(Admitted::releaseResult);
     }
 
     private Answer write(Operation operation) {
         Command command = BatchOperations.command(operation);
         long line = lines.number();
         Command keyed = idempotencyKey
-                .map(key -> IdempotencyKeys.under(IdempotencyKeys.ofPart(key, line), command))
+                .map(key -> Idempotent.under(Idempotent.ofPart(key, line), command))
                 .orElse(command);
-        Problem.Repeat repeat = idempotencyKey.isPresent() ? Problem.Repeat.SAFE : BatchOperations.repeat(operation);
-        CompletableFuture<Result> result = cluster.begin(keyed);
+        Repeat repeat = idempotencyKey.isPresent() ? Repeat.SAFE : BatchOperations.repeat(operation);
+        Pending<Result> result = writes.begin(keyed, repeat);
         return () -> {
             try {
-                return written(operation, cluster.await(result, repeat));
-            } catch (ProblemException e) {
-                return failed(e.problem(), true).await();
+                return written(operation, result.get());
+            } catch (ProblemException | Refusal e) {
+                return failed(Refusals.expected(e), true).await();
             }
         };
     }
 
     /** The store is read when it is this line's turn to respond. No later line with this key starts before then. */
     private Answer read(ByteString key) {
-        CompletableFuture<Void> fresh = cluster.beginRead();
+        CompletableFuture<Void> fresh = reads.begin();
         return () -> {
             try {
-                cluster.awaitRead(fresh);
+                reads.await(fresh);
                 KvReader.Lookup lookup = queries.get(Bytes.wrap(key.toByteArray()));
                 return lookup.value()
                         .<Consumer<JsonGenerator>>map(entry -> json -> {
@@ -197,10 +208,8 @@ final class BatchRun {
                         .orElseThrow(() -> Problem.of(ProblemType.KEY_NOT_FOUND, "There is no such key at revision "
                                         + lookup.revision() + " of the store.")
                                 .asException());
-            } catch (ProblemException e) {
-                return failed(e.problem(), false).await();
-            } catch (DeniedException e) {
-                return failed(Problem.denied(e), false).await();
+            } catch (ProblemException | Refusal | DeniedException | BusyStoreException e) {
+                return failed(Refusals.expected(e), false).await();
             }
         };
     }
@@ -250,7 +259,7 @@ final class BatchRun {
             json.writeStringProperty("type", problem.reference());
             json.writeStringProperty("title", problem.title());
             json.writeStringProperty("detail", problem.detail());
-            if (mayWrite && problem.outcome() != ProblemType.Outcome.NONE) {
+            if ((mayWrite || problem.isOverload()) && problem.outcome() != ProblemType.Outcome.NONE) {
                 json.writeStringProperty("outcome", problem.outcome().word());
             }
             json.writeBooleanProperty("retryable", problem.retryable());

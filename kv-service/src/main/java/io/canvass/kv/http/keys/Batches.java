@@ -6,9 +6,7 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.IdempotencyKeys;
-import io.canvass.kv.http.calls.KeysInFlight;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.json.NdjsonLines;
@@ -18,7 +16,10 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.KeysInFlight;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -28,24 +29,23 @@ import org.springframework.stereotype.Component;
 /** {@code POST /v1/batch}: runs one operation per line. Each succeeds or fails independently. */
 @Component
 final class Batches implements Endpoints {
-    private final KvQueries queries;
-    private final ClusterCalls cluster;
+    private final GuardedQueries queries;
+    private final ReadBarrier reads;
+    private final Writes writes;
     private final KvProperties settings;
-    private final ProtectedPrefixes protection;
     private final KeysInFlight inFlight;
     private final ProblemReplies replies;
 
     Batches(
-            KvQueries queries,
-            ClusterCalls cluster,
+            GuardedQueries queries,
+            ReadBarrier reads, Writes writes,
             KvProperties settings,
-            ProtectedPrefixes protection,
             KeysInFlight inFlight,
             ProblemReplies replies) {
         this.queries = queries;
-        this.cluster = cluster;
+        this.reads = reads;
+        this.writes = writes;
         this.settings = settings;
-        this.protection = protection;
         this.inFlight = inFlight;
         this.replies = replies;
     }
@@ -66,12 +66,12 @@ final class Batches implements Endpoints {
         Optional<ByteString> key = IdempotencyKeys.of(request);
         try (KeysInFlight.Hold _ = inFlight.hold(key)) {
             NdjsonLines lines = new NdjsonLines(request, settings);
-            Replies.stamp(request, response, cluster.view());
+            Replies.stamp(request, response, reads.view());
             response.setContentType(NdjsonLines.MEDIA_TYPE);
             response.setHeader("X-Content-Type-Options", "nosniff");
-            BatchOperations operations = new BatchOperations(settings, protection);
+            BatchOperations operations = new BatchOperations(settings);
             long maxBytes = settings.request().maxSize().toBytes();
-            new BatchRun(cluster, queries, operations, maxBytes, key, lines, replies::count, response.getOutputStream()).run();
+            new BatchRun(reads, writes, queries, operations, maxBytes, key, lines, replies::count, response.getOutputStream()).run();
         }
     }
 }

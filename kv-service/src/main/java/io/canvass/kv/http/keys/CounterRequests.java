@@ -6,8 +6,7 @@ import java.util.OptionalLong;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Consistency;
+import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
@@ -21,8 +20,12 @@ import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.Counters;
-import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.StoredValue;
@@ -44,12 +47,14 @@ import org.springframework.stereotype.Component;
 final class CounterRequests implements Endpoints {
     private static final String ROOT = "/v1/counters/";
 
-    private final KvQueries queries;
-    private final ClusterCalls cluster;
+    private final GuardedQueries queries;
+    private final ReadBarrier reads;
+    private final Writes writes;
 
-    CounterRequests(KvQueries queries, ClusterCalls cluster) {
+    CounterRequests(GuardedQueries queries, ReadBarrier reads, Writes writes) {
         this.queries = queries;
-        this.cluster = cluster;
+        this.reads = reads;
+        this.writes = writes;
     }
 
     @Override
@@ -63,9 +68,9 @@ final class CounterRequests implements Endpoints {
         Bytes key = key(request);
         QueryParameters.parse(request.getQueryString(), List.of());
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
-        cluster.awaitFreshness(Consistency.LINEARIZABLE);
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
         KvReader.Lookup lookup = queries.get(key);
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Store-Revision", Long.toString(lookup.revision()));
         StoredValue entry = lookup.value()
                 .orElseThrow(() -> Problem.of(ProblemType.KEY_NOT_FOUND, "There is no such counter at revision "
@@ -86,10 +91,10 @@ final class CounterRequests implements Endpoints {
         Bytes key = key(request);
         Add.Builder add = CounterUpdate.read(request).setKey(unsafe(key));
         requireNoCondition(request);
-        Result result = cluster.write(request, Command.newBuilder().setAdd(add).build(), Problem.Repeat.UNSAFE);
+        Result result = writes.write(Command.newBuilder().setAdd(add).build(), IdempotencyKeys.of(request), Repeat.UNSAFE);
         switch (result.getOutcomeCase()) {
             case ADDED -> {
-                Replies.stamp(request, response, cluster.view());
+                Replies.stamp(request, response, reads.view());
                 Replies.describe(response, WriteRefusals.stored(result.getAdded().getEntry()));
                 send(response, result.getAdded().getValue(), result.getAdded().getEntry().getModRevision());
             }
@@ -103,11 +108,11 @@ final class CounterRequests implements Endpoints {
         QueryParameters.parse(request.getQueryString(), List.of());
         requireNoCondition(request);
         Command command = Command.newBuilder().setDelete(Delete.newBuilder().setKey(unsafe(key))).build();
-        Result result = cluster.write(request, command, Problem.Repeat.UNSAFE);
+        Result result = writes.write(command, IdempotencyKeys.of(request), Repeat.UNSAFE);
         if (!result.hasDeleted()) {
             throw unexpected(result);
         }
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Revision", Long.toString(result.getRevision()));
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
             json.writeNumberProperty("deleted", result.getDeleted().getDeleted());

@@ -9,20 +9,19 @@ import java.util.Set;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.json.NdjsonLines;
-import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.service.Idempotent;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
-import io.canvass.raft.core.Bytes;
 
 /**
  * Runs one import. It groups entries into transactions and writes them in order, with one transaction in memory at a time.
@@ -33,9 +32,8 @@ final class ImportRun {
             "version", "lease", "export", "prefix", "prefix64", "start", "start64", "end", "end64", "count");
     private static final int VERSION = 1;
 
-    private final ClusterCalls cluster;
+    private final Writes writes;
     private final KvProperties settings;
-    private final ProtectedPrefixes protection;
     private final Optional<ByteString> idempotencyKey;
     private final NdjsonLines lines;
 
@@ -55,14 +53,12 @@ final class ImportRun {
     private boolean ended;
 
     ImportRun(
-            ClusterCalls cluster,
+            Writes writes,
             KvProperties settings,
-            ProtectedPrefixes protection,
             Optional<ByteString> idempotencyKey,
             NdjsonLines lines) {
-        this.cluster = cluster;
+        this.writes = writes;
         this.settings = settings;
-        this.protection = protection;
         this.idempotencyKey = idempotencyKey;
         this.lines = lines;
     }
@@ -91,6 +87,7 @@ final class ImportRun {
 
     /** @throws ProblemException if a line is invalid or a transaction fails */
     void run() throws IOException {
+        lines.keeping(() -> chunkBytes);
         for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
             take(line.get());
         }
@@ -162,9 +159,8 @@ final class ImportRun {
     }
 
     private void add(Put put) {
-        protection.require(Bytes.wrap(put.getKey().toByteArray()), "Write the key in a transaction that compares it.");
-        // Authorize each line now, so that the error can name it. A later check would reject the whole transaction.
-        cluster.requireAllowed(Command.newBuilder().setPut(put).build());
+        // Check each line now, so that the error can name it. A later check would reject the whole transaction.
+        writes.requireAllowed(Command.newBuilder().setPut(put).build());
         int bytes = put.getKey().size() + put.getValue().size();
         if (chunk.getThenCount() == settings.txn().maxOps()
                 || chunkBytes + bytes > settings.request().maxSize().toBytes()
@@ -192,10 +188,10 @@ final class ImportRun {
         keys.clear();
         chunks++;
         Command keyed = idempotencyKey
-                .map(key -> IdempotencyKeys.under(IdempotencyKeys.ofPart(key, chunks), command))
+                .map(key -> Idempotent.under(Idempotent.ofPart(key, chunks), command))
                 .orElse(command);
         unwritten = chunkStart;
-        Result result = cluster.await(cluster.begin(keyed), Problem.Repeat.SAFE);
+        Result result = writes.write(keyed, Repeat.SAFE);
         switch (result.getOutcomeCase()) {
             case TXN -> {
                 unwritten = 0;

@@ -6,21 +6,23 @@ import java.util.Optional;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.IdempotencyKeys;
-import io.canvass.kv.http.calls.KeysInFlight;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.KeysInFlight;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -30,16 +32,14 @@ import org.springframework.stereotype.Component;
 /** {@code POST /v1/import}: writes the output of {@code GET /v1/export} as a series of transactions. */
 @Component
 final class Imports implements Endpoints {
-    private final ClusterCalls cluster;
+    private final Writes writes;
     private final KvProperties settings;
-    private final ProtectedPrefixes protection;
     private final KeysInFlight inFlight;
 
     Imports(
-            ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection, KeysInFlight inFlight) {
-        this.cluster = cluster;
+            Writes writes, KvProperties settings, KeysInFlight inFlight) {
+        this.writes = writes;
         this.settings = settings;
-        this.protection = protection;
         this.inFlight = inFlight;
     }
 
@@ -59,13 +59,13 @@ final class Imports implements Endpoints {
         Optional<ByteString> key = IdempotencyKeys.of(request);
         try (KeysInFlight.Hold _ = inFlight.hold(key)) {
             ImportRun run = new ImportRun(
-                    cluster, settings, protection, key, new NdjsonLines(request, settings));
+                    writes, settings, key, new NdjsonLines(request, settings));
             try {
                 run.run();
-            } catch (ProblemException e) {
-                throw broken(e.problem(), run);
+            } catch (ProblemException | Refusal e) {
+                throw broken(Refusals.expected(e), run);
             }
-            Replies.stamp(request, response, cluster.view());
+            Replies.stamp(request, response, writes.view());
             response.setHeader("Kv-Revision", Long.toString(run.revision()));
             Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
                 json.writeNumberProperty("imported", run.imported());

@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.OptionalLong;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadOptions;
+import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.request.Access;
@@ -15,8 +13,11 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.Pages;
+import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.Right;
@@ -29,14 +30,14 @@ import org.springframework.stereotype.Component;
 final class KvExport implements Endpoints {
     static final String PATH = "/v1/export";
 
-    private static final List<String> PARAMETERS = ReadOptions.parametersAnd(KeySpans.PREFIX, KeySpans.PREFIX_64);
+    private static final List<String> PARAMETERS = ReadParameters.parametersAnd(KeySpans.PREFIX, KeySpans.PREFIX_64);
 
-    private final ClusterCalls cluster;
+    private final ReadBarrier reads;
     private final RangeStreams streams;
     private final ReadOptions plain;
 
-    KvExport(ClusterCalls cluster, KvProperties settings, RangeStreams streams) {
-        this.cluster = cluster;
+    KvExport(ReadBarrier reads, KvProperties settings, RangeStreams streams) {
+        this.reads = reads;
         this.streams = streams;
         plain = ReadOptions.plain(settings);
     }
@@ -49,22 +50,23 @@ final class KvExport implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
         KeySpan span = KeySpans.of(query);
-        ReadOptions options = ReadOptions.of(query, plain);
+        ReadOptions options = ReadParameters.of(query, plain);
         RequestHeaders.requireAccepts(request, NdjsonFormats.MEDIA_TYPE, "Accept that type or */*.");
-        Freshness freshness = cluster.awaitFreshness(request, options);
-        RangeQuery first = RangeQuery.of(span, Pages.MAX_ITEMS, Pages.MAX_BYTES);
-        OptionalLong revision = options.revision();
-        streams.send(
-                revision.isPresent() ? first.at(revision.getAsLong()) : first,
-                // An export's range always starts at its prefix.
-                new NdjsonFormats.Export(span.start()),
-                read -> {
-                    Replies.stamp(request, response, cluster.view());
-                    Replies.label(response, freshness, read);
-                    response.setHeader("Content-Disposition", "attachment; filename=\"canvass-r" + read + ".ndjson\"");
-                    response.setHeader("Cache-Control", "no-store");
-                },
-                request,
-                response);
+        Parking.after(request, reads.fresh(options), freshness -> {
+            RangeQuery first = RangeQuery.of(span, Pages.MAX_ITEMS, Pages.MAX_BYTES);
+            OptionalLong revision = options.revision();
+            streams.send(
+                    revision.isPresent() ? first.at(revision.getAsLong()) : first,
+                    // An export's range always starts at its prefix.
+                    new NdjsonFormats.Export(span.start()),
+                    read -> {
+                        Replies.stamp(request, response, reads.view());
+                        Replies.label(response, freshness, read);
+                        response.setHeader("Content-Disposition", "attachment; filename=\"canvass-r" + read + ".ndjson\"");
+                        response.setHeader("Cache-Control", "no-store");
+                    },
+                    request,
+                    response);
+        });
     }
 }

@@ -1,17 +1,21 @@
 package io.canvass.kv.http.keys;
 
 import java.io.IOException;
+import java.util.OptionalLong;
 
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadOptions;
+import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Pages;
+import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.Freshness;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
@@ -25,36 +29,41 @@ final class KvHistory {
     static final String LIMIT = "limit";
     static final String BEFORE = "before";
 
-    private final KvQueries reader;
-    private final ClusterCalls cluster;
+    private final GuardedQueries reader;
+    private final ReadBarrier reads;
 
-    KvHistory(KvQueries reader, ClusterCalls cluster) {
+    KvHistory(GuardedQueries reader, ReadBarrier reads) {
         this.reader = reader;
-        this.cluster = cluster;
+        this.reads = reads;
     }
 
     void get(
             Bytes key, QueryParameters query, ReadOptions options, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         query.requireAbsent("a history is always JSON", "format");
-        query.requireAbsent("use 'before' to choose where the history starts", ReadOptions.REVISION);
+        query.requireAbsent("use 'before' to choose where the history starts", ReadParameters.REVISION);
         int limit = Pages.limit(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
-        Freshness freshness = cluster.awaitFreshness(request, options);
-        KvQueries.History history = reader.history(key, query.number(BEFORE, 1), limit, Pages.MAX_BYTES);
+        OptionalLong before = query.number(BEFORE, 1);
+        Parking.after(request, reads.fresh(options), freshness -> send(key, before, limit, freshness, request, response));
+    }
 
-        Replies.stamp(request, response, cluster.view());
+    private void send(
+            Bytes key, OptionalLong before, int limit, Freshness freshness, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
+        KvQueries.History history = reader.history(key, before, limit, Pages.MAX_BYTES);
+
+        Replies.stamp(request, response, reads.view());
         Replies.label(response, freshness, history.revision());
         if (history.versions().isEmpty()) {
             throw Problem.of(ProblemType.KEY_NOT_FOUND, "No version of the key is kept"
-                            + query.text(BEFORE).map(before -> " from before revision " + before).orElse("")
+                            + (before.isPresent() ? " from before revision " + before.getAsLong() : "")
                             + "; history goes back to revision " + history.compactRevision() + ". Nothing was read.")
                     .asException();
         }
         Replies.mustRevalidate(response);
-        Replies.send(
-                response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> write(json, key, history)));
+        Replies.sendJson(response, json -> write(json, key, history));
     }
 
     private static void write(JsonGenerator json, Bytes key, KvQueries.History history) {

@@ -7,9 +7,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadOptions;
+import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.json.NdjsonFormats;
@@ -17,8 +15,13 @@ import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.Pages;
+import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.Freshness;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.Right;
@@ -37,15 +40,15 @@ final class KvPages implements Endpoints {
     private static final String MAX_BYTES = "max-bytes";
     private static final List<String> PARAMETERS = parameters();
 
-    private final KvQueries reader;
-    private final ClusterCalls cluster;
+    private final GuardedQueries reader;
+    private final ReadBarrier reads;
     private final RangeStreams streams;
     private final RangeCounts counts;
     private final ReadOptions plain;
 
-    KvPages(KvQueries reader, ClusterCalls cluster, KvProperties settings, RangeStreams streams) {
+    KvPages(GuardedQueries reader, ReadBarrier reads, KvProperties settings, RangeStreams streams) {
         this.reader = reader;
-        this.cluster = cluster;
+        this.reads = reads;
         this.streams = streams;
         counts = new RangeCounts(reader, System::nanoTime);
         plain = ReadOptions.plain(settings);
@@ -54,7 +57,7 @@ final class KvPages implements Endpoints {
     private static List<String> parameters() {
         List<String> names = new ArrayList<>(RangeRequest.PARAMETERS);
         names.addAll(List.of(LIMIT, MAX_BYTES, PageCursor.PARAMETER));
-        names.addAll(ReadOptions.PARAMETERS);
+        names.addAll(ReadParameters.PARAMETERS);
         return List.copyOf(names);
     }
 
@@ -66,7 +69,7 @@ final class KvPages implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
         RangeRequest range = RangeRequest.of(query);
-        ReadOptions options = ReadOptions.of(query, plain);
+        ReadOptions options = ReadParameters.of(query, plain);
         response.setHeader("Vary", "Accept");
         if (RequestHeaders.prefers(request, NdjsonFormats.MEDIA_TYPE, MediaType.APPLICATION_JSON_VALUE)) {
             stream(query, range, options, request, response);
@@ -95,26 +98,25 @@ final class KvPages implements Endpoints {
         cursor.ifPresent(given -> requireSame(options.revision(), given));
 
         // If this node is behind the one that issued the cursor, it catches up first.
-        Freshness freshness = cluster.awaitFreshness(
-                request, cursor.map(given -> options.atLeast(given.revision())).orElse(options));
-        KvQueries.RangePage page = reader.range(cursor
-                .map(given -> range.query(limit, maxBytes, OptionalLong.of(given.revision())).after(given.last()))
-                .orElseGet(() -> range.query(limit, maxBytes, options.revision())));
+        Parking.after(request, reads.fresh(cursor.map(given -> options.atLeast(given.revision())).orElse(options)), freshness -> {
+            KvQueries.RangePage page = reader.range(cursor
+                    .map(given -> range.query(limit, maxBytes, OptionalLong.of(given.revision())).after(given.last()))
+                    .orElseGet(() -> range.query(limit, maxBytes, options.revision())));
 
-        Optional<String> next = page.more()
-                ? page.last().map(last -> new PageCursor(page.revision(), last).encode(range))
-                : Optional.empty();
-        next.ifPresent(following -> response.setHeader(
-                "Link", "<" + PATH + "?" + query.with(PageCursor.PARAMETER, following) + ">; rel=\"next\""));
-        label(freshness, page.revision(), request, response);
-        Replies.send(
-                response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> write(json, range, page, next)));
+            Optional<String> next = page.more()
+                    ? page.last().map(last -> new PageCursor(page.revision(), last).encode(range))
+                    : Optional.empty();
+            next.ifPresent(following -> response.setHeader(
+                    "Link", "<" + PATH + "?" + query.with(PageCursor.PARAMETER, following) + ">; rel=\"next\""));
+            label(freshness, page.revision(), request, response);
+            Replies.sendJson(response, json -> write(json, range, page, next));
+        });
     }
 
     private static void requireSame(OptionalLong revision, PageCursor cursor) {
         if (revision.isPresent() && revision.getAsLong() != cursor.revision()) {
             throw QueryParameters.invalid("The cursor is for revision " + cursor.revision() + ", but the parameter '"
-                    + ReadOptions.REVISION + "' is " + revision.getAsLong() + ". All pages must use the same revision.");
+                    + ReadParameters.REVISION + "' is " + revision.getAsLong() + ". All pages must use the same revision.");
         }
     }
 
@@ -145,13 +147,14 @@ final class KvPages implements Endpoints {
             throws IOException {
         query.requireAbsent("count-only counts the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
         long startNanos = System.nanoTime();
-        Freshness freshness = cluster.awaitFreshness(request, options);
-        RangeCounts.Count count = counts.count(range, options, startNanos);
-        label(freshness, count.revision(), request, response);
-        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
-            json.writeNumberProperty("revision", count.revision());
-            json.writeNumberProperty("count", count.count());
-        }));
+        Parking.after(request, reads.fresh(options), freshness -> {
+            RangeCounts.Count count = counts.count(range, options, startNanos);
+            label(freshness, count.revision(), request, response);
+            Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+                json.writeNumberProperty("revision", count.revision());
+                json.writeNumberProperty("count", count.count());
+            }));
+        });
     }
 
     private void stream(
@@ -163,13 +166,14 @@ final class KvPages implements Endpoints {
             throws IOException {
         query.requireAbsent("a stream returns the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
         query.requireAbsent("it applies only to pages", RangeRequest.COUNT_ONLY, RangeRequest.SEPARATOR);
-        Freshness freshness = cluster.awaitFreshness(request, options);
-        streams.send(
-                range.query(Pages.MAX_ITEMS, Pages.MAX_BYTES, options.revision()),
-                new NdjsonFormats.Range(range.content()),
-                revision -> label(freshness, revision, request, response),
-                request,
-                response);
+        Parking.after(request, reads.fresh(options), freshness -> {
+            streams.send(
+                    range.query(Pages.MAX_ITEMS, Pages.MAX_BYTES, options.revision()),
+                    new NdjsonFormats.Range(range.content()),
+                    revision -> label(freshness, revision, request, response),
+                    request,
+                    response);
+        });
     }
 
     private void label(
@@ -177,7 +181,7 @@ final class KvPages implements Endpoints {
             long revision,
             HttpServletRequest request,
             HttpServletResponse response) {
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         Replies.label(response, freshness, revision);
         Replies.mustRevalidate(response);
     }

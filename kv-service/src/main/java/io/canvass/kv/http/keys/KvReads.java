@@ -10,11 +10,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
-import io.canvass.kv.http.calls.Consistency;
-import io.canvass.kv.http.calls.Freshness;
-import io.canvass.kv.http.calls.ReadOptions;
+import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Excerpt;
@@ -22,19 +19,24 @@ import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
-import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.ReadGroup;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.http.watch.LongPoll;
-import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.DurationText;
+import io.canvass.kv.service.Freshness;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.StoredValue;
@@ -51,19 +53,19 @@ import org.springframework.stereotype.Component;
 @Component
 final class KvReads implements Endpoints {
     private static final String FORMAT = "format";
-    private static final List<String> PARAMETERS = ReadOptions.parametersAnd(
+    private static final List<String> PARAMETERS = ReadParameters.parametersAnd(
             FORMAT, KvHistory.PARAMETER, KvHistory.LIMIT, KvHistory.BEFORE, LongPoll.PARAMETER);
 
-    private final KvQueries reader;
-    private final ClusterCalls cluster;
+    private final GuardedQueries reader;
+    private final ReadBarrier reads;
     private final KvHistory history;
     private final ReadOptions plain;
     private final LongPoll longPoll;
 
-    KvReads(KvQueries reader, ClusterCalls cluster, KvProperties settings, LongPoll longPoll) {
+    KvReads(GuardedQueries reader, ReadBarrier reads, KvProperties settings, LongPoll longPoll) {
         this.reader = reader;
-        this.cluster = cluster;
-        history = new KvHistory(reader, cluster);
+        this.reads = reads;
+        history = new KvHistory(reader, reads);
         plain = ReadOptions.plain(settings);
         this.longPoll = longPoll;
     }
@@ -84,7 +86,7 @@ final class KvReads implements Endpoints {
         Bytes key = KeyPath.parse(RawPath.of(request));
         RequestHeaders.requireAccepts(request, Format.RAW.mediaType, Format.RAW.advice);
         ETagCondition condition = ETagCondition.of(request);
-        CompletableFuture<Void> confirmed = ReadGroup.confirm(request, cluster::beginRead);
+        CompletableFuture<Void> confirmed = ReadGroup.confirm(request, reads::begin);
         AtomicReference<Optional<KvReader.Lookup>> cached = new AtomicReference<>(Optional.empty());
         BooleanSupplier inMemory = () -> {
             // Skip the cache for a key with a lease, because the lease may have to be read from disk.
@@ -92,9 +94,9 @@ final class KvReads implements Endpoints {
             return cached.get().isPresent();
         };
         return new PendingReply(confirmed, inMemory, () -> {
-            cluster.awaitRead(confirmed);
+            reads.await(confirmed);
             KvReader.Lookup lookup = cached.get().orElseGet(() -> reader.get(key));
-            Replies.stamp(request, response, cluster.view());
+            Replies.stamp(request, response, reads.view());
             Replies.label(response, new Freshness(Consistency.LINEARIZABLE, Optional.empty()), lookup.revision());
             reply(condition, Format.RAW, lookup, request, response);
         });
@@ -103,7 +105,7 @@ final class KvReads implements Endpoints {
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         Bytes key = KeyPath.parse(RawPath.of(request));
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
-        ReadOptions options = ReadOptions.of(query, plain);
+        ReadOptions options = ReadParameters.of(query, plain);
         if (query.flag(KvHistory.PARAMETER)) {
             history.get(key, query, options, request, response);
             return;
@@ -112,21 +114,25 @@ final class KvReads implements Endpoints {
         Format format = Format.of(query);
         RequestHeaders.requireAccepts(request, format.mediaType, format.advice);
         ETagCondition condition = ETagCondition.of(request);
-        Optional<LongPoll.Wait> wait = Optional.empty();
-        if (options.revision().isEmpty()) {
-            wait = longPoll.of(request, query);
-        } else {
+        if (options.revision().isPresent()) {
             query.requireAbsent("a past revision never changes", LongPoll.PARAMETER);
         }
+        Optional<LongPoll.Wait> wait = options.revision().isEmpty() ? longPoll.of(request, query) : Optional.empty();
 
-        Freshness freshness = cluster.awaitFreshness(request, options);
-        wait.ifPresent(asked -> longPoll.await(asked, key, request, response));
-        KvReader.Lookup lookup =
-                options.revision().isEmpty() ? reader.get(key) : reader.get(key, options.revision().getAsLong());
-
-        Replies.stamp(request, response, cluster.view());
-        Replies.label(response, freshness, lookup.revision());
-        reply(condition, format, lookup, request, response);
+        Parking.after(request, reads.fresh(options), freshness -> {
+            PendingReply.Step read = () -> {
+                KvReader.Lookup lookup =
+                        options.revision().isEmpty() ? reader.get(key) : reader.get(key, options.revision().getAsLong());
+                Replies.stamp(request, response, reads.view());
+                Replies.label(response, freshness, lookup.revision());
+                reply(condition, format, lookup, request, response);
+            };
+            if (wait.isPresent()) {
+                longPoll.await(wait.get(), key, request, response, read);
+            } else {
+                read.run();
+            }
+        });
     }
 
     private void reply(
@@ -162,15 +168,14 @@ final class KvReads implements Endpoints {
                 response.setHeader("Content-Security-Policy", "sandbox");
                 Replies.send(response, format.mediaType, entry.value().array());
             }
-            case JSON -> Replies.send(
-                    response, format.mediaType, KvJson.object(json -> KvJson.entry(json, entry)));
+            case JSON -> Replies.sendJson(response, json -> KvJson.entry(json, entry));
         }
     }
 
     /** Reports the full TTL, because only the leader knows the remaining time. The lease may have expired since the read. */
     private void describeLease(long lease, HttpServletResponse response) {
         reader.lease(lease).ifPresent(info -> response.setHeader(
-                "Kv-Ttl", Durations.format(Duration.ofMillis(info.getTtlMillis()))));
+                "Kv-Ttl", DurationText.format(Duration.ofMillis(info.getTtlMillis()))));
     }
 
     private static ProblemException notFound(long revision) {

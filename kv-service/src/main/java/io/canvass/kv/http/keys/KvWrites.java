@@ -8,8 +8,8 @@ import java.util.Optional;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
+import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
@@ -28,6 +28,8 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.Pending;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.StoredValue;
@@ -42,7 +44,6 @@ import io.canvass.proto.kv.v1.Written;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /**
@@ -59,14 +60,12 @@ final class KvWrites implements Endpoints {
     private static final List<String> PUT_PARAMETERS = List.of(PREV, TTL, LEASE);
     private static final List<String> DELETE_PARAMETERS = List.of(PREV);
 
-    private final ClusterCalls cluster;
+    private final Writes writes;
     private final KvProperties settings;
-    private final ProtectedPrefixes protection;
 
-    KvWrites(ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection) {
-        this.cluster = cluster;
+    KvWrites(Writes writes, KvProperties settings) {
+        this.writes = writes;
         this.settings = settings;
-        this.protection = protection;
     }
 
     @Override
@@ -87,11 +86,14 @@ final class KvWrites implements Endpoints {
             put.setPrecondition(ask.condition.toPrecondition());
         }
         live(put, query);
+        if (request.getHeader("Expect") != null) {
+            writes.requireUnprotected(Command.newBuilder().setPut(put).build());
+        }
         put.setValue(unsafe(RequestBody.value(request, settings.value().maxBytes())));
 
-        ClusterCalls.Write write = cluster.beginWrite(request, Command.newBuilder().setPut(put).build(), ask.condition.repeat());
+        Pending<Result> write = writes.begin(Command.newBuilder().setPut(put).build(), IdempotencyKeys.of(request), ask.condition.repeat());
         return PendingReply.after(write.done(), () -> {
-            Result result = write.result().get();
+            Result result = write.get();
             switch (result.getOutcomeCase()) {
                 case WRITTEN -> written(ask, result.getWritten(), request, response);
                 case REFUSED -> throw WriteRefusals.of(result.getRefused());
@@ -108,9 +110,9 @@ final class KvWrites implements Endpoints {
             delete.setPrecondition(ask.condition.toPrecondition());
         }
 
-        ClusterCalls.Write write = cluster.beginWrite(request, Command.newBuilder().setDelete(delete).build(), ask.condition.repeat());
+        Pending<Result> write = writes.begin(Command.newBuilder().setDelete(delete).build(), IdempotencyKeys.of(request), ask.condition.repeat());
         return PendingReply.after(write.done(), () -> {
-            Result result = write.result().get();
+            Result result = write.get();
             switch (result.getOutcomeCase()) {
                 case REFUSED -> throw WriteRefusals.of(result.getRefused());
                 case DELETED -> deleted(ask, result.getRevision(), result.getDeleted(), request, response);
@@ -144,46 +146,43 @@ final class KvWrites implements Endpoints {
         // prev=true needs a response body, so it overrides return=minimal. RFC 7240 lets a server ignore a preference.
         boolean minimal = !wantsPrevious && RequestHeaders.prefersMinimal(request);
         ETagCondition condition = ETagCondition.of(request);
-        if (condition instanceof ETagCondition.None) {
-            protection.require(key, "Send If-Match with the ETag that you read, or If-None-Match: * to create the key.");
-        }
         return new Ask(key, condition, wantsPrevious, minimal);
     }
 
     private void written(Ask ask, Written written, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         StoredValue entry = stored(written.getEntry());
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, writes.view());
         Replies.describe(response, entry);
         if (ask.minimal) {
             noContent(response);
             return;
         }
         response.setStatus(entry.version() == 1 ? HttpServletResponse.SC_CREATED : HttpServletResponse.SC_OK);
-        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+        Replies.sendJson(response, json -> {
             KvJson.receipt(json, entry);
             if (ask.wantsPrevious) {
                 KvJson.previous(json, stored(written.hasPrevious(), written.getPrevious()));
             }
-        }));
+        });
     }
 
     private void deleted(
             Ask ask, long revision, Deleted deleted, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, writes.view());
         response.setHeader("Kv-Revision", Long.toString(revision));
         if (ask.minimal) {
             noContent(response);
             return;
         }
-        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+        Replies.sendJson(response, json -> {
             json.writeNumberProperty("deleted", deleted.getDeleted());
             json.writeNumberProperty("revision", revision);
             if (ask.wantsPrevious) {
                 KvJson.previous(json, stored(deleted.hasPrevious(), deleted.getPrevious()));
             }
-        }));
+        });
     }
 
     private static void noContent(HttpServletResponse response) {

@@ -14,7 +14,7 @@ import io.canvass.kv.http.lease.LeaseIds;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.KeyPath;
-import io.canvass.kv.http.request.RequestBody;
+import io.canvass.kv.service.CommandLimits;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.Get;
@@ -251,7 +251,7 @@ final class OperationJson {
 
         private Bytes value(@Nullable Bytes before, Bytes read) {
             if (read.size() > settings.value().maxBytes()) {
-                throw RequestBody.valueTooLarge(json.subject(), settings.value().maxBytes(), read.size());
+                throw CommandLimits.valueTooLarge(json.subject(), settings.value().maxBytes(), read.size());
             }
             return single(before, read);
         }

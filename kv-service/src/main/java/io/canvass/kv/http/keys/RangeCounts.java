@@ -3,13 +3,14 @@ package io.canvass.kv.http.keys;
 import java.util.OptionalLong;
 import java.util.function.LongSupplier;
 
-import io.canvass.kv.http.calls.ReadOptions;
 import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
-import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.LongWork;
+import io.canvass.kv.service.DurationText;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
@@ -22,12 +23,12 @@ final class RangeCounts {
     /** A slice takes about ten milliseconds. */
     private static final int SLICE = 10_000;
 
-    private final KvQueries reader;
+    private final GuardedQueries reader;
     private final LongSupplier nanoTime;
 
     record Count(long revision, long count) {}
 
-    RangeCounts(KvQueries reader, LongSupplier nanoTime) {
+    RangeCounts(GuardedQueries reader, LongSupplier nanoTime) {
         this.reader = reader;
         this.nanoTime = nanoTime;
     }
@@ -59,9 +60,10 @@ final class RangeCounts {
 
     private static ProblemException tooLong(ReadOptions options, long count) {
         return Problem.of(ProblemType.OVERLOADED, "The range was not counted within "
-                        + Durations.format(options.timeout()) + " (kv.request.timeout); it has more than " + count
+                        + DurationText.format(options.timeout()) + " (kv.request.timeout); it has more than " + count
                         + " keys. Nothing was changed. Count smaller ranges, use another node, or stream the range as "
                         + NdjsonFormats.MEDIA_TYPE + ".")
+                .withMembers(json -> json.writeStringProperty("property", "kv.request.timeout"))
                 .asException();
     }
 }

@@ -4,18 +4,21 @@ import java.io.IOException;
 import java.util.List;
 import java.util.stream.Stream;
 
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Consistency;
+import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
@@ -41,14 +44,14 @@ final class RangeDeletes implements Endpoints {
     private static final List<String> PARAMETERS =
             Stream.concat(KeyRanges.PARAMETERS.stream(), Stream.of(DRY_RUN, PARTIAL)).toList();
 
-    private final KvQueries queries;
-    private final ClusterCalls cluster;
-    private final ProtectedPrefixes protection;
+    private final GuardedQueries queries;
+    private final ReadBarrier reads;
+    private final Writes writes;
 
-    RangeDeletes(KvQueries queries, ClusterCalls cluster, ProtectedPrefixes protection) {
+    RangeDeletes(GuardedQueries queries, ReadBarrier reads, Writes writes) {
         this.queries = queries;
-        this.cluster = cluster;
-        this.protection = protection;
+        this.reads = reads;
+        this.writes = writes;
     }
 
     @Override
@@ -70,11 +73,10 @@ final class RangeDeletes implements Endpoints {
             count(range, request, response);
             return;
         }
-        protection.require(KeyRanges.span(range));
         Command command = Command.newBuilder()
                 .setDeleteRange(DeleteRange.newBuilder().setRange(range).setPartial(partial))
                 .build();
-        Result result = cluster.write(request, command, Problem.Repeat.UNSAFE);
+        Result result = writes.write(command, IdempotencyKeys.of(request), Repeat.UNSAFE);
         switch (result.getOutcomeCase()) {
             case DELETED -> deleted(result, partial, request, response);
             case REFUSED -> throw WriteRefusals.of(result.getRefused());
@@ -85,7 +87,7 @@ final class RangeDeletes implements Endpoints {
     private void deleted(Result result, boolean partial, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
         Deleted deleted = result.getDeleted();
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Revision", Long.toString(result.getRevision()));
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
             json.writeNumberProperty("deleted", deleted.getDeleted());
@@ -98,10 +100,10 @@ final class RangeDeletes implements Endpoints {
 
     /** Counts up to the limit for one delete, and reports whether there are more keys. */
     private void count(KeyRange range, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        cluster.awaitFreshness(Consistency.LINEARIZABLE);
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
         KvQueries.RangePage page = queries.range(RangeQuery.of(KeyRanges.span(range), ApplyLimits.MAX_DELETED_KEYS, 0)
                 .only(RangeQuery.Content.COUNT));
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Store-Revision", Long.toString(page.revision()));
         Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
             json.writeNumberProperty("deleted", 0);

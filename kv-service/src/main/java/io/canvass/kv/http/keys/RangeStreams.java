@@ -8,6 +8,7 @@ import java.util.function.LongConsumer;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
+import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
@@ -15,6 +16,7 @@ import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.LongWork;
 import io.canvass.kv.http.request.OpenStreams;
 import io.canvass.kv.http.request.RequestIds;
+import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.StoredValue;
@@ -39,7 +41,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     private static final String MAX_OPEN_PROPERTY = "kv.stream.max-open";
     private static final Logger log = LoggerFactory.getLogger(RangeStreams.class);
 
-    private final KvQueries reader;
+    private final GuardedQueries reader;
     private final ProblemResolver problems;
     private final ProblemReplies replies;
     private final int maxOpen;
@@ -48,7 +50,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
     private volatile boolean closing;
 
     RangeStreams(
-            KvQueries reader,
+            GuardedQueries reader,
             ProblemResolver problems,
             ProblemReplies replies,
             KvProperties settings,
@@ -127,7 +129,7 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
         long count = 0;
         while (true) {
             for (StoredValue item : page.items()) {
-                out.write(lines.item(item));
+                KvJson.write(out, json -> lines.item(json, item));
                 count++;
             }
             // Flushing detects a disconnected client, even if the page was small.

@@ -1,15 +1,11 @@
 package io.canvass.kv.http.keys;
 
 import java.io.IOException;
-import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
-import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ClusterCalls;
+import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
 import io.canvass.kv.http.json.KvJson;
@@ -23,21 +19,19 @@ import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.StoredValue;
-import io.canvass.kv.store.Validity;
 import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Deleted;
 import io.canvass.proto.kv.v1.KeyValue;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.OperationResult;
-import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.proto.kv.v1.TxnDone;
 import io.canvass.proto.kv.v1.Written;
-import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
@@ -53,17 +47,13 @@ final class TxnRequests implements Endpoints {
     private static final long RAW_PER_BYTE = 8;
 
     private static final long RAW_OVERHEAD_BYTES = 1 << 20;
-    /** Larger results are streamed without a Content-Length, because JSON can make them six times as large. */
-    private static final int MAX_BUFFERED_BYTES = 64 << 10;
 
-    private final ClusterCalls cluster;
+    private final Writes writes;
     private final KvProperties settings;
-    private final ProtectedPrefixes protection;
 
-    TxnRequests(ClusterCalls cluster, KvProperties settings, ProtectedPrefixes protection) {
-        this.cluster = cluster;
+    TxnRequests(Writes writes, KvProperties settings) {
+        this.writes = writes;
         this.settings = settings;
-        this.protection = protection;
     }
 
     @Override
@@ -79,20 +69,15 @@ final class TxnRequests implements Endpoints {
             throw QueryParameters.invalid("If-Match and If-None-Match apply to a single key. Put a transaction's conditions in 'if'.");
         }
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
-        Txn txn = TxnJson.read(
-                RequestBody.bounded(request, RAW_PER_BYTE * settings.request().maxSize().toBytes() + RAW_OVERHEAD_BYTES), settings);
+        long maxBytes = settings.request().maxSize().toBytes();
+        Txn txn = TxnJson.read(RequestBody.parsed(request, RAW_PER_BYTE * maxBytes + RAW_OVERHEAD_BYTES, maxBytes), settings);
         if (failIs412 && txn.getOtherwiseList().stream().anyMatch(operation -> !operation.hasGet())) {
             throw QueryParameters.invalid("With on-fail=412, 'else' can only read, because a 412 response means that nothing"
                     + " was changed.");
         }
         Command command = Command.newBuilder().setTxn(txn).build();
-        Optional<Refused> problem = Validity.problem(command);
-        if (problem.isPresent()) {
-            throw WriteRefusals.of(problem.get());
-        }
-        requireUnprotected(txn);
 
-        Result result = cluster.write(request, command, Problem.Repeat.UNSAFE);
+        Result result = writes.write(command, IdempotencyKeys.of(request), Repeat.UNSAFE);
         switch (result.getOutcomeCase()) {
             case TXN -> reply(txn, result, failIs412, request, response);
             case REFUSED -> throw WriteRefusals.of(result.getRefused());
@@ -109,25 +94,6 @@ final class TxnRequests implements Endpoints {
         return onFail.isPresent();
     }
 
-    /** A transaction may write a protected key only if it also compares that key. */
-    private void requireUnprotected(Txn txn) {
-        Set<ByteString> compared = new HashSet<>();
-        txn.getCompareList().stream().map(Compare::getKey).forEach(compared::add);
-        List<Operation> operations = new ArrayList<>(txn.getThenList());
-        operations.addAll(txn.getOtherwiseList());
-        for (Operation operation : operations) {
-            if (operation.hasDeleteRange()) {
-                protection.require(KeyRanges.span(operation.getDeleteRange()));
-            } else if (!operation.hasGet()) {
-                ByteString key = operation.hasPut() ? operation.getPut().getKey() : operation.getDelete().getKey();
-                if (!compared.contains(key)) {
-                    protection.require(Bytes.wrap(key.toByteArray()), "Compare the key in 'if', by its revision or whether it"
-                            + " exists.");
-                }
-            }
-        }
-    }
-
     private void reply(
             Txn txn, Result result, boolean failIs412, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
@@ -139,14 +105,9 @@ final class TxnRequests implements Endpoints {
                     .withMembers(json -> done(json, operations, result))
                     .asException();
         }
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, writes.view());
         response.setHeader("Kv-Revision", Long.toString(result.getRevision()));
-        if (result.getSerializedSize() <= MAX_BUFFERED_BYTES) {
-            Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> done(json, operations, result)));
-        } else {
-            Replies.begin(response, MediaType.APPLICATION_JSON_VALUE);
-            KvJson.write(response.getOutputStream(), json -> done(json, operations, result));
-        }
+        Replies.sendJson(response, json -> done(json, operations, result));
     }
 
     private static void done(JsonGenerator json, List<Operation> operations, Result result) {

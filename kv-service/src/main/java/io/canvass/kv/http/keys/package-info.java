@@ -1,8 +1,8 @@
 /**
  * The endpoints for keys: single reads and writes, history, ranges, transactions, batches, counters, import and export.
  *
- * <p>A PUT goes from {@code server.KvRoutes} to {@code KvWrites}, which builds the command. {@code http.calls.ClusterCalls}
- * replicates it, and {@code KvWrites} turns the result into the response.
+ * <p>A PUT goes from {@code server.KvRoutes} to {@code KvWrites}, which builds the command. {@code service.Writes}
+ * checks and replicates it, and {@code KvWrites} turns the result into the response.
  */
 @NullMarked
 package io.canvass.kv.http.keys;

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Optional;
 
 import io.canvass.kv.http.json.KvJson;
-import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.service.DurationText;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.raft.core.Bytes;
@@ -30,7 +30,7 @@ final class LeaseJson {
     /** @param left the remaining milliseconds by lease ID, where known */
     static void lease(JsonGenerator json, LeaseInfo lease, Map<Long, Long> left) {
         json.writeStringProperty("id", KvJson.lease(lease.getId()));
-        json.writeStringProperty("ttl", Durations.format(Duration.ofMillis(lease.getTtlMillis())));
+        json.writeStringProperty("ttl", DurationText.format(Duration.ofMillis(lease.getTtlMillis())));
         expiresIn(json, lease.getId(), left);
         json.writeNumberProperty("attached", lease.getAttached());
         json.writeBooleanProperty("anonymous", lease.getAnonymous());

@@ -8,13 +8,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
-import io.canvass.kv.http.calls.ClusterCalls;
-import io.canvass.kv.http.calls.Consistency;
+import io.canvass.kv.http.calls.IdempotencyKeys;
+import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Excerpt;
-import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Durations;
@@ -25,8 +24,12 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.lease.LeaseDeadlines;
-import io.canvass.kv.security.Caller;
-import io.canvass.kv.security.Security;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.DurationText;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.Right;
@@ -62,16 +65,16 @@ final class LeaseRequests implements Endpoints {
     /** Matches only the canonical hexadecimal form. */
     private static final Pattern ID = Pattern.compile("[1-9a-f][0-9a-f]{0,15}");
 
-    private final KvQueries reader;
-    private final ClusterCalls cluster;
+    private final GuardedQueries reader;
+    private final ReadBarrier reads;
+    private final Writes writes;
     private final LeaseDeadlines deadlines;
-    private final Security security;
 
     LeaseRequests(
-            KvQueries reader, ClusterCalls cluster, LeaseDeadlines deadlines, Security security) {
-        this.security = security;
+            GuardedQueries reader, ReadBarrier reads, Writes writes, LeaseDeadlines deadlines) {
         this.reader = reader;
-        this.cluster = cluster;
+        this.reads = reads;
+        this.writes = writes;
         this.deadlines = deadlines;
     }
 
@@ -91,7 +94,7 @@ final class LeaseRequests implements Endpoints {
         Command command = Command.newBuilder()
                 .setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(ttl.toMillis()))
                 .build();
-        Result result = cluster.write(request, command, Problem.Repeat.UNSAFE);
+        Result result = writes.write(command, IdempotencyKeys.of(request), Repeat.UNSAFE);
         LeaseInfo lease = granted(result);
         response.setStatus(HttpServletResponse.SC_CREATED);
         response.setHeader("Location", ROOT + "/" + KvJson.lease(lease.getId()));
@@ -113,7 +116,7 @@ final class LeaseRequests implements Endpoints {
                 .setLeaseKeepAlive(LeaseKeepAlive.newBuilder().setLease(id))
                 .build();
         // Ignore any idempotency key, because a stored result would not renew the lease.
-        LeaseInfo lease = granted(cluster.write(command, Problem.Repeat.SAFE));
+        LeaseInfo lease = granted(writes.write(command, Repeat.SAFE));
         replyWithLease(request, response, lease, beganNanos);
     }
 
@@ -130,10 +133,10 @@ final class LeaseRequests implements Endpoints {
             throws IOException {
         long left = Math.max(
                 0, lease.getTtlMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - beganNanos));
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         reply(response, KvJson.object(json -> {
             json.writeStringProperty("id", KvJson.lease(lease.getId()));
-            json.writeStringProperty(TTL, Durations.format(Duration.ofMillis(lease.getTtlMillis())));
+            json.writeStringProperty(TTL, DurationText.format(Duration.ofMillis(lease.getTtlMillis())));
             json.writeNumberProperty("expiresInMs", left);
         }));
     }
@@ -141,16 +144,15 @@ final class LeaseRequests implements Endpoints {
     private void revoke(HttpServletRequest request, HttpServletResponse response) throws IOException {
         long id = idOf(request);
         QueryParameters.parse(request.getQueryString(), List.of());
-        requireMayEnd(id);
         Command command = Command.newBuilder()
                 .setLeaseRevoke(LeaseRevoke.newBuilder().setLease(id))
                 .build();
-        Result result = cluster.write(request, command, Problem.Repeat.SAFE);
+        Result result = writes.write(command, IdempotencyKeys.of(request), Repeat.SAFE);
         if (result.hasRefused()) {
             throw LeaseProblems.of(result.getRefused()).asException();
         }
         LeaseEnded ended = result.getLeaseEnded();
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         reply(response, KvJson.object(json -> {
             json.writeStringProperty("id", KvJson.lease(id));
             json.writeNumberProperty("removed", ended.getRemoved());
@@ -159,32 +161,20 @@ final class LeaseRequests implements Endpoints {
         }));
     }
 
-    /** Revoking deletes the attached keys and locks, so the caller needs rights to all of them. */
-    private void requireMayEnd(long id) {
-        if (security.isAdmin()) {
-            return;
-        }
-        cluster.awaitFreshness(Consistency.LINEARIZABLE);
-        Caller caller = security.current().caller();
-        if (reader.lease(id).isPresent() && !reader.mayEnd(id, need -> security.may(caller, need))) {
-            throw security.forbidden("Revoking the lease would delete keys or locks that the principal may not change.");
-        }
-    }
-
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
         long id = idOf(request);
         QueryParameters query =
-                QueryParameters.parse(request.getQueryString(), List.of(KEYS, LIMIT, CURSOR, Consistency.PARAMETER));
+                QueryParameters.parse(request.getQueryString(), List.of(KEYS, LIMIT, CURSOR, ReadParameters.CONSISTENCY));
         boolean withKeys = query.flag(KEYS);
         if (!withKeys && (query.text(LIMIT).isPresent() || query.text(CURSOR).isPresent())) {
             throw QueryParameters.invalid("The query parameters 'limit' and 'cursor' apply only to the lease's keys. Add keys=true.");
         }
         int limit = Pages.limit(query);
         Optional<Bytes> after = query.text(CURSOR).map(PageCursors::key);
-        Consistency consistency = Consistency.of(query);
+        Consistency consistency = ReadParameters.consistency(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
-        cluster.awaitFreshness(consistency);
+        reads.awaitFreshness(consistency);
         LeaseInfo lease = reader.lease(id)
                 .orElseThrow(() -> LeaseProblems.notFound(id).asException());
         List<Bytes> keys = withKeys ? reader.leaseKeys(id, after, limit + 1) : List.of();
@@ -192,34 +182,35 @@ final class LeaseRequests implements Endpoints {
         List<Bytes> page = more ? keys.subList(0, limit) : keys;
         Map<Long, Long> left = remaining(List.of(id), consistency);
 
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Consistency", consistency.word());
         if (more) {
             PageCursors.link(response, ROOT + "/" + KvJson.lease(id) + "?keys=true&limit=" + limit,
                     PageCursors.of(page.getLast()));
         }
-        reply(response, KvJson.object(json -> {
+        response.setHeader("Cache-Control", "no-store");
+        Replies.sendJson(response, json -> {
             LeaseJson.lease(json, lease, left);
             if (withKeys) {
                 LeaseJson.keys(json, page, more ? Optional.of(PageCursors.of(page.getLast())) : Optional.empty());
             }
-        }));
+        });
     }
 
     private void list(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters query =
-                QueryParameters.parse(request.getQueryString(), List.of(LIMIT, CURSOR, Consistency.PARAMETER));
+                QueryParameters.parse(request.getQueryString(), List.of(LIMIT, CURSOR, ReadParameters.CONSISTENCY));
         int limit = (int) query.count(LIMIT, Pages.DEFAULT_ITEMS, Math.min(Pages.MAX_ITEMS, LeaseDeadlines.MAX_LEASES));
         long after = query.text(CURSOR).map(PageCursors::number).orElse(0L);
-        Consistency consistency = Consistency.of(query);
+        Consistency consistency = ReadParameters.consistency(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
-        cluster.awaitFreshness(consistency);
+        reads.awaitFreshness(consistency);
         KvQueries.LeasePage page = reader.leases(after, limit);
         Map<Long, Long> left =
                 remaining(page.leases().stream().map(LeaseInfo::getId).toList(), consistency);
 
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Consistency", consistency.word());
         Optional<String> next = page.more()
                 ? Optional.of(PageCursors.of(page.leases().getLast().getId()))

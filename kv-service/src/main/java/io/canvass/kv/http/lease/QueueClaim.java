@@ -9,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-import com.google.protobuf.ByteString;
 import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Durations;
@@ -17,28 +16,21 @@ import io.canvass.kv.http.request.ETagCondition;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
+import io.canvass.kv.service.QueueRequest;
 import io.canvass.kv.store.ApplyLimits;
-import io.canvass.kv.store.KvQueries.Change;
-import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.LockAcquire;
-import io.canvass.proto.kv.v1.LockRelease;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
-/**
- * A parsed {@code PUT} request for a lock or election.
- *
- * @param lease an existing lease; if empty, an anonymous lease is created with {@code ttl}
- * @param ttl zero if a lease is given
- * @param waitTime how long to wait in the queue; may be zero
- */
-record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong lease, Duration ttl, Duration waitTime) {
+/** Parses a {@code PUT} request for a lock or election. */
+final class QueueClaim {
     private static final String WAIT = "wait";
     private static final String TTL = "ttl";
     private static final String LEASE = "lease";
 
+    private QueueClaim() {}
+
     /** @throws ProblemException 400 */
-    static QueueClaim of(QueueKind kind, HttpServletRequest request, Duration maxWait) throws IOException {
+    static QueueRequest of(QueueKind kind, HttpServletRequest request, Duration maxWait) throws IOException {
         Bytes name = name(kind, request);
         QueryParameters query = QueryParameters.parse(request.getQueryString(), List.of(WAIT));
         Duration waitTime = query.text(WAIT)
@@ -54,8 +46,8 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
             throw QueryParameters.invalid("The body must have either 'ttl', to create a lease for the " + kind.noun()
                     + ", or 'lease', to use an existing one; it has " + (ttl.isPresent() ? "both." : "neither."));
         }
-        return new QueueClaim(
-                kind,
+        return new QueueRequest(
+                kind.space(),
                 name,
                 claimant,
                 lease.isPresent() ? OptionalLong.of(LeaseRequests.id(lease.get())) : OptionalLong.empty(),
@@ -86,36 +78,5 @@ record QueueClaim(QueueKind kind, Bytes name, String claimant, OptionalLong leas
             throw QueryParameters.invalid("The field '" + kind.claimant() + "' is " + bytes
                     + " bytes long in UTF-8. Its length must be from 1 to " + ApplyLimits.MAX_NAME_BYTES + ".");
         }
-    }
-
-    Change.Lock queue() {
-        return new Change.Lock(kind.space(), name);
-    }
-
-    /**
-     * @param longer added to the TTL of an anonymous lease
-     * @param claimId identifies the request in the log; 0 if the request will never withdraw from the queue
-     * @param token restricts the command to this ticket; 0 if the command may create a ticket
-     */
-    Command acquire(Duration longer, long claimId, long token) {
-        LockAcquire.Builder acquire = LockAcquire.newBuilder()
-                .setSpace(kind.space())
-                .setName(ByteString.copyFrom(name.array()))
-                .setOwner(ByteString.copyFromUtf8(claimant))
-                .setClaim(claimId)
-                .setToken(token)
-                .setWait(!waitTime.isZero());
-        lease.ifPresentOrElse(
-                acquire::setLease,
-                () -> acquire.setTtlMillis(Math.min(ttl.plus(longer).toMillis(), ApplyLimits.MAX_TTL_MILLIS)));
-        return Command.newBuilder().setLockAcquire(acquire).build();
-    }
-
-    static LockRelease release(QueueKind kind, Bytes name, long token) {
-        return LockRelease.newBuilder()
-                .setSpace(kind.space())
-                .setName(ByteString.copyFrom(name.array()))
-                .setToken(token)
-                .build();
     }
 }

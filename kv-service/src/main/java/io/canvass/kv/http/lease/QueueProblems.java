@@ -48,25 +48,6 @@ final class QueueProblems {
                 });
     }
 
-    static Problem tooManyWait(int limit) {
-        return Problem.of(ProblemType.OVERLOADED, limit + " requests are waiting for locks and elections on this node, which is"
-                + " the limit (kv.lock.max-waiting). Nothing was done. Retry later, on another node, or without wait.")
-                .ofLimit("kv.lock.max-waiting");
-    }
-
-    /** The caller may still be in the queue. */
-    static Problem outcomeUnknown(QueueKind kind, String why) {
-        return Problem.of(ProblemType.OUTCOME_UNKNOWN, "The " + kind.claimant() + " joined the queue of the " + kind.noun()
-                + " and may still be in it. " + why + " Send the request again: the same " + kind.claimant()
-                + " keeps its place. Otherwise it leaves the queue when its lease expires.")
-                .whenRepeated(Problem.Repeat.SAFE);
-    }
-
-    static Problem draining(QueueKind kind) {
-        return Problem.of(ProblemType.DRAINING, "This node is stopping, so the wait for the " + kind.noun()
-                + " has ended. Send the request to another node.");
-    }
-
     static Problem tokenRequired(QueueKind kind) {
         return Problem.of(ProblemType.PRECONDITION_REQUIRED, "The " + kind.noun() + " can be released only with its token."
                 + " Nothing was released. " + TOKEN);

@@ -8,11 +8,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
-import io.canvass.kv.http.calls.ClusterCalls;
 import io.canvass.kv.http.calls.Conflicts;
-import io.canvass.kv.http.calls.Consistency;
+import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
-import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
@@ -22,11 +20,18 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.EntityTags;
 import io.canvass.kv.http.request.Pages;
+import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.lease.LeaseDeadlines;
-import io.canvass.kv.lease.QueueWatch;
-import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.QueueOutcome;
+import io.canvass.kv.service.QueueRequest;
+import io.canvass.kv.service.Queues;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.Command;
@@ -44,20 +49,16 @@ import org.springframework.stereotype.Component;
 final class QueueRequests implements Endpoints {
     private static final String LIMIT = "limit";
 
-    private final QueueWait.Parts parts;
-    private final ClusterCalls cluster;
-    private final KvQueries reader;
+    private final Queues queues;
+    private final ReadBarrier reads;
+    private final Writes writes;
+    private final GuardedQueries reader;
     private final LeaseDeadlines deadlines;
 
-    QueueRequests(
-            KvQueries reader,
-            ClusterCalls cluster,
-            QueueWatch watch,
-            LeaseDeadlines deadlines,
-            Waits waits) {
-        waits.onStop(watch::wakeAll);
-        this.parts = new QueueWait.Parts(cluster, reader, watch, deadlines, waits);
-        this.cluster = cluster;
+    QueueRequests(Queues queues, ReadBarrier reads, Writes writes, GuardedQueries reader, LeaseDeadlines deadlines) {
+        this.queues = queues;
+        this.reads = reads;
+        this.writes = writes;
         this.reader = reader;
         this.deadlines = deadlines;
     }
@@ -73,15 +74,38 @@ final class QueueRequests implements Endpoints {
     }
 
     private void put(QueueKind kind, HttpServletRequest request, HttpServletResponse response) throws IOException {
-        QueueClaim claim = QueueClaim.of(kind, request, parts.watch().maxWait());
-        QueueWait.Taken taken = new QueueWait(request, claim, parts).take();
+        QueueRequest claim = QueueClaim.of(kind, request, queues.maxWait());
+        Parking.after(request, queues.acquire(claim), outcome -> {
+            switch (outcome) {
+                case QueueOutcome.Taken taken -> taken(kind, claim, taken, request, response);
+                case QueueOutcome.Held(Optional<Ticket> holder, String why) ->
+                    throw QueueProblems.held(kind, holder, left(holder), why).asException();
+                case QueueOutcome.LeaseEnded(long lease) -> throw LeaseProblems.notFound(lease).asException();
+                case QueueOutcome.Declined(Refused refused) -> throw declined(kind, refused).asException();
+            }
+        });
+    }
+
+    private Problem declined(QueueKind kind, Refused refused) {
+        return refused.getReason() == Refused.Reason.QUEUE_FULL
+                ? QueueProblems.full(kind, refused, left(Optional.of(refused.getHolder())))
+                : LeaseProblems.of(refused);
+    }
+
+    private Map<Long, Long> left(Optional<Ticket> holder) {
+        return deadlines.remainingMillis(holder.stream().map(Ticket::getLease).toList(), LeaseDeadlines.Whom.LEADER);
+    }
+
+    private void taken(
+            QueueKind kind, QueueRequest claim, QueueOutcome.Taken taken, HttpServletRequest request, HttpServletResponse response)
+            throws IOException {
         Ticket ticket = taken.ticket();
         Map<Long, Long> left = claim.lease().isPresent()
                 ? deadlines.remainingMillis(List.of(ticket.getLease()), LeaseDeadlines.Whom.LEADER)
                 // The remaining time is a lower bound, because the leader started the TTL after the command was sent.
                 : Map.of(ticket.getLease(), Math.max(0, claim.ttl().toMillis() - millisSince(taken.askedNanos())));
         response.setStatus(taken.renewed() ? HttpServletResponse.SC_OK : HttpServletResponse.SC_CREATED);
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("ETag", EntityTags.format(ticket.getToken()));
         reply(response, KvJson.object(json -> QueueJson.held(json, kind, claim.name(), ticket, left)));
     }
@@ -93,23 +117,24 @@ final class QueueRequests implements Endpoints {
     private void get(QueueKind kind, HttpServletRequest request, HttpServletResponse response) throws IOException {
         Bytes name = QueueClaim.name(kind, request);
         QueryParameters query =
-                QueryParameters.parse(request.getQueryString(), List.of(LIMIT, Consistency.PARAMETER));
+                QueryParameters.parse(request.getQueryString(), List.of(LIMIT, ReadParameters.CONSISTENCY));
         int limit = Pages.limit(query);
-        Consistency consistency = Consistency.of(query);
+        Consistency consistency = ReadParameters.consistency(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
-        cluster.awaitFreshness(consistency);
+        reads.awaitFreshness(consistency);
         LockQueue queue = reader.lock(kind.space(), name, limit);
         Ticket holder = queue.holder().orElseThrow(() -> QueueProblems.nobody(kind).asException());
         Map<Long, Long> left = deadlines.remainingMillis(
                 List.of(holder.getLease()),
                 consistency == Consistency.LOCAL ? LeaseDeadlines.Whom.THIS_NODE : LeaseDeadlines.Whom.LEADER);
 
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         response.setHeader("Kv-Consistency", consistency.word());
         response.setHeader("Kv-Store-Revision", Long.toString(queue.revision()));
         response.setHeader("ETag", EntityTags.format(holder.getToken()));
-        reply(response, KvJson.object(json -> QueueJson.queue(json, kind, name, queue, holder, left)));
+        response.setHeader("Cache-Control", "no-store");
+        Replies.sendJson(response, json -> QueueJson.queue(json, kind, name, queue, holder, left));
     }
 
     private void delete(QueueKind kind, HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -118,9 +143,9 @@ final class QueueRequests implements Endpoints {
         OptionalLong token = token(kind, request);
         // An entity tag that cannot be a token is sent as 0. No ticket has token 0, so it is treated as an unknown token.
         Command release = Command.newBuilder()
-                .setLockRelease(QueueClaim.release(kind, name, token.orElse(0)))
+                .setLockRelease(QueueRequest.release(kind.space(), name, token.orElse(0)))
                 .build();
-        Result result = cluster.write(release, Problem.Repeat.SAFE);
+        Result result = writes.write(release, Repeat.SAFE);
         Optional<Ticket> next = Optional.empty();
         if (result.hasRefused()) {
             Refused refused = result.getRefused();
@@ -149,7 +174,7 @@ final class QueueRequests implements Endpoints {
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
-        Replies.stamp(request, response, cluster.view());
+        Replies.stamp(request, response, reads.view());
         reply(response, KvJson.object(json -> {
             json.writeStringProperty("name", name.toUtf8());
             json.writeBooleanProperty("released", result.hasLockReleased());

@@ -3,7 +3,7 @@ package io.canvass.kv.http.problem;
 import java.util.ArrayList;
 import java.util.List;
 
-import io.canvass.kv.security.DeniedException;
+import io.canvass.kv.service.Repeat;
 import tools.jackson.core.JsonGenerator;
 
 /**
@@ -11,7 +11,7 @@ import tools.jackson.core.JsonGenerator;
  *
  * @param reference the {@code type} member
  * @param detail explains what happened and what to do
- * @param outcome whether the write was applied; omitted from responses to reads
+ * @param outcome whether the write was applied; a response to a read has it only for an {@linkplain #isOverload overload}
  * @param headers additional response headers
  * @param members writes additional JSON members
  * @param limit the metric tag of the exceeded limit (a setting or the type's name), or empty
@@ -73,31 +73,20 @@ public record Problem(
         return new Problem(reference, status, title, detail, outcome, repeat == Repeat.SAFE, headers, members, limit);
     }
 
+    /** Whether the node cannot afford the request now. */
+    public boolean isOverload() {
+        return status == ProblemType.TOO_MANY_WATCHES.status() || reference.equals(ProblemType.OVERLOADED.reference());
+    }
+
     public ProblemException asException() {
         return new ProblemException(this);
     }
 
     public record Header(String name, String value) {}
 
-    /** Whether the same request can safely be sent again. */
-    public enum Repeat {
-        SAFE,
-        UNSAFE
-    }
-
     /** Writes additional members into the problem's JSON object. */
     @FunctionalInterface
     public interface Members {
         void write(JsonGenerator json);
-    }
-
-    /** Returns 401 with an authentication challenge, or 403. */
-    public static Problem denied(DeniedException denied) {
-        String detail = String.valueOf(denied.getMessage());
-        return switch (denied.why()) {
-            case UNAUTHENTICATED -> of(ProblemType.UNAUTHENTICATED, detail + " Send a token with Authorization: Bearer.")
-                    .withHeader("WWW-Authenticate", "Bearer realm=\"canvass\"");
-            case FORBIDDEN -> of(ProblemType.FORBIDDEN, detail + " Ask an admin to add the required right to one of your roles.");
-        };
     }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.service.DurationText;
 import jakarta.servlet.ServletContext;
 import jakarta.servlet.http.HttpServletRequest;
 
@@ -36,10 +37,10 @@ public final class BodyTime {
      * @param rest a sentence that states the consequence
      */
     static ProblemException exceeded(String what, Duration limit, String rest) {
-        return Problem.of(ProblemType.REQUEST_TIMEOUT, what + " took longer to arrive than " + Durations.format(limit) + ". " + rest
+        return Problem.of(ProblemType.REQUEST_TIMEOUT, what + " took longer to arrive than " + DurationText.format(limit) + ". " + rest
                         + " Send it faster or in parts, or raise " + LIMIT_PROPERTY + ".")
                 .withMembers(json -> {
-                    json.writeStringProperty("limit", Durations.format(limit));
+                    json.writeStringProperty("limit", DurationText.format(limit));
                     json.writeStringProperty("property", LIMIT_PROPERTY);
                 })
                 .ofLimit(LIMIT_PROPERTY)

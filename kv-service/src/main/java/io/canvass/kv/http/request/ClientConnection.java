@@ -1,39 +1,96 @@
 package io.canvass.kv.http.request;
 
 import java.io.IOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.SocketChannel;
 
+import io.canvass.kv.service.Client;
 import jakarta.servlet.ServletException;
 import jakarta.servlet.http.HttpServletRequest;
 import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
-import org.apache.coyote.ActionCode;
+import org.apache.tomcat.util.net.NioEndpoint;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * Detects that the client of a waiting request has disconnected. The servlet API does not report this, but a non-blocking
- * read in Tomcat does.
- *
- * <p>A connection that was checked in this way is closed after the response, because the non-blocking read may overwrite a
- * pipelined request.
+ * The HTTP/1.1 connection of one request. The servlet API neither reports that an idle client has disconnected nor ends a
+ * blocked read or write, but Tomcat's socket does both. For HTTP/2, Tomcat reports a reset stream as an error. Thread-safe.
  */
-public final class ClientConnection {
+public final class ClientConnection implements Client {
+    /** The note of Tomcat's request in which the processor keeps the socket. Tomcat uses the notes below 9. */
+    public static final int SOCKET_NOTE = 16;
+
+    private static final Logger LOG = LoggerFactory.getLogger(ClientConnection.class);
     private static final String ATTRIBUTE = ClientConnection.class.getName();
-    /** Tomcat reports one available byte if the read failed. No valid request is that short. */
-    private static final int FAILED = 1;
 
-    private ClientConnection() {}
+    private final NioEndpoint.NioSocketWrapper socket;
+    /** After the request, the socket belongs to the next one. Guarded by this. */
+    private boolean ended;
+    private volatile boolean cutOff;
 
-    /** Call this on the request's thread, after reading the body. A half-closed connection counts as disconnected. */
-    public static boolean isGone(HttpServletRequest request) {
-        return request.getAttribute(ATTRIBUTE) instanceof Request connection && hasEnded(connection);
+    private ClientConnection(NioEndpoint.NioSocketWrapper socket) {
+        this.socket = socket;
     }
 
-    private static boolean hasEnded(Request connection) {
-        connection.getResponse().setHeader("Connection", "close");
-        org.apache.coyote.Request request = connection.getCoyoteRequest();
-        request.action(ActionCode.DISABLE_SWALLOW_INPUT, null);
-        request.action(ActionCode.AVAILABLE, true);
-        return request.getAvailable() == FAILED;
+    public static Client of(HttpServletRequest request) {
+        return request.getAttribute(ATTRIBUTE) instanceof ClientConnection connection ? connection : Client.NONE;
+    }
+
+    /** Call this when the request is over. */
+    public static void end(HttpServletRequest request) {
+        if (request.getAttribute(ATTRIBUTE) instanceof ClientConnection connection) {
+            connection.end();
+        }
+    }
+
+    /** Whether this node stopped reading the request's body to make room for other requests. */
+    static boolean wasCutOff(HttpServletRequest request) {
+        return request.getAttribute(ATTRIBUTE) instanceof ClientConnection connection && connection.cutOff;
+    }
+
+    private synchronized void end() {
+        ended = true;
+    }
+
+    /** A half-closed connection counts as disconnected. A pipelined request stays in the socket's buffer. */
+    @Override
+    public synchronized boolean isGone() {
+        // While Tomcat holds the lock, it is serving the request and notices a disconnect itself.
+        if (ended || !socket.getLock().tryLock()) {
+            return false;
+        }
+        try {
+            if (socket.isClosed()) {
+                return true;
+            }
+            boolean _ = socket.isReadyForRead();
+            return false;
+        } catch (IOException e) {
+            return true;
+        } finally {
+            socket.getLock().unlock();
+        }
+    }
+
+    /** During a request, the socket waits for an event only while a read or write is blocked. */
+    @Override
+    public synchronized void disconnectIfBlocked() {
+        SocketChannel channel = socket.getSocket().getIOChannel();
+        if (ended || channel == null) {
+            return;
+        }
+        try {
+            if (socket.interestOpsHas(SelectionKey.OP_WRITE)) {
+                channel.shutdownOutput();
+            } else if (socket.interestOpsHas(SelectionKey.OP_READ)) {
+                cutOff = true;
+                channel.shutdownInput();
+            }
+        } catch (IOException e) {
+            LOG.debug("The client has disconnected", e);
+        }
     }
 
     /** Attaches Tomcat's connection to each request. */
@@ -44,7 +101,10 @@ public final class ClientConnection {
 
         @Override
         public void invoke(Request request, Response response) throws IOException, ServletException {
-            request.setAttribute(ATTRIBUTE, request);
+            if (request.getAttribute(ATTRIBUTE) == null
+                    && request.getCoyoteRequest().getNote(SOCKET_NOTE) instanceof NioEndpoint.NioSocketWrapper socket) {
+                request.setAttribute(ATTRIBUTE, new ClientConnection(socket));
+            }
             getNext().invoke(request, response);
         }
     }

@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.service.DurationText;
 
 /**
  * Parses and formats the API's durations: an integer followed by {@code ms}, {@code s}, {@code m}, {@code h} or {@code d}. A
@@ -44,27 +45,6 @@ public final class Durations {
         return parse(text)
                 .filter(duration -> duration.compareTo(least) >= 0 && duration.compareTo(most) <= 0)
                 .orElseThrow(() -> QueryParameters.invalid(what + " is '" + Excerpt.of(text) + "'. It must be " + FORM
-                        + ", from " + format(least) + " to " + format(most) + "."));
-    }
-
-    /** Uses the largest unit that divides the duration evenly. */
-    public static String format(Duration duration) {
-        long millis = duration.toMillis();
-        if (millis == 0) {
-            return "0s";
-        }
-        if (millis % 1000 != 0) {
-            return millis + "ms";
-        }
-        long seconds = millis / 1000;
-        if (seconds % 60 != 0) {
-            return seconds + "s";
-        }
-        long minutes = seconds / 60;
-        if (minutes % 60 != 0) {
-            return minutes + "m";
-        }
-        long hours = minutes / 60;
-        return hours % 24 != 0 ? hours + "h" : hours / 24 + "d";
+                        + ", from " + DurationText.format(least) + " to " + DurationText.format(most) + "."));
     }
 }

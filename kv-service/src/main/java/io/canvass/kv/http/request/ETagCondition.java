@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.service.Repeat;
 import io.canvass.proto.kv.v1.Precondition;
 import io.canvass.proto.kv.v1.Revisions;
 import jakarta.servlet.http.HttpServletRequest;
@@ -91,13 +91,13 @@ public sealed interface ETagCondition {
     }
 
     /** A retry is safe if the condition cannot succeed twice in a row. */
-    default Problem.Repeat repeat() {
+    default Repeat repeat() {
         return switch (this) {
-            case AnyOf any -> Problem.Repeat.SAFE;
-            case MustNotExist must -> Problem.Repeat.SAFE;
-            case None none -> Problem.Repeat.UNSAFE;
-            case MustExist must -> Problem.Repeat.UNSAFE;
-            case NoneOf none -> Problem.Repeat.UNSAFE;
+            case AnyOf any -> Repeat.SAFE;
+            case MustNotExist must -> Repeat.SAFE;
+            case None none -> Repeat.UNSAFE;
+            case MustExist must -> Repeat.UNSAFE;
+            case NoneOf none -> Repeat.UNSAFE;
         };
     }
 

@@ -8,6 +8,7 @@ import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.service.CommandLimits;
 import io.canvass.raft.core.Bytes;
 
 /**
@@ -21,7 +22,7 @@ import io.canvass.raft.core.Bytes;
  */
 public final class KeyPath {
     /** The maximum length of a key after decoding. */
-    public static final int MAX_KEY_BYTES = 1024;
+    public static final int MAX_KEY_BYTES = CommandLimits.MAX_KEY_BYTES;
 
     public static final String TEXT_ROOT = "/v1/kv/";
     static final String BASE64_ROOT = "/v1/kv64/";

@@ -10,16 +10,16 @@ import java.util.function.LongSupplier;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.CommandLimits;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 
 /**
- * Reads a request body within its size limit and its {@link BodyTime}. Reads throw a {@link ProblemException}: 413 if the
- * body is too large, 408 if it is too slow, and 400 if it ends early. Not thread-safe.
+ * Reads a request body within its size limit, its {@link BodyTime} and the memory budget. Reads throw an exception for 413
+ * if the body is too large, 408 if it is too slow, 400 if it ends early, and 503 if there is no memory for it. Not thread-safe.
  */
 public final class RequestBody extends InputStream {
-    public static final String VALUE_LIMIT_PROPERTY = "kv.value.max-size";
-
     private static final int INITIAL_BYTES = 8 * 1024;
 
     private enum Kind {
@@ -34,11 +34,16 @@ public final class RequestBody extends InputStream {
     private final long declaredBytes;
     private final Duration timeout;
     private final LongSupplier nanoTime;
+    private final HttpServletRequest request;
     private final InputStream in;
+    /** The most memory that the parsed body can need. */
+    private final long keptBytes;
     private long waitedNanos;
     private long count;
 
-    private RequestBody(HttpServletRequest request, Kind kind, long maxBytes, LongSupplier nanoTime) throws IOException {
+    private RequestBody(HttpServletRequest request, Kind kind, long maxBytes, long keptBytes, LongSupplier nanoTime)
+            throws IOException {
+        this.request = request;
         this.kind = kind;
         this.maxBytes = maxBytes;
         this.declaredBytes = request.getContentLengthLong();
@@ -48,16 +53,29 @@ public final class RequestBody extends InputStream {
         if (declaredBytes > maxBytes) {
             throw tooLarge(declaredBytes);
         }
+        this.keptBytes = declaredBytes < 0 ? keptBytes : Math.min(declaredBytes, keptBytes);
+        if (declaredBytes >= 0 && kind != Kind.LINES) {
+            holdMemory();
+        }
     }
 
     /** Opens a body of at most {@code maxBytes}. */
     public static RequestBody bounded(HttpServletRequest request, long maxBytes) throws IOException {
-        return new RequestBody(request, Kind.DOCUMENT, maxBytes, System::nanoTime);
+        return parsed(request, maxBytes, maxBytes);
     }
 
-    /** Opens a body of any length. The timeout applies to each line; see {@link #lineArrived}. */
-    public static RequestBody ofLines(HttpServletRequest request) throws IOException {
-        return new RequestBody(request, Kind.LINES, Long.MAX_VALUE, System::nanoTime);
+    /** Like {@link #bounded}, for a body that is parsed as it arrives, and of which at most {@code keptBytes} are kept. */
+    public static RequestBody parsed(HttpServletRequest request, long maxBytes, long keptBytes) throws IOException {
+        return new RequestBody(request, Kind.DOCUMENT, maxBytes, keptBytes, System::nanoTime);
+    }
+
+    /**
+     * Opens a body of any length. The timeout applies to each line; see {@link #lineArrived}.
+     *
+     * @param keptBytes what {@link #holdMemory} reserves
+     */
+    public static RequestBody ofLines(HttpServletRequest request, long keptBytes) throws IOException {
+        return new RequestBody(request, Kind.LINES, Long.MAX_VALUE, keptBytes, System::nanoTime);
     }
 
     /** Reads the body as a value, byte for byte. Any media type is accepted, except that a multipart form gets 415. */
@@ -66,9 +84,16 @@ public final class RequestBody extends InputStream {
     }
 
     static Bytes value(HttpServletRequest request, int maxBytes, LongSupplier nanoTime) throws IOException {
-        byte[] value = new RequestBody(request, Kind.VALUE, maxBytes, nanoTime).readAllBytes();
+        byte[] value = new RequestBody(request, Kind.VALUE, maxBytes, maxBytes, nanoTime).readAllBytes();
         UploadChecks.requireNoForm(request, value);
         return Bytes.wrap(value);
+    }
+
+    /** Reserves all the memory at once, so that two bodies never wait for each other's part. */
+    public void holdMemory() {
+        if (keptBytes > Admitted.SMALL_BYTES) {
+            Admitted.current().ifPresent(admitted -> admitted.holdBody(keptBytes));
+        }
     }
 
     /** Restarts the timeout. */
@@ -76,7 +101,7 @@ public final class RequestBody extends InputStream {
         waitedNanos = 0;
     }
 
-    /** The buffer grows as data arrives, so a client cannot reserve memory just by declaring a large body. */
+    /** The buffer grows as data arrives, so that a body of unknown length uses only what it needs. */
     @Override
     public byte[] readAllBytes() {
         long expected = declaredBytes >= 0 ? declaredBytes - count : Math.incrementExact(maxBytes);
@@ -111,6 +136,9 @@ public final class RequestBody extends InputStream {
         try {
             n = in.read(target, offset, length);
         } catch (IOException e) {
+            if (ClientConnection.wasCutOff(request)) {
+                throw Admitted.current().orElseThrow().bodyTooSlow(consequence());
+            }
             boolean stalled = e instanceof SocketTimeoutException || e.getCause() instanceof SocketTimeoutException;
             throw stalled ? BodyTime.paused(consequence()) : incomplete();
         }
@@ -119,6 +147,9 @@ public final class RequestBody extends InputStream {
             throw tooLarge(-1);
         }
         waitedNanos += nanoTime.getAsLong() - startNanos;
+        if (declaredBytes < 0 && kind != Kind.LINES && count > Admitted.SMALL_BYTES) {
+            holdMemory();
+        }
         if (waitedNanos > timeout.toNanos()) {
             throw BodyTime.exceeded(kind == Kind.LINES ? "A line" : "The body", timeout, consequence());
         }
@@ -139,40 +170,20 @@ public final class RequestBody extends InputStream {
                 "The body ended or was malformed after " + count + " bytes, so it is incomplete. " + consequence()).asException();
     }
 
-    private ProblemException tooLarge(long actual) {
+    private RuntimeException tooLarge(long actual) {
         if (kind == Kind.VALUE) {
-            return valueTooLarge("The value", maxBytes, actual);
+            return CommandLimits.valueTooLarge("The value", maxBytes, actual);
         }
-        return sizeProblem(ProblemType.BODY_TOO_LARGE, "The body", maxBytes, actual, "Nothing was done. Send a smaller body.")
-                .asException();
-    }
-
-    /**
-     * Builds a 413 {@code value-too-large}.
-     *
-     * @param subject names the value in the message
-     * @param actual the value's size, or -1 if it is unknown
-     */
-    public static ProblemException valueTooLarge(String subject, long limit, long actual) {
-        Problem problem = sizeProblem(ProblemType.VALUE_TOO_LARGE, subject, limit, actual,
-                "Nothing was written. Store less, or raise " + VALUE_LIMIT_PROPERTY + " on every node.");
-        return problem.ofLimit(VALUE_LIMIT_PROPERTY)
+        String size = actual < 0
+                ? "The body is longer than the limit of " + maxBytes + " bytes."
+                : "The body is " + actual + " bytes long, but at most " + maxBytes + " are allowed.";
+        return Problem.of(ProblemType.BODY_TOO_LARGE, size + " Nothing was done. Send a smaller body.")
                 .withMembers(json -> {
-                    problem.members().write(json);
-                    json.writeStringProperty("property", VALUE_LIMIT_PROPERTY);
+                    json.writeNumberProperty("limit", maxBytes);
+                    if (actual >= 0) {
+                        json.writeNumberProperty("actual", actual);
+                    }
                 })
                 .asException();
-    }
-
-    private static Problem sizeProblem(ProblemType type, String subject, long limit, long actual, String advice) {
-        String size = actual < 0
-                ? " is longer than the limit of " + limit + " bytes. "
-                : " is " + actual + " bytes long, but at most " + limit + " are allowed. ";
-        return Problem.of(type, subject + size + advice).withMembers(json -> {
-            json.writeNumberProperty("limit", limit);
-            if (actual >= 0) {
-                json.writeNumberProperty("actual", actual);
-            }
-        });
     }
 }

@@ -1,44 +1,35 @@
 package io.canvass.kv.http.watch;
 
-import java.io.FilterOutputStream;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 
+import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.replica.Replication.ClusterView;
+import io.canvass.kv.service.StreamEvents;
+import io.canvass.kv.service.StreamEvents.Goodbye;
 import jakarta.servlet.http.HttpServletResponse;
 import tools.jackson.core.JsonGenerator;
-import tools.jackson.core.ObjectWriteContext;
-import tools.jackson.core.exc.JacksonIOException;
-import tools.jackson.core.json.JsonFactory;
-import tools.jackson.core.json.JsonWriteFeature;
 
 /**
  * Writes events straight to the response. If the client stops reading, a write blocks and then fails after the server's
  * {@code connection-timeout}. Not thread-safe.
  */
-public final class EventWriter {
-    private static final JsonFactory FACTORY =
-            JsonFactory.builder().enable(JsonWriteFeature.ESCAPE_NON_ASCII).build();
+public abstract class EventWriter implements StreamEvents {
     /** How long an EventSource waits before it reconnects. */
     private static final int RETRY_MILLIS = 2000;
 
+    private final HttpServletResponse response;
     private final EventFormat format;
-    private final OutputStream out;
 
-    /** Sets the stream's headers, but sends nothing yet. */
-    public EventWriter(HttpServletResponse response, EventFormat format) throws IOException {
+    protected EventWriter(HttpServletResponse response, EventFormat format) {
+        this.response = response;
         this.format = format;
-        describe(response, format);
-        // The connection cannot be reused after it has been checked for a disconnect.
-        response.setHeader("Connection", "close");
-        this.out = response.getOutputStream();
     }
 
     /** Sets the stream's headers, but sends nothing. */
-    public static void describe(HttpServletResponse response, EventFormat format) {
+    void describe() {
         response.setContentType(format.mediaType());
         response.setHeader("Cache-Control", "no-store");
         response.setHeader("X-Content-Type-Options", "nosniff");
@@ -47,7 +38,9 @@ public final class EventWriter {
     }
 
     /** @param id where the client would resume if the connection broke now */
-    public void connected(ClusterView view, OptionalLong id) throws IOException {
+    void connected(ClusterView view, OptionalLong id) throws IOException {
+        // After a stream has ended, its client should choose a node again.
+        response.setHeader("Connection", "close");
         switch (format) {
             case SSE -> {
                 text(": connected " + view.nodeId() + " epoch " + view.epoch() + "\nretry: " + RETRY_MILLIS + "\n");
@@ -66,54 +59,44 @@ public final class EventWriter {
     }
 
     /** @param id where the client resumes after this event; empty to keep the previous position */
-    public void event(String name, OptionalLong id, Consumer<JsonGenerator> members) throws IOException {
+    protected void event(String name, OptionalLong id, Consumer<JsonGenerator> members) throws IOException {
         if (format == EventFormat.SSE) {
-            text("event: " + name + "\n");
-            if (id.isPresent()) {
-                text("id: " + id.getAsLong() + "\n");
-            }
-            text("data: ");
+            text("event: " + name + "\n" + (id.isPresent() ? "id: " + id.getAsLong() + "\n" : "") + "data: ");
         }
-        try (JsonGenerator json = FACTORY.createGenerator(ObjectWriteContext.empty(), new Unclosed(out))) {
-            json.writeStartObject();
+        KvJson.write(response.getOutputStream(), json -> {
             if (format == EventFormat.NDJSON) {
                 json.writeStringProperty("event", name);
             }
             members.accept(json);
-            json.writeEndObject();
-        } catch (JacksonIOException e) {
-            throw e.getCause();
+        });
+        if (format == EventFormat.SSE) {
+            text("\n");
         }
-        text(format == EventFormat.SSE ? "\n\n" : "\n");
     }
 
+    @Override
+    public void progress(long revision) throws IOException {
+        event("progress", OptionalLong.of(revision), json -> json.writeNumberProperty("revision", revision));
+    }
+
+    @Override
+    public void goodbye(Goodbye reason) throws IOException {
+        String word = switch (reason) {
+            case SHUTDOWN -> "shutdown";
+            case DAMAGED -> "damaged";
+            case REMOVED -> "removed";
+            case REVOKED -> "revoked";
+            case LEADER_LOST -> "leader-lost";
+        };
+        event("goodbye", OptionalLong.empty(), json -> json.writeStringProperty("reason", word));
+    }
+
+    @Override
     public void flush() throws IOException {
-        out.flush();
+        response.getOutputStream().flush();
     }
 
     private void text(String text) throws IOException {
-        out.write(text.getBytes(StandardCharsets.US_ASCII));
-    }
-
-    /** Keeps each event's JSON generator from flushing or closing the response. */
-    private static final class Unclosed extends FilterOutputStream {
-        Unclosed(OutputStream out) {
-            super(out);
-        }
-
-        @Override
-        public void write(byte[] bytes, int offset, int length) throws IOException {
-            out.write(bytes, offset, length);
-        }
-
-        @Override
-        public void flush() {
-            // The owner of the stream decides when to flush.
-        }
-
-        @Override
-        public void close() {
-            // The stream stays open for the next event.
-        }
+        response.getOutputStream().write(text.getBytes(StandardCharsets.US_ASCII));
     }
 }

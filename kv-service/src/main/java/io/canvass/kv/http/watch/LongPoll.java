@@ -1,5 +1,6 @@
 package io.canvass.kv.http.watch;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.HashSet;
@@ -7,24 +8,19 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.regex.Pattern;
 
 import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.EntityTags;
+import io.canvass.kv.http.request.Parking;
+import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.RequiredPermission;
-import io.canvass.kv.store.Right;
+import io.canvass.kv.service.KeyPoll;
+import io.canvass.kv.service.Watches;
 import io.canvass.kv.store.StoredValue;
-import io.canvass.kv.watch.ChangeSignal;
-import io.canvass.kv.watch.WatchFilter;
-import io.canvass.kv.watch.WatchHub;
-import io.canvass.kv.watch.WatchRefusedException;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
@@ -40,20 +36,14 @@ public final class LongPoll {
 
     private static final String NONE_MATCH = "If-None-Match";
     private static final String MISSING = "0";
-    /** Waits are extended randomly by up to 1/16, so that polls that start together do not end together. */
-    private static final int JITTER = 16;
     /** {@code Prefer: wait} is in seconds and has no unit (RFC 7240). */
     private static final Pattern SECONDS = Pattern.compile("[0-9]{1,9}");
 
-    private final KvQueries queries;
-    private final WatchHub hub;
+    private final Watches watches;
     private final Duration maxWait;
-    private final Waits waits;
 
-    LongPoll(KvQueries queries, WatchHub hub, KvProperties settings, Waits waits) {
-        this.waits = waits;
-        this.queries = queries;
-        this.hub = hub;
+    LongPoll(Watches watches, KvProperties settings) {
+        this.watches = watches;
         this.maxWait = settings.watch().maxWait();
     }
 
@@ -129,55 +119,22 @@ public final class LongPoll {
     }
 
     /**
-     * Waits until the key changes, the time is up or the node stops. The caller then reads the key as usual.
+     * Waits until the key changes, the time is up or the node stops. This must be the handler's last statement.
      *
-     * @throws ProblemException 429 {@code too-many-watches}; 401, 403 or 503 if {@link Waits} ends the wait
+     * @param read reads the key as usual
      */
-    public void await(Wait wait, Bytes key, HttpServletRequest request, HttpServletResponse response) {
+    public void await(Wait wait, Bytes key, HttpServletRequest request, HttpServletResponse response, PendingReply.Step read)
+            throws IOException {
         if (wait.preferred()) {
             response.setHeader("Preference-Applied", "wait=" + wait.duration().toSeconds());
         }
-        long nanos = wait.duration().toNanos();
-        long deadline = System.nanoTime() + nanos + ThreadLocalRandom.current().nextLong(nanos / JITTER + 1);
-        if (!wait.known().holds(queries.get(key).value())) {
-            return;
-        }
-        try (ChangeSignal changeSignal = hub.changeSignal(new WatchFilter.Key(key))) {
-            if (await(wait.known(), key, changeSignal, deadline, waits.begin(request, RequiredPermission.on(Right.READ, key)))) {
-                return;
+        KeyPoll poll = watches.poll(key, wait.known()::holds, wait.duration());
+        Parking.drive(request, poll, () -> {
+            if (poll.nodeStops()) {
+                // This response is still valid, but the next request must go to another node.
+                response.setHeader("Connection", "close");
             }
-        } catch (WatchRefusedException e) {
-            if (e.why() == WatchRefusedException.Why.TOO_MANY) {
-                throw WatchProblems.refused(hub, e);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
-        // The node is stopping. This response is still valid, but the next request must go to another node.
-        response.setHeader("Connection", "close");
-    }
-
-    /** @return false if the node stops */
-    private boolean await(Known known, Bytes key, ChangeSignal changeSignal, long deadline, Waits.Wait rule) throws InterruptedException {
-        ChangeSignal.Outcome outcome = ChangeSignal.Outcome.CHANGED;
-        while (outcome == ChangeSignal.Outcome.QUIET || known.holds(queries.get(key).value())) {
-            long left = deadline - System.nanoTime();
-            if (left <= 0) {
-                return true;
-            }
-            Optional<Waits.End> end = rule.end();
-            if (end.isPresent()) {
-                return switch (end.get()) {
-                    case CLIENT_LEFT -> true;
-                    case NODE_STOPS -> false;
-                    case RIGHT_LOST, NOT_A_MEMBER -> throw rule.problem(end.get());
-                };
-            }
-            outcome = changeSignal.await(rule.step(left));
-            if (outcome == ChangeSignal.Outcome.ENDED) {
-                return false;
-            }
-        }
-        return true;
+            read.run();
+        });
     }
 }

@@ -1,6 +1,5 @@
 package io.canvass.kv.http.watch;
 
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
@@ -8,13 +7,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-import io.canvass.kv.config.KvProperties;
-import io.canvass.kv.http.calls.ReadOptions;
+import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.service.KeyWatch;
+import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.watch.Watch;
@@ -25,31 +26,20 @@ import jakarta.servlet.http.HttpServletRequest;
 /**
  * The parsed options of a watch.
  *
- * @param span the watched keys as a range
- * @param from the first revision; empty to start now
- * @param initial whether to send the existing keys first; if so, {@code from} is empty
  * @param options how fresh this node must be when the stream begins
  */
-record WatchRequest(
-        WatchFilter filter,
-        KeySpan span,
-        OptionalLong from,
-        boolean initial,
-        Previous previous,
-        Set<Watch.Kind> kinds,
-        boolean requireLeader,
-        Duration progressInterval,
-        ReadOptions options) {
+record WatchRequest(KeyWatch watch, ReadOptions options) {
     static final String LAST_EVENT_ID = "Last-Event-ID";
 
     private static final long MAX_REVISION = 999_999_999_999_999_999L;
     private static final Pattern REVISION = Pattern.compile("0|[1-9][0-9]{0,17}");
     private static final List<String> PARAMETERS = List.of(
             "prefix", "prefix64", "key", "key64", "start", "start64", "end", "end64", "from-revision", "initial", "prev",
-            "events", "require-leader", StreamMonitor.PROGRESS);
-    private static final List<String> KNOWN = ReadOptions.streamParametersAnd(PARAMETERS);
+            "events");
+    private static final List<String> KNOWN =
+            ReadParameters.streamParametersAnd(Stream.concat(PARAMETERS.stream(), EventStreams.PARAMETERS.stream()).toList());
 
-    static WatchRequest of(HttpServletRequest request, KvProperties settings, ReadOptions plain) {
+    static WatchRequest of(HttpServletRequest request, EventStreams streams, ReadOptions plain) {
         QueryParameters query = QueryParameters.parse(request.getQueryString(), KNOWN);
         WatchFilter filter = new Range(query).filter();
         OptionalLong resumed = lastEventId(request);
@@ -63,32 +53,9 @@ record WatchRequest(
         OptionalLong first = resumed.isPresent()
                 ? OptionalLong.of(resumed.getAsLong() + 1)
                 : from > 0 ? OptionalLong.of(from) : OptionalLong.empty();
-        return new WatchRequest(
-                filter,
-                spanOf(filter),
-                first,
-                initial && resumed.isEmpty(),
-                query.flag("prev") ? Previous.WITH : Previous.WITHOUT,
-                kinds(query),
-                query.flag("require-leader"),
-                StreamMonitor.progressInterval(query, settings),
-                ReadOptions.of(query, plain));
-    }
-
-    private static KeySpan spanOf(WatchFilter filter) {
-        return switch (filter) {
-            case WatchFilter.Key(Bytes key) -> KeySpan.between(key, successor(key));
-            case WatchFilter.Prefix(Bytes prefix) -> KeySpan.prefix(prefix);
-            case WatchFilter.Span(KeySpan span) -> span;
-            case WatchFilter.Queue queue -> throw new IllegalArgumentException("A lock queue has no key range");
-        };
-    }
-
-    /** The smallest key that is greater than this one. */
-    private static Bytes successor(Bytes key) {
-        byte[] next = new byte[key.size() + 1];
-        System.arraycopy(key.array(), 0, next, 0, key.size());
-        return Bytes.wrap(next);
+        Previous previous = query.flag("prev") ? Previous.WITH : Previous.WITHOUT;
+        KeyWatch watch = new KeyWatch(filter, first, initial && resumed.isEmpty(), previous, kinds(query), streams.options(query));
+        return new WatchRequest(watch, ReadParameters.of(query, plain));
     }
 
     private static OptionalLong lastEventId(HttpServletRequest request) {

@@ -8,7 +8,6 @@ import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.RequestIds;
-import io.canvass.kv.http.request.ResultHolds;
 import io.canvass.kv.logging.RequestScope;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -93,8 +92,6 @@ final class LentConnection {
     private static void finish(PendingReply reply, LoopRequest request) throws IOException {
         try (RequestScope _ = RequestScope.open(RequestIds.of(request))) {
             reply.finish().run();
-        } finally {
-            ResultHolds.release(request);
         }
     }
 

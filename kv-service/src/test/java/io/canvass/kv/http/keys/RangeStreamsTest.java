@@ -109,7 +109,7 @@ class RangeStreamsTest extends ApiTest {
             for (String target : new String[] {"/v1/kv", "/v1/export"}) {
                 Wire.Reply third = http.get(target, NDJSON);
                 assertProblem(third, 503, "overloaded");
-                assertNoOutcome(third);
+                assertOutcome(third, "not-applied");
                 assertThat(third.json().path("limit").asInt()).isEqualTo(TestServer.MAX_STREAMS);
                 assertThat(third.json().path("property").asString()).isEqualTo("kv.stream.max-open");
                 assertThat(third.header("Content-Disposition")).isEmpty();

@@ -181,14 +181,14 @@ class ReadsTest extends ApiTest {
         "NO_QUORUM, no-quorum", "OVERLOADED, overloaded", "STARTING, starting", "DRAINING, draining",
         "OUTCOME_UNKNOWN, no-quorum"
     })
-    void aLinearizableReadThatCannotBeConfirmedIs503WithoutAnOutcome(Reason reason, String type) {
+    void aLinearizableReadThatCannotBeConfirmedIs503(Reason reason, String type) {
         seedColor();
         store.answerReadsBy(() -> CompletableFuture.failedFuture(new ReplicationException(reason, "It rains.")));
         store.seeCluster(LocalStore.ALONE);
         for (String target : new String[] {"/v1/kv/app/color", "/v1/kv?prefix=a"}) {
             Wire.Reply reply = http.get(target);
             assertProblem(reply, 503, type);
-            assertNoOutcome(reply);
+        assertOutcome(reply, type.equals("overloaded") ? "not-applied" : "");
             assertThat(reply.json().path("retryable").asBoolean()).isTrue();
             assertThat(reply.json().path("leader").isNull()).isTrue();
             assertThat(reply.json().path("detail").asString()).contains("It rains.");

@@ -14,6 +14,7 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.service.QueueRequest;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseRevoke;
 import io.canvass.proto.kv.v1.LockSpace;
@@ -309,8 +310,8 @@ class LocksTest extends ApiTest {
                     new ReplicationException(ReplicationException.Reason.NO_QUORUM, "No leader"));
         });
         store.apply(Command.newBuilder()
-                .setLockRelease(QueueClaim.release(
-                        QueueKind.LOCK, Bytes.ofUtf8("backup/nightly"), first.json().path("token").asLong()))
+                .setLockRelease(QueueRequest.release(
+                        QueueKind.LOCK.space(), Bytes.ofUtf8("backup/nightly"), first.json().path("token").asLong()))
                 .build());
         Wire.Reply unknown = second.answer();
         assertProblem(unknown, 504, "outcome-unknown");

@@ -14,8 +14,9 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
-import io.canvass.kv.http.calls.Waits;
 import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.service.QueueRequest;
+import io.canvass.kv.service.Waits;
 import io.canvass.kv.store.Commands;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.proto.kv.v1.Command;
@@ -157,7 +158,7 @@ class RetriedWaitTest extends ApiTest {
     void aLateAcquireDoesNotTakeTheLockThatTheRetryReleased(QueueKind kind, String life) throws IOException {
         Wire.Reply reply = pausedAtItsTurn(kind, life, retry -> {
             apply(retry);
-            store.apply(Command.newBuilder().setLockRelease(QueueClaim.release(kind, NAME, holder(kind).getToken())).build());
+            store.apply(Command.newBuilder().setLockRelease(QueueRequest.release(kind.space(), NAME, holder(kind).getToken())).build());
         });
         assertThat(owners(kind)).isEmpty();
         assertThat(reply.status()).isEqualTo(409);
@@ -239,7 +240,7 @@ class RetriedWaitTest extends ApiTest {
     /** Lets another owner acquire the lock, and returns the command that releases it. */
     private Command heldByAnother(QueueKind kind) {
         Wire.Reply taken = http.put(kind.root() + "n", "{\"" + kind.claimant() + "\":\"other\",\"ttl\":\"1m\"}", JSON);
-        return Command.newBuilder().setLockRelease(QueueClaim.release(kind, NAME, taken.json().path("token").asLong())).build();
+        return Command.newBuilder().setLockRelease(QueueRequest.release(kind.space(), NAME, taken.json().path("token").asLong())).build();
     }
 
     private String body(QueueKind kind, String life) {

@@ -14,6 +14,7 @@ import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.service.CommandLimits;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.springframework.mock.web.MockHttpServletRequest;
@@ -163,7 +164,7 @@ class BodiesTest extends ApiTest {
         assertProblem(reply, 413, "value-too-large");
         assertOutcome(reply, "not-applied");
         assertThat(reply.json().path("limit").asInt()).isEqualTo(LIMIT);
-        assertThat(reply.json().path("property").asString()).isEqualTo(RequestBody.VALUE_LIMIT_PROPERTY);
+        assertThat(reply.json().path("property").asString()).isEqualTo(CommandLimits.VALUE_PROPERTY);
         assertThat(store.commands()).isEmpty();
     }
 

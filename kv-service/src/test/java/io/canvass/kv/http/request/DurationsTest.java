@@ -3,6 +3,7 @@ package io.canvass.kv.http.request;
 import java.time.Duration;
 
 import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.kv.service.DurationText;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -16,7 +17,7 @@ class DurationsTest {
     @CsvSource({"500ms, 500ms", "0ms, 0s", "1000ms, 1s", "30s, 30s", "90s, 90s", "60s, 1m", "15m, 15m", "24h, 1d",
             "36h, 36h", "7d, 7d", "999999999d, 999999999d"})
     void aDurationIsReadAndWritten(String text, String written) {
-        assertThat(Durations.parse(text).map(Durations::format)).contains(written);
+        assertThat(Durations.parse(text).map(DurationText::format)).contains(written);
     }
 
     @ParameterizedTest

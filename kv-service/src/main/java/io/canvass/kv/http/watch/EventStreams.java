@@ -1,0 +1,65 @@
+package io.canvass.kv.http.watch;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.OptionalLong;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.request.Durations;
+import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.http.request.Parking;
+import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.StreamOptions;
+import io.canvass.kv.service.Watches;
+import jakarta.servlet.http.HttpServletRequest;
+import org.springframework.stereotype.Component;
+
+/** What all event streams share: their options, and how they begin. */
+@Component
+public final class EventStreams {
+    private static final String PROGRESS = "progress";
+    private static final String REQUIRE_LEADER = "require-leader";
+    /** The query parameters that {@link #options} parses. */
+    public static final List<String> PARAMETERS = List.of(REQUIRE_LEADER, PROGRESS);
+
+    private static final Duration MIN_PROGRESS = Duration.ofSeconds(1);
+    /** Progress events also detect dead clients, whose streams count towards the limit. */
+    private static final Duration MAX_PROGRESS = Duration.ofSeconds(60);
+
+    private final Duration progressInterval;
+    private final OpenStreams open;
+    private final ReadBarrier reads;
+
+    EventStreams(KvProperties settings, OpenStreams open, ReadBarrier reads) {
+        this.progressInterval = settings.watch().progressInterval();
+        this.open = open;
+        this.reads = reads;
+    }
+
+    public StreamOptions options(QueryParameters query) {
+        boolean requireLeader = query.flag(REQUIRE_LEADER);
+        Duration interval = query.text(PROGRESS)
+                .map(text -> Durations.parse("The query parameter '" + PROGRESS + "'", text, MIN_PROGRESS, MAX_PROGRESS))
+                .orElse(progressInterval);
+        return new StreamOptions(interval, requireLeader);
+    }
+
+    /**
+     * Sends the stream. This must be the handler's last statement.
+     *
+     * @param id where the client would resume if the connection broke before the first event
+     */
+    public <W extends EventWriter> void send(Watches.Opened<? super W> opened, W out, OptionalLong id, HttpServletRequest request)
+            throws IOException {
+        out.describe();
+        if (request.getMethod().equals("HEAD")) {
+            return;
+        }
+        Admitted.current().orElseThrow().onClose(open.enter(request)::close);
+        out.connected(reads.view(), id);
+        Parking.drive(request, opened.start().apply(out), () -> {});
+    }
+}

@@ -1,0 +1,93 @@
+package io.canvass.kv.server;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import jakarta.servlet.AsyncContext;
+import jakarta.servlet.AsyncEvent;
+import jakarta.servlet.AsyncListener;
+import jakarta.servlet.http.HttpServletRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A request that waits without a thread. Tomcat later dispatches it to the API's servlet again, so that every step runs on a
+ * request thread, with Tomcat's usual error handling. Exactly one of the two actions runs.
+ */
+final class ParkedRequest implements AsyncListener {
+    /** Any path of the API's servlet. The request's own path could be changed by a second round of decoding. */
+    private static final String PATH = "/v1/parked";
+    private static final String ATTRIBUTE = ParkedRequest.class.getName();
+    private static final Logger LOG = LoggerFactory.getLogger(ParkedRequest.class);
+
+    private final AsyncContext context;
+    private final Runnable resumed;
+    private final Runnable lost;
+    private final AtomicBoolean over = new AtomicBoolean();
+
+    private ParkedRequest(AsyncContext context, Runnable resumed, Runnable lost) {
+        this.context = context;
+        this.resumed = resumed;
+        this.lost = lost;
+    }
+
+    /**
+     * @param resumed continues the request after {@link #dispatch}
+     * @param lost ends a request whose connection failed while it was parked
+     */
+    static ParkedRequest park(HttpServletRequest request, Runnable resumed, Runnable lost) {
+        AsyncContext context = request.startAsync();
+        // Every wait has a deadline of its own.
+        context.setTimeout(0);
+        ParkedRequest parked = new ParkedRequest(context, resumed, lost);
+        context.addListener(parked);
+        request.setAttribute(ATTRIBUTE, parked);
+        return parked;
+    }
+
+    /** Continues a request that Tomcat has dispatched again. */
+    static void resume(HttpServletRequest request) {
+        if (request.getAttribute(ATTRIBUTE) instanceof ParkedRequest parked && parked.over.compareAndSet(false, true)) {
+            parked.resumed.run();
+        }
+    }
+
+    /** Synchronized with {@link #onError}, because Tomcat reuses the request's objects after an error. */
+    synchronized void dispatch() {
+        try {
+            if (!over.get()) {
+                context.dispatch(PATH);
+            }
+        } catch (IllegalStateException e) {
+            LOG.debug("Tomcat is ending a parked request", e);
+        }
+    }
+
+    @Override
+    public void onError(AsyncEvent event) {
+        synchronized (this) {
+            if (!over.compareAndSet(false, true)) {
+                return;
+            }
+        }
+        lost.run();
+        context.complete();
+    }
+
+    /** Tomcat reports a timeout when it stops. */
+    @Override
+    public void onTimeout(AsyncEvent event) {
+        onError(event);
+    }
+
+    @Override
+    public void onComplete(AsyncEvent event) {
+        if (over.compareAndSet(false, true)) {
+            lost.run();
+        }
+    }
+
+    @Override
+    public void onStartAsync(AsyncEvent event) {
+        // The request has parked again, with a new listener.
+    }
+}

@@ -1,0 +1,93 @@
+package io.canvass.kv.service;
+
+import java.util.List;
+import java.util.function.Supplier;
+
+import io.canvass.kv.security.AuditLog;
+import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.store.RequiredPermission;
+import org.springframework.stereotype.Component;
+
+/** Decides whether a request may begin, and audits it afterwards. Thread-safe. */
+@Component
+public final class Admission {
+    private final Security security;
+    private final AuditLog audit;
+    private final RateLimits rates;
+    private final Budgets budgets;
+    private final ReadBarrier reads;
+
+    /** What a request does, as far as admission and the audit log are concerned. */
+    public enum Effect {
+        READ,
+        /** Changes keys, leases or locks. */
+        WRITE,
+        /** Changes rights or the cluster. */
+        ADMINISTER
+    }
+
+    Admission(Security security, AuditLog audit, RateLimits rates, Budgets budgets, ReadBarrier reads) {
+        this.security = security;
+        this.audit = audit;
+        this.rates = rates;
+        this.budgets = budgets;
+        this.reads = reads;
+    }
+
+    /**
+     * Counts a request towards its address's rate limit. Call it first, and only for requests that use the store, so that
+     * operators can always reach a node.
+     */
+    public void limitRate(String address) {
+        rates.admit(address);
+    }
+
+    /**
+     * Requires an authenticated caller with these rights.
+     *
+     * @param needs evaluated only for an authenticated caller, so that others learn nothing from validation errors
+     */
+    public void authorize(Call call, Supplier<List<RequiredPermission>> needs) {
+        security.requireKnown(call);
+        if (security.isOn()) {
+            for (RequiredPermission need : needs.get()) {
+                security.require(call, need);
+            }
+        }
+    }
+
+    /**
+     * Like {@link #authorize}, for a change that the state machine does not authorize. It catches up with the leader and
+     * checks again, so that a revoked token cannot change the cluster through a stale node.
+     */
+    public void authorizeWithLeader(Call call, Supplier<List<RequiredPermission>> needs) {
+        authorize(call, needs);
+        if (call.caller() instanceof Caller.Known) {
+            reads.awaitFreshness(Consistency.LINEARIZABLE);
+            authorize(call, needs);
+        }
+    }
+
+    /** Begins an authorized request. Close the result after the response. */
+    public Admitted admit(Call call, Client client) {
+        return new Admitted(call, client, budgets);
+    }
+
+    /** Whether {@link #audit} writes to the log, which can block. */
+    public boolean isAudited(Effect effect) {
+        return effect == Effect.ADMINISTER || (effect == Effect.WRITE && audit.tellsWrites());
+    }
+
+    /**
+     * Audits a request after its response. Skip it for a denied request, because the denial is audited.
+     *
+     * @param status the result as the audit log shows it
+     */
+    public void audit(Call call, Effect effect, int status) {
+        if (isAudited(effect)) {
+            audit.changed(call, status);
+        }
+    }
+}

@@ -1,0 +1,313 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+import io.canvass.kv.replica.MemoryBudget;
+import io.canvass.kv.security.Call;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One admitted request: its caller, and everything that it holds. The API runs the request's work inside {@link #run}, and
+ * closes it after the response. One thread at a time works for a request, but any thread may close it.
+ */
+public final class Admitted implements AutoCloseable {
+    /** Bodies and results up to this size are part of a request's fixed cost, so large ones never keep small ones out. */
+    public static final int SMALL_BYTES = 16 << 10;
+
+    /** A request that has done nothing yet waits only long enough to even out a burst. */
+    private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
+    private static final ScopedValue<Admitted> CURRENT = ScopedValue.newInstance();
+
+    private final Call call;
+    private final Client client;
+    private final Budgets budgets;
+    private final ScopedValue.Carrier scope;
+
+    // Guarded by this. Null while empty, because most requests hold nothing.
+    private @Nullable Map<Part, Held> held;
+    private @Nullable List<Runnable> endings;
+    private boolean closed;
+
+    /** Whether the request has got a budget before, so that a refusal would interrupt its work. */
+    private volatile boolean begun;
+    private volatile boolean replayed;
+
+    /** What a request gives back when it parks. */
+    private enum Part {
+        BODY,
+        RESULT,
+        QUEUE_PLACE,
+        THREAD,
+        TURN
+    }
+
+    private record Held(long bytes, Runnable release) {}
+
+    Admitted(Call call, Client client, Budgets budgets) {
+        this.call = call;
+        this.client = client;
+        this.budgets = budgets;
+        this.scope = ScopedValue.where(Call.CURRENT, call).where(CURRENT, this);
+    }
+
+    /** The request that this thread works for. Empty on the node's own threads. */
+    public static Optional<Admitted> current() {
+        return CURRENT.isBound() ? Optional.of(CURRENT.get()) : Optional.empty();
+    }
+
+    /** Runs work on behalf of this request, so that its reads and writes are authorized and counted. */
+    public <T, X extends Throwable> T run(ScopedValue.CallableOp<? extends T, X> work) throws X {
+        return scope.call(work);
+    }
+
+    public Call call() {
+        return call;
+    }
+
+    Client client() {
+        return client;
+    }
+
+    /** Whether the response is the stored result of an earlier request. */
+    public boolean isReplayed() {
+        return replayed;
+    }
+
+    void markReplayed() {
+        replayed = true;
+    }
+
+    /**
+     * Counts a request that is served on a thread of its own.
+     *
+     * @throws Refusal if too many are
+     */
+    public void holdThread() {
+        hold(Part.THREAD, 0, budgets.takeThread(this));
+    }
+
+    /**
+     * Reserves memory for a body, unless the request already has enough. Call it before reading the body.
+     *
+     * @throws Refusal if other requests are using the memory
+     */
+    public void holdBody(long bytes) {
+        if (bytes > SMALL_BYTES && bytes > bytesOf(Part.BODY)) {
+            reserve(Part.BODY, budgets.bodies, bytes, patience());
+        }
+    }
+
+    /**
+     * The refusal for a body that stopped arriving while other requests needed its memory or thread.
+     *
+     * @param consequence a sentence that states what was not done
+     */
+    public Refusal bodyTooSlow(String consequence) {
+        Refusal shortage = holds(Part.BODY) ? budgets.bodies.usedUp() : budgets.tooManyActive();
+        return shortage.withDetail("The body arrived too slowly while other requests were waiting (" + shortage.limit() + "). "
+                + consequence + " Retry after a second, or use another node.");
+    }
+
+    public void releaseBody() {
+        release(Part.BODY);
+    }
+
+    /** Reserves memory for the next result, in place of the previous one. */
+    void holdResult(long bytes) {
+        if (bytes > SMALL_BYTES) {
+            reserve(Part.RESULT, budgets.results, bytes, patience());
+        }
+    }
+
+    /** Call this when a long request has sent its results so far. */
+    public void releaseResult() {
+        release(Part.RESULT);
+    }
+
+    /** Reads a result whose size is not known in advance. If it does not fit yet, it is dropped and read again. */
+    <T> T read(Supplier<T> read, ToLongFunction<T> size) {
+        long reserved = SMALL_BYTES;
+        while (true) {
+            Fit<T> fit = readIfItFits(read, size, reserved);
+            if (fit.value().isPresent()) {
+                return fit.value().get();
+            }
+            holdResult(fit.bytes());
+            reserved = fit.bytes();
+        }
+    }
+
+    private record Fit<T>(Optional<T> value, long bytes) {}
+
+    private <T> Fit<T> readIfItFits(Supplier<T> read, ToLongFunction<T> size, long reserved) {
+        T value = read.get();
+        long bytes = size.applyAsLong(value);
+        boolean fits = bytes <= reserved || tryReserve(Part.RESULT, budgets.results, bytes, Duration.ZERO);
+        return new Fit<>(fits ? Optional.of(value) : Optional.empty(), bytes);
+    }
+
+    /** Like {@link #read}, for a read of many rows. Only a few of these run at once. */
+    <T> T scan(Supplier<T> read, ToLongFunction<T> size) {
+        return read(() -> {
+            beginScan();
+            try {
+                return read.get();
+            } finally {
+                budgets.endScan();
+            }
+        }, size);
+    }
+
+    private void beginScan() {
+        try {
+            if (!budgets.beginScan(Duration.ZERO) && !(mayQueue() && budgets.beginScan(budgets.longWait))) {
+                throw budgets.tooManyScans();
+            }
+        } catch (InterruptedException e) {
+            throw stopped();
+        }
+    }
+
+    private Duration patience() {
+        return begun || budgets.longWait.compareTo(SHORT_WAIT) < 0 ? budgets.longWait : SHORT_WAIT;
+    }
+
+    private void reserve(Part part, Budgets.Memory memory, long bytes, Duration wait) {
+        if (tryReserve(part, memory, bytes, Duration.ZERO)) {
+            return;
+        }
+        memory.holders().shortage();
+        if (!mayQueue() || !tryReserve(part, memory, bytes, wait)) {
+            throw memory.usedUp();
+        }
+    }
+
+    private boolean tryReserve(Part part, Budgets.Memory memory, long bytes, Duration wait) {
+        release(part);
+        Optional<MemoryBudget.Hold> hold;
+        try {
+            hold = memory.budget().reserve(bytes, wait);
+        } catch (InterruptedException e) {
+            throw stopped();
+        }
+        hold.ifPresent(reserved -> {
+            begun = true;
+            memory.holders().add(this);
+            hold(part, bytes, () -> {
+                memory.holders().remove(this);
+                reserved.close();
+            });
+        });
+        return hold.isPresent();
+    }
+
+    private static Refusal stopped() {
+        Thread.currentThread().interrupt();
+        return Refusal.of(Refusal.Kind.DRAINING, "This node is stopping. Nothing was done. Send the request to another node.");
+    }
+
+    private boolean mayQueue() {
+        if (holds(Part.TURN) || holds(Part.QUEUE_PLACE)) {
+            return true;
+        }
+        Optional<Runnable> place = budgets.takeQueuePlace();
+        place.ifPresent(release -> hold(Part.QUEUE_PLACE, 0, release));
+        return place.isPresent();
+    }
+
+    /**
+     * Gives back the request's thread and memory. Calls {@code resume} once {@code ready} has completed and it is the
+     * request's turn, unless the request is closed first. {@code resume} must not block.
+     */
+    public void park(CompletableFuture<?> ready, Runnable resume) {
+        releaseAll();
+        begun = true;
+        CompletableFuture<?> _ = ready.whenComplete((_, _) -> budgets.turns.take(this, endTurn -> {
+            if (hold(Part.TURN, 0, endTurn)) {
+                resume.run();
+            }
+        }));
+    }
+
+    /** Runs the action when the request ends, or now if it has ended. */
+    public void onClose(Runnable action) {
+        synchronized (this) {
+            if (!closed) {
+                if (endings == null) {
+                    endings = new ArrayList<>(4);
+                }
+                endings.add(action);
+                return;
+            }
+        }
+        action.run();
+    }
+
+    /** Returns false, and releases the part, if the request has ended. */
+    private boolean hold(Part part, long bytes, Runnable release) {
+        synchronized (this) {
+            if (!closed) {
+                if (held == null) {
+                    held = new EnumMap<>(Part.class);
+                }
+                held.put(part, new Held(bytes, release));
+                return true;
+            }
+        }
+        release.run();
+        return false;
+    }
+
+    private synchronized boolean holds(Part part) {
+        return held != null && held.containsKey(part);
+    }
+
+    private synchronized long bytesOf(Part part) {
+        Held found = held == null ? null : held.get(part);
+        return found == null ? 0 : found.bytes();
+    }
+
+    private void release(Part part) {
+        Held found;
+        synchronized (this) {
+            found = held == null ? null : held.remove(part);
+        }
+        if (found != null) {
+            found.release().run();
+        }
+    }
+
+    private void releaseAll() {
+        Map<Part, Held> all;
+        synchronized (this) {
+            all = held;
+            held = null;
+        }
+        if (all != null) {
+            all.values().forEach(part -> part.release().run());
+        }
+    }
+
+    /** Gives everything back, and ends the request's waits. A second call does nothing. */
+    @Override
+    public void close() {
+        List<Runnable> actions;
+        synchronized (this) {
+            closed = true;
+            actions = endings;
+            endings = null;
+        }
+        releaseAll();
+        if (actions != null) {
+            actions.forEach(Runnable::run);
+        }
+    }
+}

@@ -1,0 +1,126 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.MemoryBudget;
+import io.canvass.kv.replica.ResultMemory;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import org.springframework.stereotype.Component;
+
+/** What all requests on this node may use together. {@link Admitted} takes and returns the parts. Thread-safe. */
+@Component
+final class Budgets implements MeterBinder {
+    // The names of the limits, in refusals and in metrics.
+    static final String BODIES = "capacity.body_bytes";
+    static final String RESULTS = "capacity.result_bytes";
+    static final String ACTIVE_REQUESTS = "capacity.active_requests";
+    static final String LOG = "capacity.log_bytes";
+    static final String WAITERS = "capacity.waiters";
+    static final String SCANS = "capacity.scans";
+    static final String STORE_READS = "capacity.store_reads";
+
+    /** How long a request may keep memory or a thread from others while it waits for its client. */
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+
+    final Memory bodies;
+    final Memory results;
+    final Turns turns;
+    /** The longest wait for a budget by a request that has begun its work. */
+    final Duration longWait;
+
+    private final int maxActive;
+    private final Semaphore active;
+    private final Holders activeHolders;
+    /** Places for requests that wait for memory or a scan. They must leave threads for small requests. */
+    private final Semaphore queued;
+    /** A range read builds its page before its size is known, and more of them than cores would not finish sooner. */
+    private final int maxScans = Math.max(4, 2 * Runtime.getRuntime().availableProcessors());
+    private final Semaphore scans = new Semaphore(maxScans, true);
+
+    /** @param use what the memory is for, as a plural noun */
+    record Memory(String name, String use, MemoryBudget budget, Holders holders) {
+        Memory(String name, String use, MemoryBudget budget, Timers timers) {
+            this(name, use, budget, new Holders(timers, PATIENCE, budget::hasWaiters));
+        }
+
+        Refusal usedUp() {
+            return overloaded("Other requests are using all " + budget.maxBytes() + " bytes of this node's memory for " + use,
+                    name, budget.maxBytes());
+        }
+    }
+
+    Budgets(Capacity capacity, ResultMemory resultMemory, KvProperties settings, Timers timers) {
+        bodies = new Memory(BODIES, "request bodies", new MemoryBudget(capacity.bodyBytes()), timers);
+        results = new Memory(RESULTS, "results", resultMemory, timers);
+        // A quarter of the threads is kept for the steps of waiting requests.
+        int steps = Math.ceilDiv(capacity.activeRequests(), 4);
+        turns = new Turns(steps, timers);
+        maxActive = Math.max(1, capacity.activeRequests() - steps);
+        active = new Semaphore(maxActive);
+        activeHolders = new Holders(timers, PATIENCE, () -> false);
+        queued = new Semaphore(maxActive / 2);
+        longWait = settings.request().timeout().dividedBy(2);
+    }
+
+    /** Takes a thread for the request, and returns the action that gives it back. */
+    Runnable takeThread(Admitted request) {
+        if (!active.tryAcquire()) {
+            activeHolders.shortage();
+            throw tooManyActive();
+        }
+        activeHolders.add(request);
+        return () -> {
+            activeHolders.remove(request);
+            active.release();
+        };
+    }
+
+    /** Takes a place among the requests that wait for a budget, and returns the action that gives it back. */
+    Optional<Runnable> takeQueuePlace() {
+        return queued.tryAcquire() ? Optional.of(queued::release) : Optional.empty();
+    }
+
+    boolean beginScan(Duration wait) throws InterruptedException {
+        return scans.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    void endScan() {
+        scans.release();
+    }
+
+    Refusal tooManyActive() {
+        return overloaded(maxActive + " requests are being served by this node", ACTIVE_REQUESTS, maxActive);
+    }
+
+    Refusal tooManyScans() {
+        return overloaded("Too many requests are waiting to read ranges, of which this node reads " + maxScans + " at a time",
+                SCANS, maxScans);
+    }
+
+    static Refusal overloaded(String what, String name, long limit) {
+        return Refusal.of(Refusal.Kind.OVERLOADED, what + " (" + name + "). Nothing was done. Retry after a second, or use"
+                + " another node.").ofLimit(name, limit);
+    }
+
+    @Override
+    public void bindTo(MeterRegistry registry) {
+        used(registry, "body_bytes", () -> bodies.budget().usedBytes());
+        used(registry, "result_bytes", () -> results.budget().usedBytes());
+        used(registry, "active_requests", () -> maxActive - active.availablePermits());
+    }
+
+    private static void used(MeterRegistry registry, String budget, Supplier<Number> used) {
+        Gauge.builder("kv.capacity.used", used)
+                .tag("budget", budget)
+                .description("The part of a budget that requests hold now")
+                .register(registry);
+    }
+}

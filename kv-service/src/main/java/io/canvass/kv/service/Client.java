@@ -1,0 +1,21 @@
+package io.canvass.kv.service;
+
+/** The connection of one request, as its API sees it. Thread-safe, and never blocks. */
+public interface Client {
+    /** For a request that never waits for its client. */
+    Client NONE = new Client() {
+        @Override
+        public boolean isGone() {
+            return false;
+        }
+
+        @Override
+        public void disconnectIfBlocked() {}
+    };
+
+    /** Whether the client has disconnected. Called about once a second for each waiting request. */
+    boolean isGone();
+
+    /** Makes the request fail if it is waiting for the client to send or to read. */
+    void disconnectIfBlocked();
+}

@@ -1,0 +1,81 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.List;
+
+import io.canvass.kv.admin.ClusterAdmin;
+import io.canvass.kv.admin.ClusterAlarms;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.service.ClusterRefusals.Attempt;
+import io.canvass.proto.kv.v1.AdminReply;
+import io.canvass.proto.kv.v1.AdminRequest;
+import io.canvass.proto.kv.v1.ClusterDescription;
+import org.springframework.stereotype.Component;
+
+/**
+ * Sends admin requests to the leader and waits for the reply. A {@link Refusal} states whether the membership may have
+ * changed. Thread-safe.
+ */
+@Component
+public final class ClusterOperations {
+    /** If the leader takes longer than this, the node describes the cluster from its own state. */
+    private static final Duration LOOK = Duration.ofSeconds(2);
+
+    private final ClusterAdmin admin;
+    private final ClusterAlarms alarms;
+    private final Duration timeout;
+
+    ClusterOperations(ClusterAdmin admin, ClusterAlarms alarms, KvProperties settings) {
+        this.admin = admin;
+        this.alarms = alarms;
+        this.timeout = settings.request().timeout();
+    }
+
+    /** Returns the leader's reply, which may decline the request. */
+    public AdminReply ask(AdminRequest request) {
+        AdminReply reply;
+        try {
+            reply = admin.ask(request, timeout);
+        } catch (ReplicationException e) {
+            throw ClusterRefusals.of(Attempt.ADMIN, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw ClusterRefusals.of(Attempt.ADMIN, Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the result");
+        }
+        if (reply.getRefusal() == AdminReply.Refusal.OUTCOME_UNKNOWN || reply.getRefusal() == AdminReply.Refusal.UNRECOGNIZED) {
+            throw ClusterRefusals.of(Attempt.ADMIN, Reason.OUTCOME_UNKNOWN, reply.getDetail());
+        }
+        return reply;
+    }
+
+    /** Returns the leader's view of the cluster, or this node's view as a fallback. */
+    public ClusterDescription describe() {
+        try {
+            return admin.describe(timeout.compareTo(LOOK) < 0 ? timeout : LOOK);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw Refusal.of(Refusal.Kind.DRAINING, "This node stopped while it waited for the leader. Ask another node.");
+        }
+    }
+
+    /**
+     * Collects the alarms of all members.
+     *
+     * @param disarm whether to clear alarms whose cause has ended
+     */
+    public List<ClusterAlarms.Member> alarms(boolean disarm) {
+        try {
+            return alarms.ask(disarm);
+        } catch (ReplicationException e) {
+            throw ClusterRefusals.of(Attempt.ADMIN, e);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            String why = "This node stopped while it waited for the other members";
+            throw disarm
+                    ? Refusal.unknown(why + ". Send the request to another node.", Repeat.SAFE)
+                    : Refusal.of(Refusal.Kind.DRAINING, why + ". Ask another node.");
+        }
+    }
+}

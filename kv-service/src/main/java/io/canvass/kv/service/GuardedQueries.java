@@ -1,0 +1,169 @@
+package io.canvass.kv.service;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.store.KeySpan;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.KvQueries.FeedPage;
+import io.canvass.kv.store.KvQueries.FeedPosition;
+import io.canvass.kv.store.KvQueries.History;
+import io.canvass.kv.store.KvQueries.LeasePage;
+import io.canvass.kv.store.KvQueries.LockQueue;
+import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.store.KvQueries.RangePage;
+import io.canvass.kv.store.RangeQuery;
+import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.Right;
+import io.canvass.kv.watch.Watch;
+import io.canvass.proto.kv.v1.LeaseInfo;
+import io.canvass.proto.kv.v1.LockSpace;
+import io.canvass.proto.kv.v1.Ticket;
+import io.canvass.raft.core.Bytes;
+
+/**
+ * The only way for an API to read the store. Every read, including each page, is checked against the current caller's
+ * permissions, and a large result is counted against the memory budget. Another principal's lease is reported as not found.
+ */
+public final class GuardedQueries implements KvQueries {
+    private final KvQueries queries;
+    private final Security security;
+
+    public GuardedQueries(KvQueries queries, Security security) {
+        this.queries = queries;
+        this.security = security;
+    }
+
+    @Override
+    public Lookup get(Bytes key) {
+        require(RequiredPermission.on(Right.READ, key));
+        return read(() -> queries.get(key), ResultBytes::of);
+    }
+
+    @Override
+    public Optional<Lookup> getCached(Bytes key) {
+        boolean allowed = !security.isOn() || security.may(security.current().caller(), RequiredPermission.on(Right.READ, key));
+        // A large value needs memory, for which the caller must be able to wait.
+        return allowed ? queries.getCached(key).filter(found -> ResultBytes.of(found) <= Admitted.SMALL_BYTES) : Optional.empty();
+    }
+
+    @Override
+    public Lookup get(Bytes key, long revision) {
+        require(RequiredPermission.on(Right.READ, key));
+        return read(() -> queries.get(key, revision), ResultBytes::of);
+    }
+
+    @Override
+    public RangePage range(RangeQuery query) {
+        // A delete returns the number of keys, so permission to delete also allows counting.
+        require(query.content() == RangeQuery.Content.COUNT
+                ? new RequiredPermission(List.of(Right.READ, Right.WRITE), query.span(), false)
+                : RequiredPermission.on(Right.READ, query.span()));
+        return scan(() -> queries.range(query), ResultBytes::of);
+    }
+
+    @Override
+    public History history(Bytes key, OptionalLong before, int limit, long maxBytes) {
+        require(RequiredPermission.on(Right.READ, key));
+        return scan(() -> queries.history(key, before, limit, maxBytes), ResultBytes::of);
+    }
+
+    /**
+     * Requires the read right on all keys. Watches read the feed through the watch hub instead, and check the right on their
+     * own range.
+     */
+    @Override
+    public FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
+        require(RequiredPermission.on(Right.READ, KeySpan.ALL));
+        return scan(() -> queries.changes(from, maxChanges, maxBytes, previous), Watch::bytesOf);
+    }
+
+    @Override
+    public Optional<LeaseInfo> lease(long id) {
+        return queries.lease(id).filter(this::isUsable);
+    }
+
+    private boolean isUsable(LeaseInfo lease) {
+        return !security.isOn()
+                || (security.current().caller() instanceof Caller.Known known
+                        && security.principal(security.auth(), known)
+                                .filter(principal -> principal.owns(lease.getOwner()))
+                                .isPresent())
+                || security.isAdmin();
+    }
+
+    @Override
+    public LeasePage leases(long after, int limit) {
+        require(RequiredPermission.of(Right.ADMIN));
+        return scan(() -> queries.leases(after, limit), ResultBytes::of);
+    }
+
+    @Override
+    public List<Bytes> leaseKeys(long id, Optional<Bytes> after, int limit) {
+        List<Bytes> keys = lease(id).isPresent() ? scan(() -> queries.leaseKeys(id, after, limit), ResultBytes::ofKeys) : List.of();
+        Caller caller = security.current().caller();
+        if (security.isOn()
+                && !keys.stream().allMatch(key -> security.may(caller, RequiredPermission.on(Right.READ, key))
+                        || security.may(caller, RequiredPermission.on(Right.WRITE, key)))) {
+            throw security.forbidden("The lease has keys that the principal may neither read nor write.");
+        }
+        return keys;
+    }
+
+    @Override
+    public boolean mayEnd(long lease, Predicate<RequiredPermission> allowed) {
+        return queries.mayEnd(lease, allowed);
+    }
+
+    @Override
+    public LockQueue lock(LockSpace space, Bytes name, int limit) {
+        require(RequiredPermission.on(Right.LOCK, name));
+        return read(() -> queries.lock(space, name, limit), ResultBytes::of);
+    }
+
+    @Override
+    public Optional<Ticket> ticket(LockSpace space, Bytes name, Bytes owner) {
+        require(RequiredPermission.on(Right.LOCK, name));
+        return queries.ticket(space, name, owner);
+    }
+
+    private static <T> T read(Supplier<T> read, ToLongFunction<T> size) {
+        Optional<Admitted> request = Admitted.current();
+        return request.isPresent() ? request.get().read(read, size) : read.get();
+    }
+
+    private static <T> T scan(Supplier<T> read, ToLongFunction<T> size) {
+        Optional<Admitted> request = Admitted.current();
+        return request.isPresent() ? request.get().scan(read, size) : read.get();
+    }
+
+    private void require(RequiredPermission need) {
+        security.requireCurrent(need);
+    }
+
+    @Override
+    public long timeMillis() {
+        return queries.timeMillis();
+    }
+
+    @Override
+    public OptionalLong revisionAt(long timeMillis) {
+        return queries.revisionAt(timeMillis);
+    }
+
+    @Override
+    public long revision() {
+        return queries.revision();
+    }
+
+    @Override
+    public long compactRevision() {
+        return queries.compactRevision();
+    }
+}

@@ -1,0 +1,92 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.function.Predicate;
+
+import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.watch.ChangeSignal;
+import io.canvass.raft.core.Bytes;
+import org.jspecify.annotations.Nullable;
+
+/** A long poll: waits until a key differs from the client's version, the time is up or the node stops. Not thread-safe. */
+public final class KeyPoll implements Waiting {
+    /** Waits are extended randomly by up to 1/16, so that polls that start together do not end together. */
+    private static final int JITTER = 16;
+
+    private final Bytes key;
+    private final Predicate<Optional<StoredValue>> known;
+    private final GuardedQueries queries;
+    private final Watches watches;
+    private final long deadlineNanos;
+
+    /** Null until the poll has to wait. */
+    private @Nullable Subscribed subscribed;
+    private boolean nodeStops;
+
+    record Subscribed(ChangeSignal signal, Wait sleeper) {}
+
+    KeyPoll(Bytes key, Predicate<Optional<StoredValue>> known, Duration duration, GuardedQueries queries, Watches watches) {
+        this.key = key;
+        this.known = known;
+        this.queries = queries;
+        this.watches = watches;
+        long nanos = duration.toNanos();
+        this.deadlineNanos = System.nanoTime() + nanos + ThreadLocalRandom.current().nextLong(nanos / JITTER + 1);
+    }
+
+    /** @throws Refusal if too many watches are open, the caller has lost its right, or the node has left the cluster */
+    @Override
+    public Optional<CompletableFuture<?>> advance() {
+        if (subscribed != null) {
+            return advance(subscribed, subscribed.signal().poll());
+        }
+        if (hasChanged()) {
+            return Optional.empty();
+        }
+        Optional<Subscribed> opened = watches.subscribe(key);
+        if (opened.isEmpty()) {
+            return stop();
+        }
+        subscribed = opened.get();
+        // The key may have changed before the subscription began.
+        return advance(subscribed, ChangeSignal.Outcome.CHANGED);
+    }
+
+    private Optional<CompletableFuture<?>> advance(Subscribed to, ChangeSignal.Outcome outcome) {
+        if (outcome == ChangeSignal.Outcome.ENDED) {
+            return stop();
+        }
+        Optional<Wait.End> end = to.sleeper().end();
+        if (end.isPresent()) {
+            return switch (end.get()) {
+                case CLIENT_LEFT -> Optional.empty();
+                case NODE_STOPS -> stop();
+                case RIGHT_LOST, NOT_A_MEMBER -> throw to.sleeper().refusal(end.get());
+            };
+        }
+        long left = deadlineNanos - System.nanoTime();
+        if (left <= 0 || (outcome == ChangeSignal.Outcome.CHANGED && hasChanged())) {
+            // Free the place before the response, because the client polls again at once.
+            to.signal().close();
+            return Optional.empty();
+        }
+        return Optional.of(to.sleeper().sleep(left));
+    }
+
+    private boolean hasChanged() {
+        return !known.test(queries.get(key).value());
+    }
+
+    private Optional<CompletableFuture<?>> stop() {
+        nodeStops = true;
+        return Optional.empty();
+    }
+
+    /** Whether the poll ended because the node is stopping. The key can still be read. */
+    public boolean nodeStops() {
+        return nodeStops;
+    }
+}

@@ -1,0 +1,88 @@
+package io.canvass.kv.service;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.store.BusyStoreException;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.watch.ChangeSignal;
+import io.canvass.kv.watch.WatchEnd;
+import io.canvass.kv.watch.WatchFilter;
+
+/**
+ * Sends the state of a lock or election, first immediately and then after each change. A slow client skips to the newest
+ * state, so nothing is buffered for it. Not thread-safe.
+ */
+final class QueueStream implements Waiting {
+    /** Maximum number of waiters listed in an event. */
+    private static final int SHOWN = 100;
+
+    private final WatchFilter.Queue queue;
+    private final ChangeSignal signal;
+    private final GuardedQueries queries;
+    private final StreamEvents.OfQueue out;
+    private final StreamMonitor monitor;
+
+    private boolean changed = true;
+    /** The numbers in the last event. With its owners, the event can have 100 KiB, which an idle stream must not keep. */
+    private ByteString shown = ByteString.EMPTY;
+    private long shownRevision;
+
+    QueueStream(
+            WatchFilter.Queue queue, ChangeSignal signal, GuardedQueries queries, StreamEvents.OfQueue out, StreamMonitor monitor) {
+        this.queue = queue;
+        this.signal = signal;
+        this.queries = queries;
+        this.out = out;
+        this.monitor = monitor;
+    }
+
+    @Override
+    public Optional<CompletableFuture<?>> advance() throws IOException {
+        ChangeSignal.Outcome outcome = signal.poll();
+        if (monitor.isRevoked()) {
+            return Optional.empty();
+        }
+        if (outcome == ChangeSignal.Outcome.ENDED) {
+            monitor.goodbye(signal.end().orElseThrow() instanceof WatchEnd.Goodbye(WatchEnd.Reason reason)
+                    ? reason
+                    : WatchEnd.Reason.SHUTDOWN);
+            return Optional.empty();
+        }
+        changed |= outcome == ChangeSignal.Outcome.CHANGED;
+        if (changed) {
+            try {
+                show(queries.lock(queue.space(), queue.name(), SHOWN));
+            } catch (Refusal | BusyStoreException e) {
+                return monitor.retry(e);
+            }
+            changed = false;
+        }
+        if (monitor.mustEnd()) {
+            return Optional.empty();
+        }
+        monitor.sendProgressIfDue(shownRevision);
+        return monitor.sleep();
+    }
+
+    private void show(KvQueries.LockQueue now) throws IOException {
+        ByteString numbers = numbersOf(now);
+        if (!numbers.equals(shown)) {
+            shown = numbers;
+            shownRevision = now.revision();
+            out.state(now);
+        }
+    }
+
+    /** Ignores the revision. A token determines its owner, so tokens and leases describe the whole queue. */
+    private static ByteString numbersOf(KvQueries.LockQueue state) {
+        ByteBuffer numbers = ByteBuffer.allocate(Long.BYTES * (3 + 2 * state.waiting().size())).putLong(state.waiters());
+        Stream.concat(state.holder().stream(), state.waiting().stream())
+                .forEach(ticket -> numbers.putLong(ticket.getToken()).putLong(ticket.getLease()));
+        return ByteString.copyFrom(numbers.array());
+    }
+}

@@ -1,0 +1,110 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import io.canvass.kv.lease.QueueWatch;
+import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.Right;
+import org.springframework.stereotype.Component;
+
+/** Acquires locks and elections, and waits in their queues. Thread-safe. */
+@Component
+public final class Queues {
+    private static final String LIMIT_PROPERTY = "kv.lock.max-waiting";
+
+    private final Writes writes;
+    private final GuardedQueries queries;
+    private final QueueWatch watch;
+    private final Waits waits;
+
+    Queues(Writes writes, GuardedQueries queries, QueueWatch watch, Waits waits) {
+        this.writes = writes;
+        this.queries = queries;
+        this.watch = watch;
+        this.waits = waits;
+    }
+
+    /** The longest time that a request may wait. */
+    public Duration maxWait() {
+        return watch.maxWait();
+    }
+
+    /**
+     * Starts a request. One that may wait runs on threads of its own, so that it can leave the queue even after its
+     * connection has closed.
+     *
+     * @throws Refusal if too many requests are waiting
+     */
+    public Pending<QueueOutcome> acquire(QueueRequest claim) {
+        RequiredPermission need = RequiredPermission.on(Right.LOCK, claim.name());
+        if (claim.waitTime().isZero()) {
+            return Pending.of(new QueueWait(claim, writes, queries).acquireNow());
+        }
+        QueueWatch.Waiter waiter = watch.enter().orElseThrow(this::tooMany);
+        Wait wait;
+        try {
+            wait = waits.beginCounted(need);
+        } catch (RuntimeException e) {
+            waiter.close();
+            throw e;
+        }
+        Run run = new Run(new QueueWait(claim, writes, queries), Admitted.current().orElseThrow(), wait, waiter);
+        Thread.startVirtualThread(run::advance);
+        return new Pending<>(run.outcome, run::result);
+    }
+
+    private Refusal tooMany() {
+        return Refusal.of(Refusal.Kind.OVERLOADED, watch.maxWaiting() + " requests are waiting for locks and elections on this"
+                        + " node, which is the limit (" + LIMIT_PROPERTY + "). Nothing was done. Retry later, on another node,"
+                        + " or without wait.")
+                .ofLimit(LIMIT_PROPERTY, watch.maxWaiting());
+    }
+
+    /** Runs the steps of one waiting request. */
+    private static final class Run {
+        private final QueueWait steps;
+        private final Admitted request;
+        private final Wait wait;
+        private final QueueWatch.Waiter waiter;
+        private final CompletableFuture<QueueOutcome> outcome = new CompletableFuture<>();
+
+        Run(QueueWait steps, Admitted request, Wait wait, QueueWatch.Waiter waiter) {
+            this.steps = steps;
+            this.request = request;
+            this.wait = wait;
+            this.waiter = waiter;
+        }
+
+        void advance() {
+            try (RequestScope _ = RequestScope.open(request.call().id())) {
+                Optional<QueueOutcome> ended = request.run(() -> steps.advance(wait, waiter));
+                if (ended.isEmpty()) {
+                    CompletableFuture<?> _ = wait.sleep(steps.sleepNanos()).thenRunAsync(this::advance, Thread::startVirtualThread);
+                    return;
+                }
+                leave();
+                outcome.complete(ended.get());
+            } catch (RuntimeException | Error e) {
+                leave();
+                outcome.completeExceptionally(e);
+            }
+        }
+
+        private void leave() {
+            waiter.close();
+            wait.close();
+        }
+
+        QueueOutcome result() {
+            try {
+                return Pending.join(outcome);
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw steps.unknown("This node stopped.");
+            }
+        }
+    }
+}

@@ -1,0 +1,109 @@
+package io.canvass.kv.service;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import io.canvass.kv.service.StreamEvents.Goodbye;
+import io.canvass.kv.watch.WatchEnd;
+
+/** Sends a stream's progress events, and decides when it sleeps and when it ends. Not thread-safe. */
+final class StreamMonitor {
+    /** The interval between checks for a leader, and between attempts to read on an overloaded node. */
+    private static final long LOOK_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final Optional<CompletableFuture<?>> AT_ONCE = Optional.of(CompletableFuture.completedFuture(true));
+
+    private final StreamEvents out;
+    private final StreamOptions options;
+    private final Wait wait;
+    private final ReadBarrier reads;
+    private final long leaderlessNanos;
+    private long progressNanos = System.nanoTime();
+    private long leaderSeenNanos = System.nanoTime();
+
+    /** @param leaderless how long a stream that requires a leader continues without one */
+    StreamMonitor(StreamEvents out, StreamOptions options, Wait wait, ReadBarrier reads, Duration leaderless) {
+        this.out = out;
+        this.options = options;
+        this.wait = wait;
+        this.reads = reads;
+        this.leaderlessNanos = leaderless.toNanos();
+    }
+
+    /** Returns true, after telling the client, if the caller has lost its right. Check this before each event. */
+    boolean isRevoked() throws IOException {
+        if (wait.isAllowed()) {
+            return false;
+        }
+        goodbye(Goodbye.REVOKED);
+        return true;
+    }
+
+    /** Returns true, after telling the client, if the stream must end. */
+    boolean mustEnd() throws IOException {
+        Optional<Wait.End> end = wait.end();
+        if (end.isPresent()) {
+            switch (end.get()) {
+                case CLIENT_LEFT -> {}
+                case NODE_STOPS -> goodbye(Goodbye.SHUTDOWN);
+                case NOT_A_MEMBER -> goodbye(Goodbye.REMOVED);
+                case RIGHT_LOST -> goodbye(Goodbye.REVOKED);
+            }
+            return true;
+        }
+        long now = System.nanoTime();
+        if (!options.requireLeader() || !reads.view().leaderId().isEmpty()) {
+            leaderSeenNanos = now;
+        }
+        if (now - leaderSeenNanos < leaderlessNanos) {
+            return false;
+        }
+        goodbye(Goodbye.LEADER_LOST);
+        return true;
+    }
+
+    /** @param revision the revision up to which all events have been written */
+    void sendProgressIfDue(long revision) throws IOException {
+        long now = System.nanoTime();
+        if (now - progressNanos >= options.progressInterval().toNanos()) {
+            progressNanos = now;
+            out.progress(revision);
+            out.flush();
+        }
+    }
+
+    /** Sleeps until there is a change, or until a progress event or a check for a leader is due. */
+    Optional<CompletableFuture<?>> sleep() throws IOException {
+        out.flush();
+        long nanos = progressNanos + options.progressInterval().toNanos() - System.nanoTime();
+        return Optional.of(wait.sleep(options.requireLeader() ? Math.min(nanos, Math.min(LOOK_NANOS, leaderlessNanos)) : nanos));
+    }
+
+    /** Lets other streams take their turn. */
+    Optional<CompletableFuture<?>> pause() throws IOException {
+        out.flush();
+        return AT_ONCE;
+    }
+
+    /** Tries again later if the node is overloaded, and otherwise throws the failure. */
+    Optional<CompletableFuture<?>> retry(RuntimeException failure) throws IOException {
+        if (Refusal.from(failure).filter(refusal -> refusal.kind() == Refusal.Kind.OVERLOADED).isEmpty()) {
+            throw failure;
+        }
+        out.flush();
+        return mustEnd() ? Optional.empty() : Optional.of(wait.sleep(LOOK_NANOS));
+    }
+
+    void goodbye(WatchEnd.Reason reason) throws IOException {
+        goodbye(switch (reason) {
+            case SHUTDOWN -> Goodbye.SHUTDOWN;
+            case DAMAGED -> Goodbye.DAMAGED;
+        });
+    }
+
+    private void goodbye(Goodbye reason) throws IOException {
+        out.goodbye(reason);
+        out.flush();
+    }
+}

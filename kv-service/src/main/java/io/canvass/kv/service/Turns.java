@@ -1,0 +1,64 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Limits how many waiting requests take a step at once, because one change can wake thousands. The others stay parked, in
+ * order of arrival. Thread-safe.
+ */
+final class Turns {
+    /** A step normally writes into an empty socket buffer, so a client that blocks it is far behind. */
+    private static final Duration PATIENCE = Duration.ofMillis(250);
+
+    private final Holders holders;
+    private final Deque<Runnable> queue = new ArrayDeque<>();
+    private int free;
+
+    Turns(int count, Timers timers) {
+        this.free = count;
+        this.holders = new Holders(timers, PATIENCE, this::hasQueue);
+    }
+
+    /** Calls {@code step} when it is the request's turn, with the action that ends the turn. It must not block. */
+    void take(Admitted request, Consumer<Runnable> step) {
+        Runnable begin = () -> {
+            holders.add(request);
+            step.accept(() -> end(request));
+        };
+        if (takeOrQueue(begin)) {
+            begin.run();
+        } else {
+            holders.shortage();
+        }
+    }
+
+    private synchronized boolean takeOrQueue(Runnable begin) {
+        if (free == 0) {
+            queue.add(begin);
+            return false;
+        }
+        free--;
+        return true;
+    }
+
+    private void end(Admitted request) {
+        holders.remove(request);
+        // Use another thread, because a request that has ended passes its turn on at once.
+        next().ifPresent(Thread::startVirtualThread);
+    }
+
+    private synchronized Optional<Runnable> next() {
+        if (queue.isEmpty()) {
+            free++;
+        }
+        return Optional.ofNullable(queue.poll());
+    }
+
+    private synchronized boolean hasQueue() {
+        return !queue.isEmpty();
+    }
+}

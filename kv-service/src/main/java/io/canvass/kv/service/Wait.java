@@ -1,0 +1,137 @@
+package io.canvass.kv.service;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+
+import io.canvass.kv.security.DeniedException;
+import io.canvass.kv.store.RequiredPermission;
+import org.jspecify.annotations.Nullable;
+
+/** One request's wait. It holds no thread: the request continues when the future of {@link #sleep} completes. Thread-safe. */
+final class Wait implements AutoCloseable {
+    private static final CompletableFuture<?> NOW = CompletableFuture.completedFuture(true);
+
+    private final Waits waits;
+    private final Admitted request;
+    private final List<RequiredPermission> needs;
+    private final Runnable release;
+    private volatile boolean clientLeft;
+
+    // Guarded by this.
+    private @Nullable CompletableFuture<Boolean> sleeping;
+    private @Nullable Future<?> timer;
+    private boolean woken;
+
+    /** Why a wait must end. */
+    enum End {
+        CLIENT_LEFT,
+        NODE_STOPS,
+        NOT_A_MEMBER,
+        RIGHT_LOST
+    }
+
+    Wait(Waits waits, Admitted request, List<RequiredPermission> needs, Runnable release) {
+        this.waits = waits;
+        this.request = request;
+        this.needs = needs;
+        this.release = release;
+    }
+
+    /** Completes at the next {@link #wake}, or at once if there was one since the last sleep. */
+    synchronized CompletableFuture<?> sleep() {
+        if (woken) {
+            woken = false;
+            return NOW;
+        }
+        sleeping = new CompletableFuture<>();
+        return sleeping;
+    }
+
+    /** Like {@link #sleep()}, with a time limit. */
+    synchronized CompletableFuture<?> sleep(long nanos) {
+        CompletableFuture<?> next = sleep();
+        if (!next.isDone()) {
+            timer = waits.timers.after(nanos, this::wake);
+        }
+        return next;
+    }
+
+    /** Never blocks and runs none of the request's work, so the apply thread may call it. */
+    synchronized void wake() {
+        CompletableFuture<Boolean> sleeper = sleeping;
+        if (sleeper == null) {
+            woken = true;
+            return;
+        }
+        sleeping = null;
+        if (timer != null) {
+            timer.cancel(false);
+            timer = null;
+        }
+        Thread.startVirtualThread(() -> sleeper.complete(true));
+    }
+
+    /** Returns why the wait must end, or empty if it may continue. A disconnect is noticed within about a second. */
+    Optional<End> end() {
+        if (waits.isStopping()) {
+            return Optional.of(End.NODE_STOPS);
+        }
+        if (!isAllowed()) {
+            return Optional.of(End.RIGHT_LOST);
+        }
+        if (waits.membershipFailure().isPresent()) {
+            return Optional.of(End.NOT_A_MEMBER);
+        }
+        return clientLeft ? Optional.of(End.CLIENT_LEFT) : Optional.empty();
+    }
+
+    /** Like {@link #end}, but checks the connection now. Call it before acting for the client. */
+    Optional<End> endNow() {
+        if (!clientLeft && request.client().isGone()) {
+            clientLeft = true;
+        }
+        return end();
+    }
+
+    /** Whether the caller still has the rights that the wait needs. */
+    boolean isAllowed() {
+        for (RequiredPermission need : needs) {
+            if (!waits.security.may(request.call().caller(), need)) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    Refusal refusal(End end) {
+        return switch (end) {
+            case NODE_STOPS -> Refusal.of(Refusal.Kind.DRAINING, "This node is stopping, so the wait was cancelled. Send"
+                    + " the request to another node.");
+            case NOT_A_MEMBER -> ClusterRefusals.of(ClusterRefusals.Attempt.WAIT, waits.membershipFailure().orElseThrow());
+            case RIGHT_LOST -> denial();
+            case CLIENT_LEFT -> Refusal.of(Refusal.Kind.TOO_STALE, "The client disconnected, so the wait was cancelled.");
+        };
+    }
+
+    private Refusal denial() {
+        try {
+            needs.forEach(need -> waits.security.require(request.call(), need));
+        } catch (DeniedException e) {
+            return Refusal.from(e).orElseThrow();
+        }
+        return Refusal.of(Refusal.Kind.FORBIDDEN, "The caller temporarily lost a required right while the request waited."
+                + " Retry the request.");
+    }
+
+    /** Work that is still asleep wakes up, and finds that its client has left. A second call does nothing. */
+    @Override
+    public void close() {
+        if (waits.remove(this)) {
+            clientLeft = true;
+            release.run();
+            wake();
+        }
+    }
+}

@@ -1,0 +1,133 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.canvass.kv.config.Capacity;
+import io.canvass.kv.replica.Replication;
+import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.store.RequiredPermission;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.stereotype.Component;
+
+/**
+ * Keeps track of the waiting requests: long polls, lock and election queues, streams and reads that wait for a revision.
+ * Once a second, it wakes those that must end. Thread-safe.
+ */
+@Component
+public final class Waits {
+    /** The interval between checks. Checking a connection costs a system call. */
+    private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
+
+    final Security security;
+    final Timers timers;
+
+    private final Replication replication;
+    private final int maxWaiters;
+    private final Semaphore waiters;
+    private final Set<Wait> open = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean checking = new AtomicBoolean();
+    private final List<Runnable> stopActions = new CopyOnWriteArrayList<>();
+    private volatile boolean stopping;
+
+    Waits(Replication replication, Security security, Capacity capacity, Timers timers) {
+        this.replication = replication;
+        this.security = security;
+        this.timers = timers;
+        this.maxWaiters = capacity.waiters();
+        this.waiters = new Semaphore(maxWaiters);
+    }
+
+    void onStop(Runnable action) {
+        stopActions.add(action);
+    }
+
+    /** Runs before the web server waits for requests in progress. */
+    @EventListener(ContextClosedEvent.class)
+    void nodeStops() {
+        stopping = true;
+        stopActions.forEach(Runnable::run);
+        open.forEach(Wait::wake);
+    }
+
+    /**
+     * Starts a wait for the current request. The caller must limit the number of such waits.
+     *
+     * @param needs the rights that the caller must keep while it waits
+     */
+    Wait begin(RequiredPermission... needs) {
+        return begin(List.of(needs), () -> {});
+    }
+
+    /**
+     * Like {@link #begin}, but counts the request as a waiter.
+     *
+     * @throws Refusal if there are too many
+     */
+    Wait beginCounted(RequiredPermission... needs) {
+        if (!waiters.tryAcquire()) {
+            throw Budgets.overloaded(
+                    maxWaiters + " requests are waiting for locks, elections and revisions on this node", Budgets.WAITERS, maxWaiters);
+        }
+        return begin(List.of(needs), waiters::release);
+    }
+
+    private Wait begin(List<RequiredPermission> needs, Runnable release) {
+        Admitted request = Admitted.current().orElseThrow();
+        Wait wait = new Wait(this, request, needs, release);
+        open.add(wait);
+        request.onClose(wait::close);
+        if (stopping) {
+            wait.wake();
+        }
+        scheduleCheck();
+        return wait;
+    }
+
+    /** Returns true for the first call only. */
+    boolean remove(Wait wait) {
+        return open.remove(wait);
+    }
+
+    private void scheduleCheck() {
+        if (checking.compareAndSet(false, true)) {
+            Future<?> _ = timers.after(CHECK_NANOS, this::check);
+        }
+    }
+
+    private void check() {
+        checking.set(false);
+        if (open.isEmpty()) {
+            return;
+        }
+        scheduleCheck();
+        for (Wait wait : open) {
+            if (wait.endNow().isPresent()) {
+                wait.wake();
+            }
+        }
+    }
+
+    boolean isStopping() {
+        return stopping;
+    }
+
+    /** A removed or damaged node stays in that state until it restarts. */
+    Optional<ReplicationException> membershipFailure() {
+        try {
+            replication.requireMember();
+            return Optional.empty();
+        } catch (ReplicationException e) {
+            return Optional.of(e);
+        }
+    }
+}

@@ -1,0 +1,188 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.RangeQuery;
+import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.RevisionCompactedException;
+import io.canvass.kv.store.Right;
+import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.watch.ChangeSignal;
+import io.canvass.kv.watch.Watch;
+import io.canvass.kv.watch.WatchFilter;
+import io.canvass.kv.watch.WatchHub;
+import io.canvass.kv.watch.WatchRefusedException;
+import io.canvass.raft.core.Bytes;
+import org.springframework.stereotype.Component;
+
+/**
+ * Opens streams and long polls for the current request. They end when the request is closed. Methods throw a
+ * {@link Refusal} if nothing was opened. Thread-safe.
+ */
+@Component
+public final class Watches {
+    private static final String LIMIT_PROPERTY = "kv.watch.max-streams";
+    private static final int PAGE_ITEMS = 256;
+    private static final long PAGE_BYTES = 64L << 10;
+    /** The number of election timeouts after which the leader counts as lost, as in the readiness probe. */
+    private static final int LEADERLESS_TIMEOUTS = 3;
+
+    private final WatchHub hub;
+    private final GuardedQueries queries;
+    private final ReadBarrier reads;
+    private final Security security;
+    private final Waits waits;
+    private final Duration leaderless;
+
+    Watches(WatchHub hub, GuardedQueries queries, ReadBarrier reads, Security security, Waits waits, KvProperties settings) {
+        this.hub = hub;
+        this.queries = queries;
+        this.reads = reads;
+        this.security = security;
+        this.waits = waits;
+        this.leaderless = settings.raft().electionTimeout().multipliedBy(LEADERLESS_TIMEOUTS);
+        waits.onStop(hub::close);
+    }
+
+    /**
+     * A stream that is admitted but has sent nothing.
+     *
+     * @param from the first revision whose changes it sends
+     * @param start returns the stream's steps; call it at most once
+     */
+    public record Opened<E extends StreamEvents>(long from, Function<E, Waiting> start) {}
+
+    /** Requires the right on the whole range, even an unbounded one. Forbidden keys are never silently filtered out. */
+    public void requireAllowed(KeyWatch wanted) {
+        security.requireCurrent(RequiredPermission.on(Right.READ, wanted.span()));
+    }
+
+    /** Opens a stream of keys. Pass the read barrier first. */
+    public Opened<StreamEvents.OfKeys> open(KeyWatch wanted) {
+        requireAllowed(wanted);
+        requireReached(wanted.from());
+        Admitted request = Admitted.current().orElseThrow();
+        try {
+            // Check the limit before reading the first page, to keep refusals cheap.
+            hub.requireRoom();
+            RangeQuery all = RangeQuery.of(wanted.span(), PAGE_ITEMS, PAGE_BYTES);
+            Optional<KeyStream.Existing> existing =
+                    wanted.initial() ? Optional.of(new KeyStream.Existing(all, queries.range(all))) : Optional.empty();
+            long from = wanted.from().orElse(existing.map(keys -> keys.first().revision()).orElseGet(queries::revision) + 1);
+            Watch watch = wanted.initial()
+                    ? hub.watchLater(wanted.filter(), wanted.kinds(), wanted.previous(), from, new Meter(request))
+                    : hub.watch(wanted.filter(), wanted.kinds(), wanted.previous(), from, new Meter(request));
+            request.onClose(watch::close);
+            Wait wait = waits.begin(RequiredPermission.on(Right.READ, wanted.span()));
+            watch.onReady(wait::wake);
+            return new Opened<>(from, out -> new KeyStream(watch, from, existing, queries, out, monitor(out, wanted.options(), wait)));
+        } catch (RevisionCompactedException e) {
+            throw Refusal.of(Refusal.Kind.REVISION_COMPACTED, "Revision " + e.revision() + " has been compacted; the history"
+                            + " begins at revision " + e.compactRevision() + ". Nothing was sent. Start again with initial=true.")
+                    .with("compactRevision", e.compactRevision());
+        } catch (WatchRefusedException e) {
+            throw refusal(e);
+        }
+    }
+
+    /** Opens a stream of one lock or election. */
+    public Opened<StreamEvents.OfQueue> open(WatchFilter.Queue queue, StreamOptions options) {
+        RequiredPermission need = RequiredPermission.on(Right.LOCK, queue.name());
+        security.requireCurrent(need);
+        reads.awaitFreshness(Consistency.LOCAL);
+        KeyPoll.Subscribed to;
+        try {
+            to = subscribe(queue, need);
+        } catch (WatchRefusedException e) {
+            throw refusal(e);
+        }
+        return new Opened<>(
+                queries.revision(), out -> new QueueStream(queue, to.signal(), queries, out, monitor(out, options, to.sleeper())));
+    }
+
+    /**
+     * Creates a long poll. Pass the read barrier first, and read the key when the poll is over.
+     *
+     * @param known tests whether the key is as the client knows it
+     */
+    public KeyPoll poll(Bytes key, Predicate<Optional<StoredValue>> known, Duration duration) {
+        return new KeyPoll(key, known, duration, queries, this);
+    }
+
+    /** Empty if the node is stopping. */
+    Optional<KeyPoll.Subscribed> subscribe(Bytes key) {
+        try {
+            return Optional.of(subscribe(new WatchFilter.Key(key), RequiredPermission.on(Right.READ, key)));
+        } catch (WatchRefusedException e) {
+            if (e.why() == WatchRefusedException.Why.TOO_MANY) {
+                throw refusal(e);
+            }
+            return Optional.empty();
+        }
+    }
+
+    private KeyPoll.Subscribed subscribe(WatchFilter filter, RequiredPermission need) {
+        ChangeSignal signal = hub.changeSignal(filter);
+        Admitted.current().orElseThrow().onClose(signal::close);
+        Wait wait = waits.begin(need);
+        signal.onReady(wait::wake);
+        return new KeyPoll.Subscribed(signal, wait);
+    }
+
+    private StreamMonitor monitor(StreamEvents out, StreamOptions options, Wait wait) {
+        return new StreamMonitor(out, options, wait, reads, leaderless);
+    }
+
+    /**
+     * Refuses a start revision that the cluster has not reached. This node may just be behind, so it checks with the leader.
+     * Without a leader, the stream starts and waits.
+     */
+    private void requireReached(OptionalLong from) {
+        if (from.isEmpty() || from.getAsLong() <= queries.revision() + 1) {
+            return;
+        }
+        try {
+            reads.awaitFreshness(Consistency.LINEARIZABLE);
+        } catch (Refusal e) {
+            return;
+        }
+        long revision = queries.revision();
+        if (from.getAsLong() > revision + 1) {
+            throw Refusal.of(Refusal.Kind.REVISION_IN_FUTURE, "The stream would begin at revision " + from.getAsLong()
+                            + ", but this cluster has only reached revision " + revision + ". Nothing was sent. Start again"
+                            + " with initial=true, or at revision " + (revision + 1) + " or earlier.")
+                    .with("revision", revision);
+        }
+    }
+
+    private Refusal refusal(WatchRefusedException e) {
+        return switch (e.why()) {
+            case TOO_MANY -> Refusal.of(Refusal.Kind.TOO_MANY_WATCHES, e.getMessage() + " The watch was not started. Watch one"
+                            + " prefix instead of several keys, close some watches, use another node, or raise " + LIMIT_PROPERTY + ".")
+                    .ofLimit(LIMIT_PROPERTY, hub.limits().maxStreams());
+            case CLOSED -> Refusal.of(Refusal.Kind.DRAINING, e.getMessage()
+                    + " The watch was not started. Send the request to another node.");
+        };
+    }
+
+    /** Counts what a watch is sending as its request's result. */
+    private record Meter(Admitted request) implements Watch.Meter {
+        @Override
+        public KvQueries.FeedPage read(Supplier<KvQueries.FeedPage> page) {
+            return request.scan(page, Watch::bytesOf);
+        }
+
+        @Override
+        public void reserve(long bytes) {
+            request.holdResult(bytes);
+        }
+    }
+}

@@ -1,0 +1,203 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.Replication;
+import io.canvass.kv.replica.Replication.ClusterView;
+import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.DeniedException;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.service.ClusterRefusals.Attempt;
+import io.canvass.kv.store.ResultSizes;
+import io.canvass.kv.store.Validity;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LockRelease;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
+import org.springframework.stereotype.Component;
+
+/**
+ * The only way for an API to change the store. Every command passes the limits, the protected prefixes, the caller's rights
+ * and the memory budget before it is replicated. Methods throw a {@link Refusal} if the command did not reach the state
+ * machine, or if the outcome is unknown. The state machine's own refusals are part of the result. Thread-safe.
+ */
+@Component
+public final class Writes {
+    private final Replication replication;
+    private final Duration timeout;
+    private final CommandLimits limits;
+    private final ProtectedPrefixes protection;
+    private final KeysInFlight inFlight;
+    private final Security security;
+    private final ResultSizes sizes;
+    private final ReadBarrier reads;
+    private final GuardedQueries queries;
+
+    Writes(
+            Replication replication,
+            KvProperties settings,
+            KeysInFlight inFlight,
+            Security security,
+            ResultSizes sizes,
+            ReadBarrier reads,
+            GuardedQueries queries) {
+        this.replication = replication;
+        this.timeout = settings.request().timeout();
+        this.limits = new CommandLimits(settings);
+        this.protection = new ProtectedPrefixes(settings);
+        this.inFlight = inFlight;
+        this.security = security;
+        this.sizes = sizes;
+        this.reads = reads;
+        this.queries = queries;
+    }
+
+    /** This node's current view of the leader. Makes no network call. */
+    public ClusterView view() {
+        return replication.view();
+    }
+
+    /** Replicates a command that has no idempotency key, and waits for its result. */
+    public Result write(Command command, Repeat repeat) {
+        return begin(command, repeat).get();
+    }
+
+    /** Like {@link #begin(Command, Optional, Repeat)}, but waits for the result. */
+    public Result write(Command command, Optional<ByteString> key, Repeat repeat) {
+        return begin(command, key, repeat).get();
+    }
+
+    /**
+     * Starts a write. It blocks only for a command that returns values or revokes a lease.
+     *
+     * @param key the request's idempotency key; a retry with the same key returns the first result
+     * @param repeat whether a retry without a key is safe
+     */
+    public Pending<Result> begin(Command command, Optional<ByteString> key, Repeat repeat) {
+        if (key.isEmpty()) {
+            return begin(command, repeat);
+        }
+        Admitted request = Admitted.current().orElseThrow();
+        KeysInFlight.Hold hold = inFlight.hold(key);
+        Pending<Result> write;
+        try {
+            write = begin(Idempotent.under(key.get(), command), Repeat.SAFE);
+        } catch (RuntimeException | Error e) {
+            hold.close();
+            throw e;
+        }
+        return new Pending<>(write.done(), () -> {
+            try (hold) {
+                Result result = write.get();
+                if (result.getReplayed()) {
+                    request.markReplayed();
+                }
+                return result;
+            }
+        });
+    }
+
+    /** Starts a write as it is. A request that starts several must limit how many it has in flight. */
+    public Pending<Result> begin(Command command, Repeat repeat) {
+        limits.check(command);
+        Optional<Refused> invalid = command.hasTxn() ? Validity.problem(command) : Optional.empty();
+        if (invalid.isPresent()) {
+            return Pending.of(Result.newBuilder().setRefused(invalid.get()).build());
+        }
+        protection.check(command);
+        Command authorized = authorized(command);
+        if (command.hasLeaseRevoke()) {
+            requireMayEnd(command.getLeaseRevoke().getLease());
+        }
+        long resultBytes = sizes.of(command);
+        if (resultBytes > 0) {
+            Admitted.current().ifPresent(request -> request.holdResult(resultBytes));
+        }
+        return replicate(authorized, repeat);
+    }
+
+    /** Refuses an unconditional write to a protected key early, before its value is read. */
+    public void requireUnprotected(Command command) {
+        protection.check(command);
+    }
+
+    /** Checks a command that will become part of a larger one, so that a refusal can name the part. */
+    public void requireAllowed(Command command) {
+        protection.check(command);
+        authorized(command);
+    }
+
+    /** Removes a waiter from its queue. Skips authorization, because a caller that has lost its right must still leave. */
+    Result withdraw(LockRelease place) {
+        return replicate(Command.newBuilder().setLockRelease(place).build(), Repeat.SAFE).get();
+    }
+
+    private Command authorized(Command command) {
+        try {
+            return security.onBehalf(command);
+        } catch (DeniedException e) {
+            throw Refusal.from(e).orElseThrow();
+        }
+    }
+
+    /** Revoking deletes the attached keys and locks, so the caller needs rights to all of them. */
+    private void requireMayEnd(long lease) {
+        if (security.isAdmin()) {
+            return;
+        }
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
+        Caller caller = security.current().caller();
+        if (queries.lease(lease).isPresent() && !queries.mayEnd(lease, need -> security.may(caller, need))) {
+            throw forbidden("Revoking the lease would delete keys or locks that the principal may not change.");
+        }
+    }
+
+    private Pending<Result> replicate(Command command, Repeat repeat) {
+        CompletableFuture<Result> begun = propose(command);
+        return new Pending<>(begun, () -> await(begun, repeat == Repeat.SAFE ? Attempt.REPEATABLE_WRITE : Attempt.WRITE));
+    }
+
+    private CompletableFuture<Result> propose(Command command) {
+        try {
+            return replication.write(command, timeout);
+        } catch (ReplicationException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private Result await(CompletableFuture<Result> begun, Attempt attempt) {
+        Result result;
+        try {
+            result = Pending.join(begun);
+        } catch (ReplicationException e) {
+            throw ClusterRefusals.explained(attempt, e, replication, timeout);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw ClusterRefusals.of(attempt, Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the result.");
+        }
+        if (result.hasRefused()) {
+            throwIfCommon(result.getRefused());
+        }
+        return result;
+    }
+
+    /** Throws the refusals that any kind of command can get. */
+    private void throwIfCommon(Refused refused) {
+        switch (refused.getReason()) {
+            case IDEMPOTENCY_KEY_REUSED -> throw Refusal.of(Refusal.Kind.IDEMPOTENCY_KEY_REUSED,
+                    "The Idempotency-Key was already used for a different request. Nothing was changed. Use a new key.");
+            case FORBIDDEN -> throw forbidden(refused.getDetail());
+            default -> {}
+        }
+    }
+
+    private Refusal forbidden(String detail) {
+        return Refusal.from(security.forbidden(detail)).orElseThrow();
+    }
+}
