@@ -272,8 +272,7 @@ class LocksTest extends ApiTest {
         assertThat(release(first).status()).isEqualTo(200);
         Wire.Reply taken = second.answer();
         assertThat(taken.status()).isEqualTo(201);
-        // Closing the connection makes the client resend the pipelined request.
-        assertThat(taken.header("Connection")).contains("close");
+        assertThat(second.answer().json().path("owner").asString()).as("the pipelined request").isEqualTo("job-8");
     }
 
     @Test
