@@ -79,7 +79,7 @@ public class ClusterConfiguration {
     }
 
     @Bean
-    WriteAttempt.Context writes(
+    WriteAttempt.Context backgroundWrites(
             ClusterPlan plan,
             RaftAccess raft,
             ForwardClient forwards,
