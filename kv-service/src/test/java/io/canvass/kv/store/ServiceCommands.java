@@ -30,8 +30,6 @@ final class ServiceCommands {
     private static final long WAITED_MILLIS = 400;
     /** Each run begins with the rules of earlier releases, and is upgraded after this many idempotency keys. */
     private static final int KEYS_BEFORE_UPGRADE = 25;
-    /** Some deadlines are so close that they pass during the run. */
-    private static final long CLOSE_DEADLINE_MILLIS = 1000;
 
     /** Recent commands with an idempotency key, whether or not they got a response. */
     private final List<Command> repeatable = new ArrayList<>();
@@ -73,11 +71,11 @@ final class ServiceCommands {
         return command;
     }
 
+    /** A run is too short for a deadline to pass. {@link RetryRun} covers that. */
     private Command upgraded(Command once, SplittableRandom random) {
-        return switch (random.nextInt(4)) {
+        return switch (random.nextInt(3)) {
             case 0 -> KeyedCommands.since(timeMillis, once);
-            case 1 -> KeyedCommands.since(Math.max(0, timeMillis - ApplyLimits.MIN_RESULT_MILLIS + CLOSE_DEADLINE_MILLIS), once);
-            case 2 -> {
+            case 1 -> {
                 long part = parts++;
                 yield KeyedCommands.part("s" + part / 3, part % 3 + 1, part % 3, once);
             }
