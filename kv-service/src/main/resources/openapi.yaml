@@ -272,6 +272,9 @@ paths:
     post:
       tags: [transactions]
       summary: Run independent operations, one per line
+      description: >-
+        After a line fails for a temporary reason, later lines that could run out of order return 424. With an
+        Idempotency-Key, send the whole batch again
       operationId: batch
       parameters:
         - {$ref: '#/components/parameters/Idempotency-Key'}
@@ -1395,7 +1398,10 @@ components:
     Idempotency-Key:
       name: Idempotency-Key
       in: header
-      description: A retry with the same key returns the first result and is not applied again
+      description: >-
+        For at least 10 minutes, a retry with the same key returns the first result and is not applied again. To have later
+        copies refused, also send the header Idempotency-Since with the Kv-Time of an earlier response. Idempotency-Since: 0
+        returns 428 with Kv-Time. Batches and imports do not accept Idempotency-Since
       schema: {type: string}
     Prefer:
       name: Prefer

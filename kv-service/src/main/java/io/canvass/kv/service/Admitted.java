@@ -12,6 +12,7 @@ import java.util.function.ToLongFunction;
 
 import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.security.Call;
+import io.canvass.proto.kv.v1.Result;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,7 @@ public final class Admitted implements AutoCloseable {
     /** Whether the request has got a budget before, so that a refusal would interrupt its work. */
     private volatile boolean begun;
     private volatile boolean replayed;
+    private volatile long logTimeMillis;
 
     /** What a request gives back when it parks. */
     private enum Part {
@@ -81,8 +83,14 @@ public final class Admitted implements AutoCloseable {
         return replayed;
     }
 
-    void markReplayed() {
-        replayed = true;
+    /** The log time at which the request's write was answered; 0 unless the write had a deadline. */
+    public long logTimeMillis() {
+        return logTimeMillis;
+    }
+
+    void answered(Result result) {
+        replayed = result.getReplayed();
+        logTimeMillis = result.getTimeMillis();
     }
 
     /**

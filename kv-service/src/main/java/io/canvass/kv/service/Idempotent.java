@@ -3,17 +3,21 @@ package io.canvass.kv.service;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
+import java.util.OptionalLong;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
 
-/** Adds idempotency keys to commands. */
-public final class Idempotent {
-    private Idempotent() {}
-
+/**
+ * What a client sends to have a write applied at most once.
+ *
+ * @param key a retry with the same key returns the first result
+ * @param sinceMillis a log time from before the first attempt, which sets the write's deadline; 0 asks for the log time
+ */
+public record Idempotent(ByteString key, OptionalLong sinceMillis) {
     /** Returns a copy of the command, with the idempotency key and a digest of the original command added. */
-    public static Command under(ByteString key, Command command) {
+    static Command under(ByteString key, Command command) {
         byte[] digest = sha256().digest(command.toByteArray());
         return command.toBuilder()
                 .setIdempotency(Idempotency.newBuilder().setKey(key).setDigest(ByteString.copyFrom(digest)))
@@ -21,7 +25,7 @@ public final class Idempotent {
     }
 
     /** Derives the key for one command of a batch or import. */
-    public static ByteString ofPart(ByteString key, long number) {
+    static ByteString ofPart(ByteString key, long number) {
         MessageDigest digest = sha256();
         digest.update(key.asReadOnlyByteBuffer());
         digest.update((byte) 0);

@@ -23,7 +23,7 @@ public final class Refusal extends RuntimeException {
     private final String limit;
     private final transient Map<String, Object> facts;
 
-    /** Except for {@link #OUTCOME_UNKNOWN}, the request had no effect. */
+    /** Except for {@link #OUTCOME_UNKNOWN}, this attempt of the request had no effect. */
     public enum Kind {
         INVALID,
         UNAUTHENTICATED,
@@ -35,6 +35,14 @@ public final class Refusal extends RuntimeException {
         PROTECTED_RANGE,
         IDEMPOTENCY_IN_FLIGHT,
         IDEMPOTENCY_KEY_REUSED,
+        /** The retry is too late. An earlier attempt may have been applied. */
+        IDEMPOTENCY_EXPIRED,
+        /** An earlier attempt ran at the fact {@code revision}, but its result is no longer stored. */
+        RESULT_DISCARDED,
+        /** The write must name a log time that the cluster has reached. */
+        SINCE_UNKNOWN,
+        /** The write belongs to a {@link Series}, and would run out of order. */
+        EARLIER_LINE_FAILED,
         REVISION_COMPACTED,
         REVISION_IN_FUTURE,
         TOO_STALE,

@@ -14,6 +14,7 @@ import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
+import io.canvass.kv.store.Commands;
 import io.canvass.kv.store.ResultSizes;
 import io.canvass.kv.store.Validity;
 import io.canvass.proto.kv.v1.Command;
@@ -38,6 +39,7 @@ public final class Writes {
     private final ResultSizes sizes;
     private final ReadBarrier reads;
     private final GuardedQueries queries;
+    private final RetryMeters retries;
 
     Writes(
             Replication replication,
@@ -46,7 +48,8 @@ public final class Writes {
             Security security,
             ResultSizes sizes,
             ReadBarrier reads,
-            GuardedQueries queries) {
+            GuardedQueries queries,
+            RetryMeters retries) {
         this.replication = replication;
         this.timeout = settings.request().timeout();
         this.limits = new CommandLimits(settings);
@@ -56,6 +59,7 @@ public final class Writes {
         this.sizes = sizes;
         this.reads = reads;
         this.queries = queries;
+        this.retries = retries;
     }
 
     /** This node's current view of the leader. Makes no network call. */
@@ -69,25 +73,25 @@ public final class Writes {
     }
 
     /** Like {@link #begin(Command, Optional, Repeat)}, but waits for the result. */
-    public Result write(Command command, Optional<ByteString> key, Repeat repeat) {
-        return begin(command, key, repeat).get();
+    public Result write(Command command, Optional<Idempotent> once, Repeat repeat) {
+        return begin(command, once, repeat).get();
     }
 
     /**
      * Starts a write. It blocks only for a command that returns values or revokes a lease.
      *
-     * @param key the request's idempotency key; a retry with the same key returns the first result
+     * @param once the request's idempotency key and deadline
      * @param repeat whether a retry without a key is safe
      */
-    public Pending<Result> begin(Command command, Optional<ByteString> key, Repeat repeat) {
-        if (key.isEmpty()) {
+    public Pending<Result> begin(Command command, Optional<Idempotent> once, Repeat repeat) {
+        if (once.isEmpty()) {
             return begin(command, repeat);
         }
         Admitted request = Admitted.current().orElseThrow();
-        KeysInFlight.Hold hold = inFlight.hold(key);
+        KeysInFlight.Hold hold = inFlight.hold(once.map(Idempotent::key));
         Pending<Result> write;
         try {
-            write = begin(Idempotent.under(key.get(), command), Repeat.SAFE);
+            write = start(keyed(command, once.get()), Repeat.SAFE);
         } catch (RuntimeException | Error e) {
             hold.close();
             throw e;
@@ -95,16 +99,43 @@ public final class Writes {
         return new Pending<>(write.done(), () -> {
             try (hold) {
                 Result result = write.get();
-                if (result.getReplayed()) {
-                    request.markReplayed();
-                }
-                return result;
+                request.answered(result);
+                return accepted(result);
             }
         });
     }
 
+    /** Leaves out the deadline while a member is too old to apply it. */
+    private Command keyed(Command command, Idempotent once) {
+        Command keyed = Idempotent.under(once.key(), command);
+        if (once.sinceMillis().isEmpty() || !guaranteesResults()) {
+            return keyed;
+        }
+        return keyed.toBuilder()
+                .setIdempotency(keyed.getIdempotency().toBuilder().setSinceMillis(once.sinceMillis().getAsLong()))
+                .build();
+    }
+
+    private boolean guaranteesResults() {
+        return replication.supports(Commands.AT_MOST_ONCE_VERSION);
+    }
+
+    /**
+     * Starts a batch or import.
+     *
+     * @param key the idempotency key of the whole request, which stays in flight until the series is closed
+     */
+    public Series series(Optional<ByteString> key) {
+        return new Series(this, key, inFlight.hold(key), this::guaranteesResults);
+    }
+
     /** Starts a write as it is. A request that starts several must limit how many it has in flight. */
     public Pending<Result> begin(Command command, Repeat repeat) {
+        Pending<Result> write = start(command, repeat);
+        return new Pending<>(write.done(), () -> accepted(write.get()));
+    }
+
+    private Pending<Result> start(Command command, Repeat repeat) {
         limits.check(command);
         Optional<Refused> invalid = command.hasTxn() ? Validity.problem(command) : Optional.empty();
         if (invalid.isPresent()) {
@@ -146,7 +177,7 @@ public final class Writes {
         }
     }
 
-    /** Revoking deletes the attached keys and locks, so the caller needs rights to all of them. */
+    /** Revoking deletes the attached keys and locks. From protocol version 8 on, the state machine checks the rights again. */
     private void requireMayEnd(long lease) {
         if (security.isAdmin()) {
             return;
@@ -172,29 +203,32 @@ public final class Writes {
     }
 
     private Result await(CompletableFuture<Result> begun, Attempt attempt) {
-        Result result;
         try {
-            result = Pending.join(begun);
+            return Pending.join(begun);
         } catch (ReplicationException e) {
             throw ClusterRefusals.explained(attempt, e, replication, timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw ClusterRefusals.of(attempt, Reason.OUTCOME_UNKNOWN, "This node stopped while it waited for the result.");
         }
-        if (result.hasRefused()) {
-            throwIfCommon(result.getRefused());
-        }
-        return result;
     }
 
     /** Throws the refusals that any kind of command can get. */
-    private void throwIfCommon(Refused refused) {
-        switch (refused.getReason()) {
+    private Result accepted(Result result) {
+        retries.count(result);
+        String detail = result.getRefused().getDetail();
+        return switch (result.getRefused().getReason()) {
             case IDEMPOTENCY_KEY_REUSED -> throw Refusal.of(Refusal.Kind.IDEMPOTENCY_KEY_REUSED,
                     "The Idempotency-Key was already used for a different request. Nothing was changed. Use a new key.");
-            case FORBIDDEN -> throw forbidden(refused.getDetail());
-            default -> {}
-        }
+            case DEADLINE_PASSED, PART_TOO_LATE -> throw Refusal.of(Refusal.Kind.IDEMPOTENCY_EXPIRED,
+                    detail + " This attempt changed nothing, but an earlier one may have been applied.");
+            case RESULT_DISCARDED -> throw Refusal.of(Refusal.Kind.RESULT_DISCARDED, detail + " This attempt changed nothing.")
+                    .with("revision", result.getRevision());
+            case SINCE_UNKNOWN -> throw Refusal.of(Refusal.Kind.SINCE_UNKNOWN, detail + " Nothing was changed.");
+            case PART_TOO_EARLY -> throw Refusal.of(Refusal.Kind.EARLIER_LINE_FAILED, detail + " Send the whole request again.");
+            case FORBIDDEN -> throw forbidden(detail);
+            default -> result;
+        };
     }
 
     private Refusal forbidden(String detail) {

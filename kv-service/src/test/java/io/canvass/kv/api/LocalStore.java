@@ -48,6 +48,7 @@ import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Entry;
 import io.canvass.raft.core.EntryKind;
+import io.canvass.raft.core.RaftConfig;
 import org.springframework.util.FileSystemUtils;
 
 /** A real on-disk store without a cluster. Writes are applied at once, and hooks inject failures. */
@@ -59,6 +60,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
 
     private boolean offersLeases;
     private boolean leased;
+    private int version = RaftConfig.NEWEST_VERSION;
     private final List<Command> commands = new ArrayList<>();
     private final List<StoreObserver> observers = new ArrayList<>();
     private Path directory;
@@ -90,6 +92,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         reads = Optional.empty();
         offersLeases = false;
         leased = false;
+        version = RaftConfig.NEWEST_VERSION;
         clockMillis = START_MILLIS;
         staleness = FRESH;
         waiting.clear();
@@ -108,6 +111,16 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
         observers.add(observer);
         store.observe(observer);
         return this;
+    }
+
+    /** Sets the protocol version that all members support. Until then it is 7. */
+    public synchronized void speak(int newest) {
+        version = newest;
+    }
+
+    @Override
+    public synchronized boolean supports(int wanted) {
+        return wanted <= version;
     }
 
     public synchronized void seeCluster(ClusterView seen) {

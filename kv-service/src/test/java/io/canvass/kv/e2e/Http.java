@@ -74,6 +74,11 @@ final class Http implements AutoCloseable {
         return send(request(url).POST(BodyPublishers.ofString(lines)).header("Content-Type", "application/x-ndjson"));
     }
 
+    /** @param headers alternating names and values, including Content-Type */
+    Reply postBody(String url, String body, String... headers) {
+        return send(request(url).POST(BodyPublishers.ofString(body)).headers(headers));
+    }
+
     Reply post(String url) {
         return send(request(url).POST(BodyPublishers.noBody()));
     }

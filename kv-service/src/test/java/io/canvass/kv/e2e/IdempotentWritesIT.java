@@ -1,8 +1,10 @@
 package io.canvass.kv.e2e;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 
+import io.canvass.client.CanvassClient;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -82,6 +84,65 @@ class IdempotentWritesIT {
                 assertThat(added(http, node)).isEqualTo(first);
             }
         }
+    }
+
+    /** The three checks share one cluster, to save the time of starting two more. */
+    @Test
+    void noRetryChangesAResult() {
+        LocalNode leader = awaitLeaderThatTakesKeys();
+        LocalNode follower = cluster.others(leader).findFirst().orElseThrow();
+        try (Http http = new Http(PATIENCE)) {
+            aWriteAfterItsDeadlineIsRefused(http, follower);
+            largeReadsEvictNoResult(http, follower);
+            aRetriedBatchEndsInTheOrderOfItsLines(http);
+        }
+    }
+
+    private static void aWriteAfterItsDeadlineIsRefused(Http http, LocalNode node) {
+        String counter = node.url() + "/v1/counters/late";
+        Http.Reply late = http.post(counter + "?add=1", "Idempotency-Key", "late", "Idempotency-Since", "1");
+        assertThat(late.status()).as(late.body()).isEqualTo(410);
+        assertThat(late.outcome()).isEqualTo(Http.Outcome.UNKNOWN);
+        try (CanvassClient client = CanvassClient.of(node.url())) {
+            assertThat(client.counter("late").add(1)).isEqualTo(1);
+        }
+    }
+
+    private static void largeReadsEvictNoResult(Http http, LocalNode node) {
+        assertThat(http.put(node.url() + "/v1/kv/large", "v".repeat(1_000_000)).isSuccess()).isTrue();
+        String first = added(http, node);
+        String read = "{\"then\":[" + String.join(",", Collections.nCopies(4, "{\"get\":{\"key\":\"large\"}}")) + "]}";
+        for (int i = 0; i < 18; i++) {
+            String[] headers = {"Content-Type", "application/json", "Idempotency-Key", "read-" + i};
+            await("a large read")
+                    .atMost(LocalNode.START_LIMIT)
+                    .pollDelay(Duration.ZERO)
+                    .until(() -> http.postBody(node.url() + "/v1/txn", read, headers).isSuccess());
+        }
+        assertThat(added(http, node)).isEqualTo(first);
+    }
+
+    private void aRetriedBatchEndsInTheOrderOfItsLines(Http http) {
+        String lines = """
+                {"delete":{"prefix":"cfg/"}}
+                {"put":{"key":"cfg/a","value":"1"}}
+                {"put":{"key":"cfg/b","value":"2"}}
+                """;
+        String[] headers = {"Content-Type", "application/x-ndjson", "Idempotency-Key", "deploy"};
+        assertThat(http.put(cluster.awaitLeader().url() + "/v1/kv/cfg/old", "0").isSuccess()).isTrue();
+        LocalNode alone = cluster.awaitLeader();
+        List<LocalNode> others = cluster.others(alone).toList();
+        others.forEach(LocalNode::pause);
+        List<String> failed = http.postBody(alone.url() + "/v1/batch", lines, headers).body().lines().toList();
+        others.forEach(LocalNode::resume);
+        assertThat(failed.subList(1, 3)).as("%s", failed).allMatch(line -> line.contains("\"status\":424"));
+
+        await("a retry in which every line succeeds")
+                .atMost(LocalNode.START_LIMIT)
+                .until(() -> http.postBody(others.getFirst().url() + "/v1/batch", lines, headers).body().lines()
+                        .filter(line -> line.contains("\"status\":20")).count() == 3);
+        assertThat(http.get(others.getFirst().url() + "/v1/kv?prefix=cfg/").json().path("items").findValuesAsString("key"))
+                .containsExactly("cfg/a", "cfg/b");
     }
 
     /**

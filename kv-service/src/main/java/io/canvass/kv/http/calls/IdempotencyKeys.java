@@ -4,12 +4,14 @@ import java.nio.charset.StandardCharsets;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
+import io.canvass.kv.service.Idempotent;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.proto.kv.v1.Idempotency;
 import jakarta.servlet.http.HttpServletRequest;
@@ -21,6 +23,8 @@ import jakarta.servlet.http.HttpServletRequest;
 public final class IdempotencyKeys {
     public static final String HEADER = "Idempotency-Key";
 
+    private static final String SINCE = "Idempotency-Since";
+    private static final Pattern TIME = Pattern.compile("[0-9]{1,18}");
     private static final char QUOTE = '"';
     private static final char ESCAPE = '\\';
     private static final Pattern BARE = Pattern.compile("[\\x21-\\x7E&&[^\",;\\\\]]+");
@@ -28,20 +32,47 @@ public final class IdempotencyKeys {
     private IdempotencyKeys() {}
 
     /**
-     * Returns the key, or empty if the header is absent.
+     * Returns the key and the time in {@code Idempotency-Since}, or empty if the request has no key.
      *
-     * @throws ProblemException 400 {@code invalid-request} if it is malformed
+     * @throws ProblemException 400 {@code invalid-request} if a header is malformed
      */
-    public static Optional<ByteString> of(HttpServletRequest request) {
-        if (request.getHeader(HEADER) == null) {
+    public static Optional<Idempotent> of(HttpServletRequest request) {
+        Optional<ByteString> key = single(request, HEADER).map(IdempotencyKeys::key);
+        Optional<String> since = single(request, SINCE);
+        if (since.isEmpty()) {
+            return key.map(found -> new Idempotent(found, OptionalLong.empty()));
+        }
+        if (key.isEmpty()) {
+            throw QueryParameters.invalid("The header " + SINCE + " needs the header " + HEADER + ".");
+        }
+        if (!TIME.matcher(since.get()).matches()) {
+            throw QueryParameters.invalid("The header " + SINCE + " is '" + Excerpt.of(since.get())
+                    + "'. Send the value of an earlier response's Kv-Time header, or 0 to get one.");
+        }
+        return Optional.of(new Idempotent(key.get(), OptionalLong.of(Long.parseLong(since.get()))));
+    }
+
+    /** Like {@link #of}, for a batch or import. It may run for any time, so it has no deadline. */
+    public static Optional<ByteString> ofSeries(HttpServletRequest request) {
+        if (request.getHeader(SINCE) != null) {
+            throw QueryParameters.invalid("The header " + SINCE + " applies only to single writes. Send only " + HEADER + ".");
+        }
+        return of(request).map(Idempotent::key);
+    }
+
+    private static Optional<String> single(HttpServletRequest request, String header) {
+        if (request.getHeader(header) == null) {
             return Optional.empty();
         }
-        List<String> values = Collections.list(request.getHeaders(HEADER));
+        List<String> values = Collections.list(request.getHeaders(header));
         if (values.size() > 1) {
-            throw QueryParameters.invalid("The header " + HEADER + " is given " + values.size()
+            throw QueryParameters.invalid("The header " + header + " is given " + values.size()
                     + " times. Send it only once.");
         }
-        String text = values.getFirst().strip();
+        return Optional.of(values.getFirst().strip());
+    }
+
+    private static ByteString key(String text) {
         Optional<String> key = parse(text);
         if (key.isEmpty()) {
             throw QueryParameters.invalid("The header " + HEADER + " is '" + Excerpt.of(text)
@@ -52,7 +83,7 @@ public final class IdempotencyKeys {
             throw QueryParameters.invalid("The key in the header " + HEADER + " is " + length
                     + " bytes long. Its length must be from 1 to " + ApplyLimits.MAX_IDEMPOTENCY_KEY_BYTES + ".");
         }
-        return Optional.of(ByteString.copyFrom(key.get(), StandardCharsets.US_ASCII));
+        return ByteString.copyFrom(key.get(), StandardCharsets.US_ASCII);
     }
 
     private static Optional<String> parse(String text) {

@@ -39,6 +39,9 @@ public final class Replies {
         if (Admitted.current().filter(Admitted::isReplayed).isPresent()) {
             response.setHeader("Idempotency-Replayed", "true");
         }
+        Admitted.current()
+                .filter(admitted -> admitted.logTimeMillis() != 0)
+                .ifPresent(admitted -> response.setHeader("Kv-Time", Long.toString(admitted.logTimeMillis())));
     }
 
     /** Sets only the request ID, and reveals nothing about the cluster. */

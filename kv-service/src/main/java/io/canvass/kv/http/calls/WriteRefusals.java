@@ -38,11 +38,6 @@ public final class WriteRefusals {
                             + refused.getActual() + " bytes or more, but at most " + refused.getLimit() + " are allowed." + UNDONE
                             + " Read less at once.")
                     .withMembers(json -> bound(json, refused));
-            case RESULT_DISCARDED, DEADLINE_PASSED, PART_TOO_LATE -> Problem.of(ProblemType.IDEMPOTENCY_EXPIRED,
-                    refused.getDetail() + " This attempt changed nothing.");
-            case SINCE_UNKNOWN -> Problem.of(ProblemType.IDEMPOTENCY_SINCE_UNKNOWN, detail + " Send it again with the value of"
-                    + " Kv-Time in Idempotency-Since.");
-            case PART_TOO_EARLY -> Problem.of(ProblemType.EARLIER_LINE_FAILED, detail + " Send the whole request again.");
             case NOT_A_NUMBER -> Problem.of(ProblemType.NOT_A_NUMBER, "The key's value is not a decimal 64-bit number." + UNDONE
                             + " Use another name, or overwrite the key with a number.")
                     .withMembers(json -> current(json, refused));
@@ -60,7 +55,8 @@ public final class WriteRefusals {
             case CERTIFICATE_TAKEN -> Problem.of(ProblemType.CERTIFICATE_TAKEN, detail);
             case TOO_MANY_ROLES, TOO_MANY_PRINCIPALS -> Problem.of(ProblemType.TOO_MANY_PRINCIPALS, detail)
                     .withMembers(json -> bound(json, refused));
-            case LOCK_HELD, QUEUE_FULL, NOT_HOLDER, FORBIDDEN, IDEMPOTENCY_KEY_REUSED, UNKNOWN, UNRECOGNIZED ->
+            case LOCK_HELD, QUEUE_FULL, NOT_HOLDER, FORBIDDEN, IDEMPOTENCY_KEY_REUSED, RESULT_DISCARDED, DEADLINE_PASSED,
+                    SINCE_UNKNOWN, PART_TOO_EARLY, PART_TOO_LATE, UNKNOWN, UNRECOGNIZED ->
                 throw new IllegalStateException("The store refused a write for an unexpected reason: " + refused.getReason());
         };
     }

@@ -20,16 +20,13 @@ import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.Idempotent;
 import io.canvass.kv.service.Pending;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
-import io.canvass.kv.service.Repeat;
-import io.canvass.kv.service.Writes;
+import io.canvass.kv.service.Series;
 import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.StoredValue;
-import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Deleted;
 import io.canvass.proto.kv.v1.KeyValue;
 import io.canvass.proto.kv.v1.Operation;
@@ -40,19 +37,18 @@ import tools.jackson.core.JsonGenerator;
 
 /**
  * Runs one batch. Lines are pipelined, and their results are returned in order. A line waits for earlier lines with the same
- * key, and a range delete waits for all earlier lines. The results are therefore the same as if the lines ran one by one. Not
- * thread-safe.
+ * key, and a range delete waits for all earlier lines. The results are therefore the same as if the lines ran one by one.
+ * {@link Series} keeps that order when a line fails. Not thread-safe.
  */
 final class BatchRun {
     /** The maximum number of lines in flight. Their total size is limited to that of one transaction. */
     static final int MAX_IN_FLIGHT = 64;
 
     private final ReadBarrier reads;
-    private final Writes writes;
+    private final Series series;
     private final GuardedQueries queries;
     private final BatchOperations operations;
     private final long maxBytes;
-    private final Optional<ByteString> idempotencyKey;
     private final NdjsonLines lines;
     private final Consumer<Problem> refusals;
     private final OutputStream out;
@@ -68,20 +64,19 @@ final class BatchRun {
     }
 
     BatchRun(
-            ReadBarrier reads, Writes writes,
+            ReadBarrier reads,
+            Series series,
             GuardedQueries queries,
             BatchOperations operations,
             long maxBytes,
-            Optional<ByteString> idempotencyKey,
             NdjsonLines lines,
             Consumer<Problem> refusals,
             OutputStream out) {
         this.reads = reads;
-        this.writes = writes;
+        this.series = series;
         this.queries = queries;
         this.operations = operations;
         this.maxBytes = maxBytes;
-        this.idempotencyKey = idempotencyKey;
         this.lines = lines;
         this.refusals = refusals;
         this.out = out;
@@ -136,7 +131,8 @@ final class BatchRun {
             answerAll();
         }
         int bytes = operation.getSerializedSize();
-        while (!begun.isEmpty() && (begun.size() >= MAX_IN_FLIGHT || begunBytes + bytes > maxBytes || isBusy(key))) {
+        while (!begun.isEmpty()
+                && (begun.size() >= MAX_IN_FLIGHT || begunBytes + bytes > maxBytes || isBusy(key) || series.needsResults())) {
             answerFirst();
         }
         begin(key, bytes, operation.hasGet() ? read(key) : write(operation));
@@ -177,13 +173,7 @@ final class BatchRun {
     }
 
     private Answer write(Operation operation) {
-        Command command = BatchOperations.command(operation);
-        long line = lines.number();
-        Command keyed = idempotencyKey
-                .map(key -> Idempotent.under(Idempotent.ofPart(key, line), command))
-                .orElse(command);
-        Repeat repeat = idempotencyKey.isPresent() ? Repeat.SAFE : BatchOperations.repeat(operation);
-        Pending<Result> result = writes.begin(keyed, repeat);
+        Pending<Result> result = series.begin(lines.number(), BatchOperations.command(operation), BatchOperations.repeat(operation));
         return () -> {
             try {
                 return written(operation, result.get());
@@ -195,6 +185,7 @@ final class BatchRun {
 
     /** The store is read when it is this line's turn to respond. No later line with this key starts before then. */
     private Answer read(ByteString key) {
+        series.requireSettled(key);
         CompletableFuture<Void> fresh = reads.begin();
         return () -> {
             try {

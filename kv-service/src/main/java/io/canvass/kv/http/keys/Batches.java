@@ -2,9 +2,7 @@ package io.canvass.kv.http.keys;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
-import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.Replies;
@@ -17,8 +15,8 @@ import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.GuardedQueries;
-import io.canvass.kv.service.KeysInFlight;
 import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Series;
 import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
@@ -26,27 +24,25 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
-/** {@code POST /v1/batch}: runs one operation per line. Each succeeds or fails independently. */
+/** {@code POST /v1/batch}: runs one operation per line. The batch is not atomic. */
 @Component
 final class Batches implements Endpoints {
     private final GuardedQueries queries;
     private final ReadBarrier reads;
     private final Writes writes;
     private final KvProperties settings;
-    private final KeysInFlight inFlight;
     private final ProblemReplies replies;
 
     Batches(
             GuardedQueries queries,
-            ReadBarrier reads, Writes writes,
+            ReadBarrier reads,
+            Writes writes,
             KvProperties settings,
-            KeysInFlight inFlight,
             ProblemReplies replies) {
         this.queries = queries;
         this.reads = reads;
         this.writes = writes;
         this.settings = settings;
-        this.inFlight = inFlight;
         this.replies = replies;
     }
 
@@ -63,15 +59,14 @@ final class Batches implements Endpoints {
                     + " ifExists on each line.");
         }
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_NDJSON);
-        Optional<ByteString> key = IdempotencyKeys.of(request);
-        try (KeysInFlight.Hold _ = inFlight.hold(key)) {
+        try (Series series = writes.series(IdempotencyKeys.ofSeries(request))) {
             NdjsonLines lines = new NdjsonLines(request, settings);
             Replies.stamp(request, response, reads.view());
             response.setContentType(NdjsonLines.MEDIA_TYPE);
             response.setHeader("X-Content-Type-Options", "nosniff");
             BatchOperations operations = new BatchOperations(settings);
             long maxBytes = settings.request().maxSize().toBytes();
-            new BatchRun(reads, writes, queries, operations, maxBytes, key, lines, replies::count, response.getOutputStream()).run();
+            new BatchRun(reads, series, queries, operations, maxBytes, lines, replies::count, response.getOutputStream()).run();
         }
     }
 }

@@ -14,8 +14,7 @@ import io.canvass.kv.http.json.JsonReader;
 import io.canvass.kv.http.json.NdjsonLines;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.service.Idempotent;
-import io.canvass.kv.service.Repeat;
+import io.canvass.kv.service.Series;
 import io.canvass.kv.service.Writes;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
@@ -34,7 +33,7 @@ final class ImportRun {
 
     private final Writes writes;
     private final KvProperties settings;
-    private final Optional<ByteString> idempotencyKey;
+    private final Series series;
     private final NdjsonLines lines;
 
     private final Set<ByteString> keys = new HashSet<>();
@@ -52,14 +51,10 @@ final class ImportRun {
     private boolean headed;
     private boolean ended;
 
-    ImportRun(
-            Writes writes,
-            KvProperties settings,
-            Optional<ByteString> idempotencyKey,
-            NdjsonLines lines) {
+    ImportRun(Writes writes, KvProperties settings, Series series, NdjsonLines lines) {
         this.writes = writes;
         this.settings = settings;
-        this.idempotencyKey = idempotencyKey;
+        this.series = series;
         this.lines = lines;
     }
 
@@ -187,19 +182,13 @@ final class ImportRun {
         chunkBytes = 0;
         keys.clear();
         chunks++;
-        Command keyed = idempotencyKey
-                .map(key -> Idempotent.under(Idempotent.ofPart(key, chunks), command))
-                .orElse(command);
         unwritten = chunkStart;
-        Result result = writes.write(keyed, Repeat.SAFE);
-        switch (result.getOutcomeCase()) {
-            case TXN -> {
-                unwritten = 0;
-                imported += entries;
-                revision = result.getRevision();
-            }
-            case REFUSED -> throw WriteRefusals.of(result.getRefused());
-            default -> throw new IllegalStateException("Unexpected write result: " + result.getOutcomeCase());
+        Result result = series.run(chunks, command);
+        if (result.hasRefused()) {
+            throw WriteRefusals.of(result.getRefused());
         }
+        unwritten = 0;
+        imported += entries;
+        revision = result.getRevision();
     }
 }

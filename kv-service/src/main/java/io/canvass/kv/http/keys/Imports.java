@@ -2,9 +2,7 @@ package io.canvass.kv.http.keys;
 
 import java.io.IOException;
 import java.util.List;
-import java.util.Optional;
 
-import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.Replies;
@@ -20,8 +18,8 @@ import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
-import io.canvass.kv.service.KeysInFlight;
 import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.Series;
 import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.Right;
 import jakarta.servlet.http.HttpServletRequest;
@@ -34,13 +32,10 @@ import org.springframework.stereotype.Component;
 final class Imports implements Endpoints {
     private final Writes writes;
     private final KvProperties settings;
-    private final KeysInFlight inFlight;
 
-    Imports(
-            Writes writes, KvProperties settings, KeysInFlight inFlight) {
+    Imports(Writes writes, KvProperties settings) {
         this.writes = writes;
         this.settings = settings;
-        this.inFlight = inFlight;
     }
 
     @Override
@@ -56,10 +51,8 @@ final class Imports implements Endpoints {
                     + " conditional writes, use POST /v1/batch.");
         }
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_NDJSON);
-        Optional<ByteString> key = IdempotencyKeys.of(request);
-        try (KeysInFlight.Hold _ = inFlight.hold(key)) {
-            ImportRun run = new ImportRun(
-                    writes, settings, key, new NdjsonLines(request, settings));
+        try (Series series = writes.series(IdempotencyKeys.ofSeries(request))) {
+            ImportRun run = new ImportRun(writes, settings, series, new NdjsonLines(request, settings));
             try {
                 run.run();
             } catch (ProblemException | Refusal e) {
@@ -81,7 +74,8 @@ final class Imports implements Endpoints {
                 + (run.imported() == 0
                         ? "No earlier entries were written."
                         : "The first " + run.imported() + " entries were written and remain.")
-                + " You can safely send the whole import again.";
+                + " You can safely send the whole import again" + (problem.status() == HttpServletResponse.SC_GONE
+                        ? " with a new Idempotency-Key." : ".");
         return new Problem(
                         problem.reference(), problem.status(), problem.title(), detail, outcome, problem.retryable(),
                         problem.headers(), json -> {

@@ -53,6 +53,9 @@ public final class Refusals {
             case PROTECTED_KEY, PROTECTED_RANGE -> ProblemType.PRECONDITION_REQUIRED;
             case IDEMPOTENCY_IN_FLIGHT -> ProblemType.IDEMPOTENCY_IN_FLIGHT;
             case IDEMPOTENCY_KEY_REUSED -> ProblemType.IDEMPOTENCY_KEY_REUSED;
+            case IDEMPOTENCY_EXPIRED, RESULT_DISCARDED -> ProblemType.IDEMPOTENCY_EXPIRED;
+            case SINCE_UNKNOWN -> ProblemType.IDEMPOTENCY_SINCE_UNKNOWN;
+            case EARLIER_LINE_FAILED -> ProblemType.EARLIER_LINE_FAILED;
             case REVISION_COMPACTED -> ProblemType.REVISION_COMPACTED;
             case REVISION_IN_FUTURE -> ProblemType.REVISION_IN_FUTURE;
             case TOO_STALE -> ProblemType.TOO_STALE;
@@ -77,6 +80,7 @@ public final class Refusals {
         return switch (kind) {
             case UNAUTHENTICATED -> " Send a token with Authorization: Bearer.";
             case FORBIDDEN -> " Ask an admin to add the required right to one of your roles.";
+            case SINCE_UNKNOWN -> " Send it again with the value of Kv-Time in Idempotency-Since.";
             case PROTECTED_KEY -> " Write the key under /v1/kv/ with If-Match and the ETag that you read, or with"
                     + " If-None-Match: * to create it. In a transaction, compare the key in 'if'. In a batch, add ifRevision or"
                     + " ifExists to the line.";
