@@ -145,7 +145,8 @@ public final class Replica implements RaftAccess, PeerAccess {
                 raftStore.identity().replica());
         LeasePromise.in(DataPaths.leasePromise(Path.of(properties.dataDir())))
                 .begin(Duration.ofNanos(raft.leaseReads() ? raft.electionTimeoutNanos() : 0));
-        GrpcTransport transport = GrpcTransport.open(transportConfig(plan, maxMessageBytes, raft), services, security);
+        GrpcTransport transport = GrpcTransport.open(
+                transportConfig(plan, maxMessageBytes, raft, properties.raft().protocolVersion()), services, security);
         try {
             RaftNodeConfig config = new RaftNodeConfig(
                     raft, properties.raft().diskStallLimit(), RaftNodeConfig.MAX_PENDING_PROPOSALS, addresses(plan),
@@ -173,7 +174,8 @@ public final class Replica implements RaftAccess, PeerAccess {
                 properties.raft().snapshot().bytesPerSecond());
     }
 
-    private static TransportConfig transportConfig(ClusterPlan plan, int maxMessageBytes, RaftConfig raft) {
+    /** @param protocolVersion the service's version, which can be higher than the one in {@code raft} */
+    private static TransportConfig transportConfig(ClusterPlan plan, int maxMessageBytes, RaftConfig raft, int protocolVersion) {
         return new TransportConfig(
                 raft.clusterId(),
                 raft.self(),
@@ -183,7 +185,7 @@ public final class Replica implements RaftAccess, PeerAccess {
                 TransportConfig.DEFAULT_CONNECT_TIMEOUT,
                 TransportConfig.MIN_KEEP_ALIVE_INTERVAL,
                 TransportConfig.DEFAULT_KEEP_ALIVE_TIMEOUT,
-                raft.protocolVersion());
+                protocolVersion);
     }
 
     /** The addresses in the settings, which may have changed since bootstrap. */
