@@ -79,7 +79,7 @@ public class ClusterConfiguration {
     }
 
     @Bean
-    WriteAttempt.Context backgroundWrites(
+    WriteAttempt.Context writeContext(
             ClusterPlan plan,
             RaftAccess raft,
             ForwardClient forwards,
