@@ -17,6 +17,8 @@ import org.slf4j.LoggerFactory;
  * <p>A platform thread periodically starts a virtual thread. If the virtual thread does not run in time, the scheduler gets
  * more carriers, and keeps them until they are idle again. This approach covers every native call and adds no cost to
  * requests.
+ *
+ * <p>Carriers that are merely busy are not added to, because more would take the processors from the consensus threads.
  */
 final class CarrierThreads implements AutoCloseable {
     private static final String JDK_LIMIT = "jdk.virtualThreadScheduler.maxPoolSize";
@@ -24,6 +26,9 @@ final class CarrierThreads implements AutoCloseable {
     private static final int DEFAULT_JDK_LIMIT = 256;
 
     private static final long PATIENCE_MILLIS = 100;
+    /** The carriers count as blocked if they use less than the processors divided by this number. */
+    private static final int BLOCKED_SHARE = 8;
+
     private static final long PAUSE_MILLIS = 200;
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Logger LOG = LoggerFactory.getLogger(CarrierThreads.class);
@@ -57,11 +62,22 @@ final class CarrierThreads implements AutoCloseable {
             delayed = false;
             CountDownLatch ran = new CountDownLatch(1);
             Thread.startVirtualThread(ran::countDown);
+            CarrierTime before = CarrierTime.now();
             while (!ran.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
-                add();
+                CarrierTime now = CarrierTime.now();
+                if (wereBlocked(before, now)) {
+                    add();
+                }
+                before = now;
                 delayed = true;
             }
         } while (delayed);
+    }
+
+    /** An interval that was mostly garbage collection shows nothing. */
+    private boolean wereBlocked(CarrierTime before, CarrierTime now) {
+        long nanos = now.nanosSince(before);
+        return nanos >= TimeUnit.MILLISECONDS.toNanos(PATIENCE_MILLIS) / 2 && now.cpuNanosSince(before) < nanos * usual / BLOCKED_SHARE;
     }
 
     private void add() {
@@ -69,7 +85,7 @@ final class CarrierThreads implements AutoCloseable {
         int now = scheduler.getParallelism();
         int more = Math.min(2 * now, limit);
         if (more > now) {
-            LOG.info("All request threads are busy or waiting for the disk. Increasing their number from {} to {}", now, more);
+            LOG.info("All request threads are waiting for the disk or for a processor. Increasing their number from {} to {}", now, more);
             scheduler.setParallelism(more);
         }
         // The scheduler starts a carrier only when work enters an empty queue. Each platform thread has its own queue, and

@@ -4,12 +4,14 @@ import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -44,6 +46,35 @@ class CarrierThreadsTest {
             for (Thread thread : threads) {
                 thread.join();
             }
+        }
+    }
+
+    /** A slow machine may cause a few more carriers, until they get their share of it. */
+    @Test
+    void busyCarriersAreNotMultiplied() throws InterruptedException {
+        VirtualThreadSchedulerMXBean scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
+        int before = scheduler.getParallelism();
+        int usual = Runtime.getRuntime().availableProcessors();
+        scheduler.setParallelism(usual);
+        try (CarrierThreads carriers = new CarrierThreads()) {
+            List<Thread> threads = new ArrayList<>();
+            for (int i = 0; i < 100 * usual; i++) {
+                threads.add(Thread.startVirtualThread(CarrierThreadsTest::work));
+            }
+            carriers.start();
+            for (Thread thread : threads) {
+                thread.join();
+            }
+            assertThat(scheduler.getParallelism()).isLessThanOrEqualTo(8 * usual);
+        } finally {
+            scheduler.setParallelism(before);
+        }
+    }
+
+    private static void work() {
+        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(30);
+        while (System.nanoTime() < endNanos) {
+            Thread.onSpinWait();
         }
     }
 
