@@ -46,6 +46,8 @@ import org.springframework.stereotype.Component;
 final class KvRoutes implements PendingReply.Handler {
     private static final String UNKNOWN_TEMPLATE = "UNKNOWN";
     private static final String NOT_FOUND_TEMPLATE = "NOT_FOUND";
+    /** The status in metrics and the audit log of a request that got no response, as in nginx. */
+    private static final int CLIENT_LEFT = 499;
 
     private final RouteTable table;
     private final ProblemResolver problems;
@@ -191,7 +193,7 @@ final class KvRoutes implements PendingReply.Handler {
                 }
             } finally {
                 if (!parked) {
-                    end();
+                    end(response.getStatus());
                 }
             }
         }
@@ -211,9 +213,19 @@ final class KvRoutes implements PendingReply.Handler {
             });
             if (next.isPresent()) {
                 reply = next.get();
-                admitted.park(reply.ready(), ParkedRequest.park(request, this::finish, this::end)::dispatch);
+                park(admitted);
             }
             return next.isPresent();
+        }
+
+        private void park(Admitted waiting) {
+            int lostStatus = response.isCommitted() ? response.getStatus() : CLIENT_LEFT;
+            ParkedRequest parked = ParkedRequest.park(request, this::finish, () -> end(lostStatus));
+            waiting.park(reply.ready(), () -> {
+                if (!parked.dispatch()) {
+                    waiting.close();
+                }
+            });
         }
 
         private void answer(Exception failure) {
@@ -227,15 +239,15 @@ final class KvRoutes implements PendingReply.Handler {
             });
         }
 
-        private void end() {
+        private void end(int status) {
             ClientConnection.end(request);
             if (admitted != null) {
                 admitted.close();
-                gate.answered(request, access, response.getStatus());
+                gate.answered(request, access, status);
             }
-            timers.record(request.getMethod(), template, response.getStatus(), System.nanoTime() - startNanos);
+            timers.record(request.getMethod(), template, status, System.nanoTime() - startNanos);
             if (span != null) {
-                span.tag("status", Integer.toString(response.getStatus())).end();
+                span.tag("status", Integer.toString(status)).end();
             }
         }
     }

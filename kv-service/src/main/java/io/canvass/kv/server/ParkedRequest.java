@@ -51,14 +51,20 @@ final class ParkedRequest implements AsyncListener {
         }
     }
 
-    /** Synchronized with {@link #onError}, because Tomcat reuses the request's objects after an error. */
-    synchronized void dispatch() {
+    /**
+     * Synchronized with {@link #onError}, because Tomcat reuses the request's objects after an error.
+     *
+     * @return false if Tomcat has given the request up, in which case it may not call any listener
+     */
+    synchronized boolean dispatch() {
         try {
             if (!over.get()) {
                 context.dispatch(PATH);
             }
+            return true;
         } catch (IllegalStateException e) {
             LOG.debug("Tomcat is ending a parked request", e);
+            return false;
         }
     }
 

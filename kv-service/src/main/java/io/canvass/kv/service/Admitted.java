@@ -39,6 +39,8 @@ public final class Admitted implements AutoCloseable {
 
     /** Whether the request has got a budget before, so that a refusal would interrupt its work. */
     private volatile boolean begun;
+    private volatile boolean urgent;
+    private volatile long progressNanos;
     private volatile boolean replayed;
     private volatile long logTimeMillis;
 
@@ -99,11 +101,39 @@ public final class Admitted implements AutoCloseable {
      * @throws Refusal if too many are
      */
     public void holdThread() {
-        hold(Part.THREAD, 0, budgets.takeThread(this));
+        hold(Part.THREAD, 0, budgets.takeThread(this).orElseThrow(budgets::tooManyActive));
+    }
+
+    /** For a request that has waited and may now send a long response. If no thread is free, it keeps its turn. */
+    void tradeTurnForThread() {
+        if (holds(Part.TURN)) {
+            budgets.takeThread(this).ifPresent(thread -> {
+                hold(Part.THREAD, 0, thread);
+                release(Part.TURN);
+            });
+        }
+    }
+
+    /** Lets the request resume before other waiting requests. */
+    void markUrgent() {
+        urgent = true;
+    }
+
+    boolean isUrgent() {
+        return urgent;
+    }
+
+    /** Records that a long request has begun its next part, so that its client does not count as stalled. */
+    public void madeProgress() {
+        progressNanos = System.nanoTime();
+    }
+
+    Duration sinceProgress() {
+        return Duration.ofNanos(System.nanoTime() - progressNanos);
     }
 
     /**
-     * Reserves memory for a body, unless the request already has enough. Call it before reading the body.
+     * Raises the request's memory for its body to this size. Call it before reading the body.
      *
      * @throws Refusal if other requests are using the memory
      */
@@ -111,6 +141,11 @@ public final class Admitted implements AutoCloseable {
         if (bytes > SMALL_BYTES && bytes > bytesOf(Part.BODY)) {
             reserve(Part.BODY, budgets.bodies, bytes, patience());
         }
+    }
+
+    /** Like {@link #holdBody}, but returns false instead of waiting. */
+    public boolean tryHoldBody(long bytes) {
+        return bytes <= SMALL_BYTES || bytes <= bytesOf(Part.BODY) || tryReserve(Part.BODY, budgets.bodies, bytes, Duration.ZERO);
     }
 
     /**
@@ -198,23 +233,28 @@ public final class Admitted implements AutoCloseable {
         }
     }
 
+    /** A new result replaces the previous one, whereas a body grows. */
     private boolean tryReserve(Part part, Budgets.Memory memory, long bytes, Duration wait) {
-        release(part);
-        Optional<MemoryBudget.Hold> hold;
+        if (part == Part.RESULT) {
+            release(part);
+        }
+        Optional<MemoryBudget.Hold> more;
         try {
-            hold = memory.budget().reserve(bytes, wait);
+            more = memory.budget().reserve(bytes - bytesOf(part), wait);
         } catch (InterruptedException e) {
             throw stopped();
         }
-        hold.ifPresent(reserved -> {
+        more.ifPresent(reserved -> {
             begun = true;
+            Held before = take(part);
+            Runnable releaseBefore = before == null ? () -> memory.holders().remove(this) : before.release();
             memory.holders().add(this);
             hold(part, bytes, () -> {
-                memory.holders().remove(this);
+                releaseBefore.run();
                 reserved.close();
             });
         });
-        return hold.isPresent();
+        return more.isPresent();
     }
 
     private static Refusal stopped() {
@@ -283,11 +323,12 @@ public final class Admitted implements AutoCloseable {
         return found == null ? 0 : found.bytes();
     }
 
+    private synchronized @Nullable Held take(Part part) {
+        return held == null ? null : held.remove(part);
+    }
+
     private void release(Part part) {
-        Held found;
-        synchronized (this) {
-            found = held == null ? null : held.remove(part);
-        }
+        Held found = take(part);
         if (found != null) {
             found.release().run();
         }

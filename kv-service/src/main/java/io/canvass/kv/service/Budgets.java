@@ -27,7 +27,7 @@ final class Budgets implements MeterBinder {
     static final String SCANS = "capacity.scans";
     static final String STORE_READS = "capacity.store_reads";
 
-    /** How long a request may keep memory or a thread from others while it waits for its client. */
+    /** How long a client may neither send nor read while others wait for its memory or thread. */
     private static final Duration PATIENCE = Duration.ofSeconds(2);
 
     final Memory bodies;
@@ -65,22 +65,22 @@ final class Budgets implements MeterBinder {
         turns = new Turns(steps, timers);
         maxActive = Math.max(1, capacity.activeRequests() - steps);
         active = new Semaphore(maxActive);
-        activeHolders = new Holders(timers, PATIENCE, () -> false);
+        activeHolders = new Holders(timers, PATIENCE, () -> active.availablePermits() == 0);
         queued = new Semaphore(maxActive / 2);
         longWait = settings.request().timeout().dividedBy(2);
     }
 
-    /** Takes a thread for the request, and returns the action that gives it back. */
-    Runnable takeThread(Admitted request) {
+    /** Takes a thread for the request if one is free, and returns the action that gives it back. */
+    Optional<Runnable> takeThread(Admitted request) {
         if (!active.tryAcquire()) {
             activeHolders.shortage();
-            throw tooManyActive();
+            return Optional.empty();
         }
         activeHolders.add(request);
-        return () -> {
+        return Optional.of(() -> {
             activeHolders.remove(request);
             active.release();
-        };
+        });
     }
 
     /** Takes a place among the requests that wait for a budget, and returns the action that gives it back. */

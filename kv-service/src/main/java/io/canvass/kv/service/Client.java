@@ -1,5 +1,7 @@
 package io.canvass.kv.service;
 
+import java.time.Duration;
+
 /** The connection of one request, as its API sees it. Thread-safe, and never blocks. */
 public interface Client {
     /** For a request that never waits for its client. */
@@ -10,12 +12,12 @@ public interface Client {
         }
 
         @Override
-        public void disconnectIfBlocked() {}
+        public void disconnectIfBlocked(Duration silence) {}
     };
 
     /** Whether the client has disconnected. Called about once a second for each waiting request. */
     boolean isGone();
 
-    /** Makes the request fail if it is waiting for the client to send or to read. */
-    void disconnectIfBlocked();
+    /** Makes the request fail if it is waiting for the client, and no bytes have moved for at least this long. */
+    void disconnectIfBlocked(Duration silence);
 }

@@ -1,37 +1,41 @@
 package io.canvass.kv.service;
 
 import java.time.Duration;
-import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 
 /**
- * The requests that hold a part of one budget. While the budget is used up, a request that has held its part for long and
- * is waiting for its client is disconnected. Otherwise a few stalled clients could keep all others out. Thread-safe.
+ * The requests that hold a part of one budget. While others wait for the budget, a holder whose client has stalled is
+ * disconnected. Otherwise a few stalled clients could keep all others out. Thread-safe.
  */
 final class Holders {
     private static final long CHECK_NANOS = Duration.ofMillis(100).toNanos();
+    /** A client that needs longer for one body, line, page or event counts as stalled even if a few bytes still move. */
+    private static final Duration SLOWEST = Duration.ofSeconds(10);
 
     private final Timers timers;
-    private final long patienceNanos;
-    private final BooleanSupplier othersWait;
-    private final Map<Admitted, Long> sinceNanos = new ConcurrentHashMap<>();
+    private final Duration patience;
+    private final BooleanSupplier usedUp;
+    private final Set<Admitted> requests = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean checking = new AtomicBoolean();
 
-    Holders(Timers timers, Duration patience, BooleanSupplier othersWait) {
+    /** @param patience how long a client may neither send nor read */
+    Holders(Timers timers, Duration patience, BooleanSupplier usedUp) {
         this.timers = timers;
-        this.patienceNanos = patience.toNanos();
-        this.othersWait = othersWait;
+        this.patience = patience;
+        this.usedUp = usedUp;
     }
 
     void add(Admitted request) {
-        sinceNanos.put(request, System.nanoTime());
+        request.madeProgress();
+        requests.add(request);
     }
 
     void remove(Admitted request) {
-        sinceNanos.remove(request);
+        requests.remove(request);
     }
 
     /** Reports that a request did not get its part at once. */
@@ -43,14 +47,15 @@ final class Holders {
 
     private void check() {
         checking.set(false);
-        if (othersWait.getAsBoolean()) {
-            shortage();
+        if (!usedUp.getAsBoolean()) {
+            return;
         }
-        long now = System.nanoTime();
-        sinceNanos.forEach((request, since) -> {
-            if (now - since > patienceNanos) {
-                request.client().disconnectIfBlocked();
+        shortage();
+        for (Admitted request : requests) {
+            Duration busy = request.sinceProgress();
+            if (busy.compareTo(patience) > 0) {
+                request.client().disconnectIfBlocked(busy.compareTo(SLOWEST) > 0 ? Duration.ZERO : patience);
             }
-        });
+        }
     }
 }

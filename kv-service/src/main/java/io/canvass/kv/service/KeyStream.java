@@ -15,9 +15,9 @@ import io.canvass.kv.watch.WatchResult;
 
 /** Sends the existing keys of a range if the client asked for them, and then its changes. Not thread-safe. */
 final class KeyStream implements Waiting {
-    /** After this many events or pages, a stream lets other streams take their turn. */
-    private static final int STEP_EVENTS = 256;
-    private static final int STEP_PAGES = 4;
+    /** After this many polls or bytes, a stream lets other streams take their turn. */
+    private static final int STEP_POLLS = 256;
+    private static final long STEP_BYTES = 64L << 10;
 
     private final Watch watch;
     private final GuardedQueries queries;
@@ -58,29 +58,26 @@ final class KeyStream implements Waiting {
     }
 
     private Optional<CompletableFuture<?>> sendExisting() throws IOException {
-        for (int pages = 0; pages < STEP_PAGES; pages++) {
-            if (monitor.mustEnd()) {
-                return Optional.empty();
-            }
-            RangeQuery query = unsent.orElseThrow();
-            KvQueries.RangePage page = first.orElseGet(() -> queries.range(query));
-            first = Optional.empty();
-            for (StoredValue item : page.items()) {
-                out.item(item);
-            }
-            if (!page.more()) {
-                unsent = Optional.empty();
-                out.synced(page.revision());
-                break;
-            }
-            unsent = Optional.of(query.after(page.last().orElseThrow()));
+        if (monitor.mustEnd()) {
+            return Optional.empty();
+        }
+        RangeQuery query = unsent.orElseThrow();
+        KvQueries.RangePage page = first.orElseGet(() -> queries.range(query));
+        first = Optional.empty();
+        for (StoredValue item : page.items()) {
+            out.item(item);
+        }
+        unsent = page.more() ? Optional.of(query.after(page.last().orElseThrow())) : Optional.empty();
+        if (unsent.isEmpty()) {
+            out.synced(page.revision());
         }
         return monitor.pause();
     }
 
     private Optional<CompletableFuture<?>> follow() throws IOException {
+        long bytes = 0;
         // A page of history is counted as this step's memory, so the step sends all of it.
-        for (int events = 0; events < STEP_EVENTS || watch.hasReadAhead(); events++) {
+        for (int polls = 0; (polls < STEP_POLLS && bytes < STEP_BYTES) || watch.hasReadAhead(); polls++) {
             WatchResult result = watch.poll();
             if (monitor.isRevoked()) {
                 return Optional.empty();
@@ -88,6 +85,7 @@ final class KeyStream implements Waiting {
             switch (result) {
                 case WatchResult.Changed(KvQueries.RevisionChanges revision) -> {
                     out.change(revision);
+                    bytes += Watch.bytesOf(revision);
                     sent = revision.complete() ? revision.revision() : sent;
                 }
                 case WatchResult.Ended(WatchEnd end) -> {

@@ -51,7 +51,10 @@ public final class Queues {
             waiter.close();
             throw e;
         }
-        Run run = new Run(new QueueWait(claim, writes, queries), Admitted.current().orElseThrow(), wait, waiter);
+        Admitted request = Admitted.current().orElseThrow();
+        // The lock's TTL runs while its response waits.
+        request.markUrgent();
+        Run run = new Run(new QueueWait(claim, writes, queries), request, wait, waiter);
         Thread.startVirtualThread(run::advance);
         return new Pending<>(run.outcome, run::result);
     }

@@ -102,6 +102,7 @@ public final class ReadBarrier {
                 if (!reached.isDone()) {
                     throw wait.refusal(wait.end().orElse(Wait.End.CLIENT_LEFT));
                 }
+                Admitted.current().orElseThrow().tradeTurnForThread();
                 return atRevision(reached, had, options);
             }
         });

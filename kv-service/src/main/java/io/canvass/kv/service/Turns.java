@@ -16,6 +16,7 @@ final class Turns {
 
     private final Holders holders;
     private final Deque<Runnable> queue = new ArrayDeque<>();
+    private final Deque<Runnable> urgent = new ArrayDeque<>();
     private int free;
 
     Turns(int count, Timers timers) {
@@ -29,16 +30,16 @@ final class Turns {
             holders.add(request);
             step.accept(() -> end(request));
         };
-        if (takeOrQueue(begin)) {
+        if (takeOrQueue(begin, request)) {
             begin.run();
         } else {
             holders.shortage();
         }
     }
 
-    private synchronized boolean takeOrQueue(Runnable begin) {
+    private synchronized boolean takeOrQueue(Runnable begin, Admitted request) {
         if (free == 0) {
-            queue.add(begin);
+            (request.isUrgent() ? urgent : queue).add(begin);
             return false;
         }
         free--;
@@ -52,13 +53,13 @@ final class Turns {
     }
 
     private synchronized Optional<Runnable> next() {
-        if (queue.isEmpty()) {
+        if (!hasQueue()) {
             free++;
         }
-        return Optional.ofNullable(queue.poll());
+        return Optional.ofNullable(urgent.isEmpty() ? queue.poll() : urgent.poll());
     }
 
     private synchronized boolean hasQueue() {
-        return !queue.isEmpty();
+        return !queue.isEmpty() || !urgent.isEmpty();
     }
 }

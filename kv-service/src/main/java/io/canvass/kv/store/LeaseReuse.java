@@ -40,6 +40,8 @@ public final class LeaseReuse {
     private boolean mayBeAnonymous(long lease) {
         try {
             return queries.lease(lease).map(LeaseInfo::getAnonymous).orElse(true);
+        } catch (BusyStoreException e) {
+            return true;
         } catch (StoreException e) {
             // A replica with a failed store proposes nothing, and the write reports that error.
             return false;

@@ -51,6 +51,9 @@ public final class ResultSizes {
     private long size(ByteString key) {
         try {
             return reader.get(Bytes.wrap(key.toByteArray())).value().map(found -> (long) found.value().size()).orElse(0L);
+        } catch (BusyStoreException e) {
+            // The size is unknown, and guessing too low could exhaust the heap.
+            return ApplyLimits.MAX_RESULT_BYTES;
         } catch (StoreException e) {
             // The write will hit the same error and report it.
             return 0;

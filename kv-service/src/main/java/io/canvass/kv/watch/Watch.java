@@ -88,7 +88,11 @@ public final class Watch implements AutoCloseable {
 
     /** The estimated heap of a page. */
     public static long bytesOf(FeedPage page) {
-        return page.revisions().stream().mapToLong(revision -> SharedRevision.bytesOf(revision.changes())).sum();
+        return page.revisions().stream().mapToLong(Watch::bytesOf).sum();
+    }
+
+    public static long bytesOf(RevisionChanges revision) {
+        return SharedRevision.bytesOf(revision.changes());
     }
 
     /** Sets the action that runs when {@link #poll} has something new. It runs on the hub's thread and must not block. */

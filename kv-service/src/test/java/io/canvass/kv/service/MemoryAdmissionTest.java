@@ -156,6 +156,31 @@ class MemoryAdmissionTest {
     }
 
     @Test
+    void aBatchReservesOnlyWhatItKeeps() throws Exception {
+        String lines = IntStream.range(0, 3000)
+                .mapToObj(n -> "{\"put\":{\"key\":\"k" + n + "\",\"value\":\"" + "v".repeat(1000) + "\"}}\n")
+                .collect(Collectors.joining());
+        try (MemoryBudget.Hold _ = budgets.bodies.budget().reserve(2 * MIB - 256 * 1024, Duration.ZERO).orElseThrow()) {
+            assertThat(http.post("/v1/batch", NDJSON, lines).lines())
+                    .hasSize(3000)
+                    .allSatisfy(line -> assertThat(line.path("status").asInt()).isEqualTo(201));
+        }
+    }
+
+    /** A plain GET takes the fast path, and one with a query does not. */
+    @ParameterizedTest
+    @ValueSource(strings = {"/v1/kv/huge", "/v1/kv/huge?consistency=local"})
+    void aClientThatNeverReadsGivesWayToOthers(String target) {
+        http.put("/v1/kv/large", LARGE);
+        // Larger than the budget and than the socket's buffers.
+        SERVER.store().seed(Bytes.ofUtf8("huge"), new byte[16 * MIB]);
+        keep(Requests.begin(SERVER, "GET " + target, "", ""));
+        await().until(() -> budgets.results.budget().usedBytes() == 2 * MIB);
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> http.get("/v1/kv/large").status() == 200);
+    }
+
+    @Test
     void stalledUploadsGiveWayToOthers() throws IOException {
         Socket stalled = keep(Requests.begin(SERVER, "PUT /v1/kv/a", "", MIB, "x"));
         keep(Requests.begin(SERVER, "PUT /v1/kv/b", "", MIB, "x"));

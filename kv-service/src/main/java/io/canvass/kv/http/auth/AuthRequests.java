@@ -30,6 +30,7 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.security.Tokens;
 import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Repeat;
 import io.canvass.kv.service.Writes;
 import io.canvass.kv.store.AuthState;
@@ -329,8 +330,8 @@ final class AuthRequests implements Endpoints {
     private Result put(PrincipalPut put, Repeat repeat) {
         try {
             return change(Command.newBuilder().setPrincipalPut(put.toBuilder().setOwnLeases(true)).build(), repeat);
-        } catch (ProblemException e) {
-            if (e.problem().status() != ProblemType.NOT_IMPLEMENTED.status()) {
+        } catch (Refusal e) {
+            if (e.kind() != Refusal.Kind.UNSUPPORTED) {
                 throw e;
             }
             return change(Command.newBuilder().setPrincipalPut(put).build(), repeat);

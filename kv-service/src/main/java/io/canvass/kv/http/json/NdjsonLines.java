@@ -9,10 +9,12 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.problem.ProblemType;
+import io.canvass.kv.http.problem.Refusals;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.UploadChecks;
 import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Refusal;
 import jakarta.servlet.http.HttpServletRequest;
 import org.springframework.http.MediaType;
 
@@ -28,12 +30,14 @@ public final class NdjsonLines {
 
     private final RequestBody in;
     private final long maxLineBytes;
+    private final long maxKeptBytes;
     /** The Content-Length, or -1 if it is unknown. */
     private final long length;
 
     private final byte[] buffer = new byte[BUFFER_BYTES];
     private BeforeReading beforeReading = () -> {};
     private LongSupplier keptBytes = () -> 0;
+    private BeforeReading finishKept = () -> {};
     private long taken;
     private int from;
     private int to;
@@ -45,8 +49,9 @@ public final class NdjsonLines {
 
     /** The line limit allows for the longest key and value, fully escaped. */
     public NdjsonLines(HttpServletRequest request, KvProperties settings) throws IOException {
+        this.in = RequestBody.ofLines(request);
         // Earlier lines up to the size of a transaction, and the next line.
-        this.in = RequestBody.ofLines(request, settings.request().maxSize().toBytes() + settings.value().maxBytes());
+        this.maxKeptBytes = settings.request().maxSize().toBytes() + settings.value().maxBytes();
         this.length = request.getContentLengthLong();
         this.maxLineBytes = RAW_PER_BYTE * ((long) settings.value().maxBytes() + KeyPath.MAX_KEY_BYTES) + RAW_OVERHEAD_BYTES;
     }
@@ -61,9 +66,15 @@ public final class NdjsonLines {
         beforeReading = action;
     }
 
-    /** Sets how to learn the size of the earlier lines that are still in memory. It must not exceed that of a transaction. */
-    public void keeping(LongSupplier bytes) {
+    /**
+     * Describes the earlier lines that are still in memory.
+     *
+     * @param bytes their size, which must not exceed that of a transaction
+     * @param finish completes and drops them if it can, when memory is short
+     */
+    public void keeping(LongSupplier bytes, BeforeReading finish) {
         keptBytes = bytes;
+        finishKept = finish;
     }
 
     /** Whether the next read would block. */
@@ -74,13 +85,11 @@ public final class NdjsonLines {
     /**
      * The next line that is not blank; empty at the end.
      *
-     * @throws ProblemException 413 {@code body-too-large} if it is too long; 400, 408 if the body ends early or stalls
-     * @throws Refusal if there is no memory for it
+     * @throws ProblemException 413 {@code body-too-large} if it is too long; 400, 408 if the body ends early or stalls;
+     *     503 if there is no memory for it
      */
     public Optional<byte[]> next() throws IOException {
-        if (keptBytes.getAsLong() <= Admitted.SMALL_BYTES) {
-            Admitted.current().ifPresent(Admitted::releaseBody);
-        }
+        releaseIfSmall(0);
         while (true) {
             number++;
             ByteArrayOutputStream line = new ByteArrayOutputStream(256);
@@ -111,6 +120,7 @@ public final class NdjsonLines {
             if (from == to) {
                 if (taken != length) {
                     beforeReading.run();
+                    releaseIfSmall(line.size());
                 }
                 int n = in.read(buffer, 0, buffer.length);
                 if (n < 0) {
@@ -127,9 +137,7 @@ public final class NdjsonLines {
             if (line.size() + (long) end - from > maxLineBytes) {
                 throw tooLong();
             }
-            if (keptBytes.getAsLong() + line.size() + end - from > Admitted.SMALL_BYTES) {
-                in.holdMemory();
-            }
+            hold(line.size() + end - from);
             line.write(buffer, from, end - from);
             boolean complete = end < to;
             from = complete ? end + 1 : end;
@@ -137,6 +145,34 @@ public final class NdjsonLines {
                 return false;
             }
         }
+    }
+
+    private void releaseIfSmall(int lineBytes) {
+        if (keptBytes.getAsLong() + lineBytes <= Admitted.SMALL_BYTES) {
+            Admitted.current().ifPresent(Admitted::releaseBody);
+        }
+    }
+
+    /** Reserves memory for the earlier lines and this one. */
+    private void hold(int lineBytes) throws IOException {
+        Optional<Admitted> request = needed(lineBytes) > Admitted.SMALL_BYTES ? Admitted.current() : Optional.empty();
+        if (request.isEmpty() || request.get().tryHoldBody(needed(lineBytes))) {
+            return;
+        }
+        finishKept.run();
+        releaseIfSmall(lineBytes);
+        try {
+            request.get().holdBody(needed(lineBytes));
+        } catch (Refusal e) {
+            Problem problem = Refusals.expected(e);
+            throw problem.withDetail("This line and the following lines were not processed. " + problem.detail()).asException();
+        }
+    }
+
+    /** Rounds up to a power of two, so that a body needs few reservations. */
+    private long needed(int lineBytes) {
+        long bytes = keptBytes.getAsLong() + lineBytes;
+        return Math.min(Long.highestOneBit(Math.max(1, 2 * bytes - 1)), maxKeptBytes);
     }
 
     private ProblemException tooLong() {

@@ -84,7 +84,7 @@ final class BatchRun {
 
     void run() throws IOException {
         lines.beforeReading(this::answerBeforeReading);
-        lines.keeping(() -> begunBytes);
+        lines.keeping(() -> begunBytes, this::answerAll);
         boolean more = true;
         while (more) {
             more = step();
@@ -127,7 +127,7 @@ final class BatchRun {
 
     private void begin(Operation operation) throws IOException {
         ByteString key = BatchOperations.key(operation);
-        if (operation.hasDeleteRange()) {
+        if (operation.hasDeleteRange() || returnsPrevious(operation)) {
             answerAll();
         }
         int bytes = operation.getSerializedSize();

@@ -82,7 +82,8 @@ final class ImportRun {
 
     /** @throws ProblemException if a line is invalid or a transaction fails */
     void run() throws IOException {
-        lines.keeping(() -> chunkBytes);
+        // A retry must form the same transactions, so none is written early.
+        lines.keeping(() -> chunkBytes, () -> {});
         for (Optional<byte[]> line = lines.next(); line.isPresent(); line = lines.next()) {
             take(line.get());
         }

@@ -2,6 +2,7 @@ package io.canvass.kv.http.keys;
 
 import java.io.IOException;
 import java.io.OutputStream;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.LongConsumer;
 
@@ -20,6 +21,7 @@ import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.StoredValue;
+import io.canvass.raft.core.Bytes;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.servlet.http.HttpServletRequest;
@@ -103,50 +105,65 @@ final class RangeStreams implements ApplicationListener<ContextClosedEvent> {
         }
         try (OpenStreams.Registration _ = streams.enter(request)) {
             requireNotClosing();
-            KvQueries.RangePage page = reader.range(first);
-            headers.accept(page.revision());
-            response.setContentType(NdjsonFormats.MEDIA_TYPE);
-            response.setHeader("X-Content-Type-Options", "nosniff");
-            // Tomcat would drop the body for HEAD, but the whole range would still be read.
-            if (!request.getMethod().equals("HEAD")) {
-                write(first, page, lines, request, response.getOutputStream());
+            Sent sent = begin(first, lines, headers, request, response);
+            if (!isHead(request)) {
+                sendRest(first.at(sent.revision()), sent, lines, request, response.getOutputStream());
             }
         } finally {
             free.release();
         }
     }
 
-    private void write(
-            RangeQuery query,
-            KvQueries.RangePage first,
-            NdjsonFormats.Lines lines,
-            HttpServletRequest request,
-            OutputStream out)
+    /**
+     * How far a stream has got. It has no page, so that only the page being sent is in memory.
+     *
+     * @param last the key after which the next page begins; empty at the end
+     */
+    private record Sent(long revision, long count, Optional<Bytes> last) {}
+
+    /** Tomcat would drop the body for HEAD, but the whole range would still be read. */
+    private static boolean isHead(HttpServletRequest request) {
+        return request.getMethod().equals("HEAD");
+    }
+
+    private Sent begin(
+            RangeQuery first, NdjsonFormats.Lines lines, LongConsumer headers, HttpServletRequest request, HttpServletResponse response)
             throws IOException {
-        RangeQuery rest = query.at(first.revision());
-        KvQueries.RangePage page = first;
-        out.write(lines.first(first.revision()));
-        long count = 0;
-        while (true) {
-            for (StoredValue item : page.items()) {
-                KvJson.write(out, json -> lines.item(json, item));
-                count++;
-            }
-            // Flushing detects a disconnected client, even if the page was small.
-            out.flush();
-            if (!page.more()) {
-                out.write(lines.last(first.revision(), count));
-                return;
-            }
+        KvQueries.RangePage page = reader.range(first);
+        headers.accept(page.revision());
+        response.setContentType(NdjsonFormats.MEDIA_TYPE);
+        response.setHeader("X-Content-Type-Options", "nosniff");
+        if (isHead(request)) {
+            return new Sent(page.revision(), 0, Optional.empty());
+        }
+        response.getOutputStream().write(lines.first(page.revision()));
+        return sendPage(page, 0, lines, response.getOutputStream());
+    }
+
+    private void sendRest(RangeQuery query, Sent begun, NdjsonFormats.Lines lines, HttpServletRequest request, OutputStream out)
+            throws IOException {
+        Sent sent = begun;
+        while (sent.last().isPresent()) {
             try {
                 requireNotClosing();
                 LongWork.yieldCarrier();
-                page = reader.range(rest.after(page.last().orElseThrow()));
+                sent = sendPage(reader.range(query.after(sent.last().get())), sent.count(), lines, out);
             } catch (RuntimeException e) {
                 breakOff(e, request, out);
                 return;
             }
         }
+        out.write(lines.last(sent.revision(), sent.count()));
+    }
+
+    private static Sent sendPage(KvQueries.RangePage page, long before, NdjsonFormats.Lines lines, OutputStream out)
+            throws IOException {
+        for (StoredValue item : page.items()) {
+            KvJson.write(out, json -> lines.item(json, item));
+        }
+        // Flushing detects a disconnected client, even if the page was small.
+        out.flush();
+        return new Sent(page.revision(), before + page.items().size(), page.more() ? page.last() : Optional.empty());
     }
 
     private void breakOff(RuntimeException failure, HttpServletRequest request, OutputStream out) throws IOException {

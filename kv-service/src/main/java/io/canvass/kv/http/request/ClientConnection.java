@@ -3,6 +3,7 @@ package io.canvass.kv.http.request;
 import java.io.IOException;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
+import java.time.Duration;
 
 import io.canvass.kv.service.Client;
 import jakarta.servlet.ServletException;
@@ -32,6 +33,10 @@ public final class ClientConnection implements Client {
 
     private ClientConnection(NioEndpoint.NioSocketWrapper socket) {
         this.socket = socket;
+    }
+
+    public static void attach(HttpServletRequest request, NioEndpoint.NioSocketWrapper socket) {
+        request.setAttribute(ATTRIBUTE, new ClientConnection(socket));
     }
 
     public static Client of(HttpServletRequest request) {
@@ -76,9 +81,10 @@ public final class ClientConnection implements Client {
 
     /** During a request, the socket waits for an event only while a read or write is blocked. */
     @Override
-    public synchronized void disconnectIfBlocked() {
+    public synchronized void disconnectIfBlocked(Duration silence) {
         SocketChannel channel = socket.getSocket().getIOChannel();
-        if (ended || channel == null) {
+        long silentMillis = System.currentTimeMillis() - Math.max(socket.getLastRead(), socket.getLastWrite());
+        if (ended || channel == null || silentMillis < silence.toMillis()) {
             return;
         }
         try {
@@ -103,7 +109,7 @@ public final class ClientConnection implements Client {
         public void invoke(Request request, Response response) throws IOException, ServletException {
             if (request.getAttribute(ATTRIBUTE) == null
                     && request.getCoyoteRequest().getNote(SOCKET_NOTE) instanceof NioEndpoint.NioSocketWrapper socket) {
-                request.setAttribute(ATTRIBUTE, new ClientConnection(socket));
+                attach(request, socket);
             }
             getNext().invoke(request, response);
         }

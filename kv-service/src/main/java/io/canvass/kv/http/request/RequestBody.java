@@ -54,7 +54,7 @@ public final class RequestBody extends InputStream {
             throw tooLarge(declaredBytes);
         }
         this.keptBytes = declaredBytes < 0 ? keptBytes : Math.min(declaredBytes, keptBytes);
-        if (declaredBytes >= 0 && kind != Kind.LINES) {
+        if (declaredBytes >= 0) {
             holdMemory();
         }
     }
@@ -70,12 +70,10 @@ public final class RequestBody extends InputStream {
     }
 
     /**
-     * Opens a body of any length. The timeout applies to each line; see {@link #lineArrived}.
-     *
-     * @param keptBytes what {@link #holdMemory} reserves
+     * Opens a body of any length. The timeout applies to each line; see {@link #lineArrived}. The caller reserves the memory.
      */
-    public static RequestBody ofLines(HttpServletRequest request, long keptBytes) throws IOException {
-        return new RequestBody(request, Kind.LINES, Long.MAX_VALUE, keptBytes, System::nanoTime);
+    public static RequestBody ofLines(HttpServletRequest request) throws IOException {
+        return new RequestBody(request, Kind.LINES, Long.MAX_VALUE, 0, System::nanoTime);
     }
 
     /** Reads the body as a value, byte for byte. Any media type is accepted, except that a multipart form gets 415. */
@@ -90,7 +88,7 @@ public final class RequestBody extends InputStream {
     }
 
     /** Reserves all the memory at once, so that two bodies never wait for each other's part. */
-    public void holdMemory() {
+    private void holdMemory() {
         if (keptBytes > Admitted.SMALL_BYTES) {
             Admitted.current().ifPresent(admitted -> admitted.holdBody(keptBytes));
         }
@@ -99,6 +97,7 @@ public final class RequestBody extends InputStream {
     /** Restarts the timeout. */
     public void lineArrived() {
         waitedNanos = 0;
+        Admitted.current().ifPresent(Admitted::madeProgress);
     }
 
     /** The buffer grows as data arrives, so that a body of unknown length uses only what it needs. */
@@ -147,7 +146,7 @@ public final class RequestBody extends InputStream {
             throw tooLarge(-1);
         }
         waitedNanos += nanoTime.getAsLong() - startNanos;
-        if (declaredBytes < 0 && kind != Kind.LINES && count > Admitted.SMALL_BYTES) {
+        if (declaredBytes < 0 && count > Admitted.SMALL_BYTES) {
             holdMemory();
         }
         if (waitedNanos > timeout.toNanos()) {

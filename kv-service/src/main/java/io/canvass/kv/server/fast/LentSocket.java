@@ -6,6 +6,7 @@ import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 
+import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.server.connection.Connection;
 import jakarta.servlet.ServletContext;
 import org.apache.tomcat.util.net.NioChannel;
@@ -79,6 +80,7 @@ final class LentSocket {
         in.position(in.position() + taken.headBytes()).get(body);
         dropBuffersIfCrowded();
         LoopRequest request = new LoopRequest(taken, body, wrapper.getRemoteAddr(), context);
+        ClientConnection.attach(request, (NioSocketWrapper) wrapper);
         X509Certificate[] chain = endpoint.asksForCertificates() ? wrapper.getSslSupport().getPeerCertificateChain() : null;
         if (chain != null) {
             request.setAttribute(SSLSupport.CERTIFICATE_KEY, chain);
