@@ -39,10 +39,15 @@ public record Capacity(
     /** The log takes the bodies of this many nodes, so that large writes cannot crowd small ones out of it. */
     private static final int LOG_PER_BODY = 4;
 
-    /** The maximum share of the heap for connections and waiting requests. */
-    private static final int CONNECTIONS_PERCENT = 52;
+    /**
+     * The maximum share of the heap for connections and waiting requests. They live long, and the serial collector keeps
+     * such objects in two thirds of the heap. Once that part is full, every collection is a full one.
+     */
+    private static final int CONNECTIONS_PERCENT = 43;
+    /** The share of the remaining heap that the other budgets divide. The garbage collector needs the rest. */
+    private static final int USABLE_PERCENT = 80;
 
-    // Shares of the remaining heap, including all copies. The log takes another 30%: uncommitted entries, and half as much in
+    // Shares of the usable heap, including all copies. The log takes another 30%: uncommitted entries, and half as much in
     // committed ones, which its queues and its cache share.
     private static final int ACTIVE_PERCENT = 22;
     private static final int BODY_PERCENT = 15;
@@ -53,7 +58,7 @@ public record Capacity(
     /** One connection in this many is kept from waiting requests. */
     private static final int FREE_CONNECTION_SHARE = 5;
     /** If not all waiting requests fit, watches come first, but waiters keep one place in this many. */
-    private static final int WAITER_SHARE = 5;
+    private static final int WAITER_SHARE = 6;
 
     private static final long LEAST_SHARED_BYTES = 16 * MIB;
     private static final int LEAST_ACTIVE_REQUESTS = 32;
@@ -75,12 +80,12 @@ public record Capacity(
 
         /** An idle connection. */
         long connectionBytes() {
-            return 3 * KIB / 2 + (tls ? 10 * KIB : 0) + (http2 ? BUFFER_BYTES * (tls ? 2 : 1) : 0);
+            return 2 * KIB + (tls ? 10 * KIB : 0) + (http2 ? BUFFER_BYTES * (tls ? 2 : 1) : 0);
         }
 
         /** A waiting request, without its connection. */
         long waitingBytes() {
-            return 13 * KIB + (http2 ? BUFFER_BYTES : 0);
+            return 25 * KIB / 2 + (http2 ? BUFFER_BYTES : 0);
         }
 
         /** A request on a thread, without its body and result, and its part of Tomcat's caches and of the fast path. */
@@ -108,7 +113,7 @@ public record Capacity(
         long waitingBytes = (watches + waiters) * port.waitingBytes();
         int connections = (int) Math.min(open, (room - waitingBytes) / port.connectionBytes());
 
-        long rest = shared - waitingBytes - connections * port.connectionBytes();
+        long rest = percent(shared - waitingBytes - connections * port.connectionBytes(), USABLE_PERCENT);
         long largest = Math.max(settings.value().maxSize().toBytes(), settings.request().maxSize().toBytes());
         long bodyBytes = Math.max(percent(rest, BODY_PERCENT) / BODY_COPIES, 2 * largest);
         long active = Math.max(percent(rest, ACTIVE_PERCENT) / port.activeBytes(), LEAST_ACTIVE_REQUESTS);

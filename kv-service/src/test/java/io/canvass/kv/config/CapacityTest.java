@@ -69,8 +69,8 @@ class CapacityTest {
     @Test
     void theReportNamesEachLoweredLimitAndTheRemedy() {
         assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, new Resources(4096 * MIB, 1024)).lowered().orElseThrow())
-                .contains("server.tomcat.max-connections from 10000 to 480", "kv.watch.max-streams from 5000 to 308",
-                        "kv.lock.max-waiting from 2000 to 76", "ulimit -n")
+                .contains("server.tomcat.max-connections from 10000 to 480", "kv.watch.max-streams from 5000 to 320",
+                        "kv.lock.max-waiting from 2000 to 64", "ulimit -n")
                 .doesNotContain("heap");
         assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, CLUSTER_SCRIPT).lowered().orElseThrow())
                 .contains("kv.watch.max-buffered-size from 64 MiB to ", "kv.raft.max-uncommitted-size from 64 MiB to ", "larger heap")

@@ -31,6 +31,7 @@ public class BoundedEndpoint extends NioEndpoint {
     /** With fewer connections than the active requests divided by this number, idle ones keep their buffers. */
     private static final int WARM_SHARE = 4;
 
+    private static final int BUFFER_BYTES = 8 << 10;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
@@ -52,6 +53,9 @@ public class BoundedEndpoint extends NioEndpoint {
     public BoundedEndpoint() {
         // A pooled channel would bring the state of its last connection.
         getSocketProperties().setBufferPool(0);
+        // Tomcat allocates buffers of these sizes for each new connection, and createChannel ignores them.
+        getSocketProperties().setAppReadBufSize(1);
+        getSocketProperties().setAppWriteBufSize(1);
     }
 
     /**
@@ -86,8 +90,7 @@ public class BoundedEndpoint extends NioEndpoint {
 
     @Override
     protected NioChannel createChannel(SocketBufferHandler unused) {
-        Connection connection = new Connection(
-                this, new LazyBuffers(getSocketProperties().getAppReadBufSize(), getSocketProperties().getAppWriteBufSize()));
+        Connection connection = new Connection(this, new LazyBuffers(BUFFER_BYTES, BUFFER_BYTES));
         return isSSLEnabled() ? new LeanChannel.Secure(connection, this) : new LeanChannel.Plain(connection);
     }
 

@@ -18,6 +18,7 @@ import org.apache.coyote.http11.Constants;
 import org.apache.coyote.http11.Http11InputBuffer;
 import org.apache.coyote.http11.Http11Processor;
 import org.apache.coyote.http11.filters.ChunkedInputFilter;
+import org.apache.tomcat.util.http.MimeHeaders;
 import org.apache.tomcat.util.net.AbstractEndpoint.Handler.SocketState;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 
@@ -29,6 +30,7 @@ public class LeanProcessor extends Http11Processor {
     /** Less than the socket's read buffer, so that TLS never decrypts directly into the small input buffer. */
     private static final int SPARE_INPUT_BYTES = LazyBuffers.PARKED_READ_BYTES / 2;
 
+    private static final ByteBuffer NO_BYTES = ByteBuffer.allocate(0);
     private static final int READER_CHARS = 64;
     /** The heap for a processor without buffers, and with them. */
     private static final int OBJECT_BYTES = 8 << 10;
@@ -82,13 +84,24 @@ public class LeanProcessor extends Http11Processor {
         public AsyncContext startAsync(ServletRequest servletRequest, ServletResponse servletResponse) {
             AsyncContext context = super.startAsync(servletRequest, servletResponse);
             lean.shrink();
+            forgetSentHeaders();
             // Tomcat finds the end of a chunked body through references into the input buffer.
             boolean bodyRead = isFinished() && getHeader(Constants.TRANSFERENCODING) == null;
             if (bodyRead) {
-                inputBuffer.setByteBuffer(ByteBuffer.allocate(0));
+                inputBuffer.setByteBuffer(NO_BYTES);
             }
             park(bodyRead ? Math.max(0, shrinkInput() - USUAL_HEADER_BYTES) : FULL_BYTES);
             return context;
+        }
+
+        /** They take 5 KiB. Only an access log, which is a valve of the engine, would read them again. */
+        private void forgetSentHeaders() {
+            MimeHeaders headers = lean.getCoyoteResponse().getMimeHeaders();
+            if (headers.size() > 0
+                    && lean.getCoyoteResponse().isCommitted()
+                    && connector.getService().getContainer().getPipeline().getValves().length == 1) {
+                headers.recycle();
+            }
         }
     }
 
@@ -133,8 +146,8 @@ public class LeanProcessor extends Http11Processor {
         ByteBuffer bytes = input.getByteBuffer();
         resizeInput(bytes.limit() + SPARE_INPUT_BYTES);
         ParsedHeaders.detach(request);
-        chunks().setByteBuffer(ByteBuffer.allocate(0));
-        TomcatFields.TRAILER_BYTES.set(chunks(), ByteBuffer.allocate(0));
+        chunks().setByteBuffer(NO_BYTES);
+        TomcatFields.TRAILER_BYTES.set(chunks(), NO_BYTES);
         int fields = request.getMimeHeaders().size() + request.getCookies().getCookieCount();
         return (long) TEXT_COPIES * bytes.limit() + (long) FIELD_BYTES * fields;
     }
@@ -151,7 +164,7 @@ public class LeanProcessor extends Http11Processor {
     private void dropResponseHeaders() {
         Object output = TomcatFields.PROCESSOR_OUTPUT.get(this);
         if (((ByteBuffer) TomcatFields.RESPONSE_HEADER_BYTES.get(output)).capacity() > 0) {
-            TomcatFields.RESPONSE_HEADER_BYTES.set(output, ByteBuffer.allocate(0));
+            TomcatFields.RESPONSE_HEADER_BYTES.set(output, NO_BYTES);
         }
     }
 
