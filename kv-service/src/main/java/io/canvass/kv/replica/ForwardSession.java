@@ -134,9 +134,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
             return;
         }
         if (hold.isEmpty()) {
-            // SUPERSEDED makes the peer retry until its client's deadline.
-            String why = "The leader has no memory left for write results";
-            ended(refused(request, Refusal.SUPERSEDED, why), work, MemoryBudget.NOTHING);
+            // SUPERSEDED makes the peer retry for a while.
+            ended(refused(request, Refusal.SUPERSEDED, ResultMemory.USED_UP_AT_LEADER), work, MemoryBudget.NOTHING);
             return;
         }
         LOG.debug("Received a forwarded write ({})", command.getKindCase());

@@ -5,6 +5,12 @@ package io.canvass.kv.replica;
  * return 8 MiB, so a write reserves the size of its result before it is proposed.
  */
 public final class ResultMemory extends MemoryBudget {
+    /** The name of the limit, in refusals and in metrics. */
+    public static final String LIMIT = "capacity.result_bytes";
+
+    /** Other nodes recognize this refusal by its text, which earlier releases send too. */
+    static final String USED_UP_AT_LEADER = "The leader has no memory left for write results";
+
     public ResultMemory(long maxBytes) {
         super(maxBytes);
     }

@@ -242,6 +242,11 @@ final class WriteAttempt {
             parsed(handedOver, response);
             return;
         }
+        // Give up early, because the outcome would be unknown if the deadline passed during another attempt.
+        if (response.getDetail().equals(ResultMemory.USED_UP_AT_LEADER) && deadlineNanos - context.delays().nanoTime() < timeoutNanos / 2) {
+            fail(handedOver, new ReplicationException(Reason.OVERLOADED, response.getDetail(), ResultMemory.LIMIT));
+            return;
+        }
         switch (Failures.actionFor(response)) {
             case Failures.Retry(Reason reason) -> again(handedOver, reason, response.getDetail());
             case Failures.Fail(Reason reason) -> fail(handedOver, reason, response.getDetail());
@@ -296,10 +301,14 @@ final class WriteAttempt {
     }
 
     private boolean fail(Stage expected, Reason reason, String message) {
+        return fail(expected, new ReplicationException(reason, message));
+    }
+
+    private boolean fail(Stage expected, ReplicationException failure) {
         boolean first = stage.compareAndSet(expected, DONE);
         if (first) {
             deadline.cancel();
-            result.completeExceptionally(new ReplicationException(reason, message));
+            result.completeExceptionally(failure);
         }
         return first;
     }

@@ -20,7 +20,7 @@ import org.springframework.stereotype.Component;
 final class Budgets implements MeterBinder {
     // The names of the limits, in refusals and in metrics.
     static final String BODIES = "capacity.body_bytes";
-    static final String RESULTS = "capacity.result_bytes";
+    static final String RESULTS = ResultMemory.LIMIT;
     static final String ACTIVE_REQUESTS = "capacity.active_requests";
     static final String LOG = "capacity.log_bytes";
     static final String WAITERS = "capacity.waiters";

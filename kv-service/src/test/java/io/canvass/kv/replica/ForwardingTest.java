@@ -154,6 +154,24 @@ class ForwardingTest {
     }
 
     @Test
+    void aLeaderWithoutMemoryForTheResultIsReportedAsOverloaded() {
+        ResultMemory memory = new ResultMemory(MAX_BYTES);
+        service.limitResults(command -> MAX_BYTES, memory);
+        try (MemoryBudget.Hold _ = memory.reserveNow(1).orElseThrow()) {
+            CompletableFuture<Result> write = write("a");
+            await().pollInterval(Duration.ofMillis(1)).until(() -> {
+                if (delays.isDueWithin(RETRY)) {
+                    delays.pass(RETRY);
+                }
+                return write.isDone();
+            });
+            assertThat(reasonOf(write)).isEqualTo(Reason.OVERLOADED);
+            assertThat(((ReplicationException) Failures.causeOf(write.exceptionNow())).limit()).isEqualTo("capacity.result_bytes");
+            assertThat(kv0.proposed()).isEmpty();
+        }
+    }
+
+    @Test
     void aWriteIsRetriedUntilMemberVersionsAreRecorded() {
         Command add = Command.newBuilder().setAdd(Add.newBuilder().setKey(ByteString.copyFromUtf8("a"))).build();
         CompletableFuture<Result> write = store.write(add, TIMEOUT);
