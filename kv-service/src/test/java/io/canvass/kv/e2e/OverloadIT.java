@@ -2,183 +2,24 @@ package io.canvass.kv.e2e;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.List;
-import java.util.Map;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.IntFunction;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-import io.canvass.kv.api.Wire;
-import io.canvass.kv.overload.Outcomes;
-import io.canvass.kv.overload.Overload;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
-
 /**
- * Every kind of load at twice its limit, on three nodes with the heap and the JVM flags of {@code bin/cluster}. The leader gets
- * all waiting and idle clients. {@code -Dcanvass.overload.time} sets the duration of the timed form, and {@code -Dcanvass.seed}
- * the seed.
+ * A short {@link OverloadRun}. Its timeouts are long, because on a busy machine one garbage collection outlasts the default
+ * election timeout. {@link TimedOverloadIT} has the defaults.
  */
+@Tag("promise")
+@Timeout(600)
 class OverloadIT {
-    private static final long SEED = Long.getLong("canvass.seed", 1);
-    private static final List<String> IN_USE = List.of(
-            "kv_watch_streams", "kv_watch_buffered_bytes", "kv_lock_waiting", "kv_stream_open", "kv_http_slow_clients_bytes",
-            "kv_capacity_used{budget=\"body_bytes\"}", "kv_capacity_used{budget=\"result_bytes\"}",
-            "kv_capacity_used{budget=\"active_requests\"}");
-
     @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.ofRelease(OverloadIT::asInTheClusterScript, (_, _) -> Map.of(), 3);
-
-    private volatile boolean loaded = true;
-
-    /** Other tests turn the optimizing compiler off. */
-    private static List<String> asInTheClusterScript() {
-        return Stream.concat(
-                        Stream.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8", "-XX:SurvivorRatio=4"),
-                        Repository.application().stream().filter(flag -> !flag.matches("-XX:(TieredStop|C1|ReservedCodeCache).*")))
-                .toList();
-    }
+    private final LocalCluster cluster = OverloadRun.cluster("--kv.raft.election-timeout=5s", "--kv.request.timeout=40s");
 
     @Test
-    @Tag("promise")
-    @Timeout(600)
     void anOverloadedClusterRefusesTheExcessAndKeepsItsLeader() throws IOException {
-        overload(Duration.ofSeconds(45));
-    }
-
-    @Test
-    @Tag("long")
-    @Timeout(value = 1, unit = TimeUnit.DAYS)
-    void smallWritesStayFastInAnOverloadedCluster() throws IOException {
-        Probe writes = overload(Duration.parse(System.getProperty("canvass.overload.time", "PT10M")));
-        assertThat(writes.failures()).as("small writes that failed").isEmpty();
-        assertThat(writes.percentile(99)).as("the 99th percentile of small writes").isLessThan(Duration.ofSeconds(1));
-    }
-
-    /** Returns the small writes. */
-    private Probe overload(Duration time) throws IOException {
-        LocalNode leader = cluster.awaitLeader();
-        long epoch = leader.health().epoch();
-        List<LocalNode> nodes = Stream.concat(Stream.of(leader), cluster.others(leader)).toList();
-        Map<String, Double> limits = metrics(leader);
-        Overload load = new Overload(
-                nodes.stream().map(node -> node.settings().httpPort()).toList(),
-                budget -> limits.getOrDefault("kv_capacity{budget=\"" + budget + "\"}", 0.0).longValue(),
-                SEED);
-        CompletableFuture<Probe> probing = repeat(i -> wire(nodes.get(i % nodes.size())).get("/livez"));
-        CompletableFuture<Probe> writing =
-                repeat(i -> wire(nodes.get(i % nodes.size())).put("/v1/kv/watched/" + i % Overload.WATCHED_PREFIXES + "/k", "x"));
-        Outcomes outcomes;
-        try {
-            outcomes = load.run(time);
-        } finally {
-            loaded = false;
-        }
-        Probe probes = probing.join();
-        Probe writes = writing.join();
-        System.out.printf("Seed %d, %s%nServed: %s%nRefused: %s%nFaults: %s%nProbes: %s%nSmall writes: %s%n",
-                SEED, time, outcomes.served(), outcomes.refused(), outcomes.faults(), probes, writes);
-
-        assertThat(nodes).allSatisfy(node -> assertThat(node.log()).doesNotContain("OutOfMemoryError"));
-        assertThat(nodes).allSatisfy(node -> assertThat(node.health().epoch()).as("the epoch of %s", node).isEqualTo(epoch));
-        assertThat(probes.failures()).as("probes that failed").isEmpty();
-        assertThat(outcomes.faults()).as("responses that were neither served nor refused with the name of a limit").isEmpty();
-        assertEveryKindRanAndLimitsWereReached(outcomes, metrics(leader));
-        assertStoreMatches(wire(leader), outcomes);
-        nodes.forEach(OverloadIT::awaitEmptyBudgets);
-        return writes;
-    }
-
-    private static void assertEveryKindRanAndLimitsWereReached(Outcomes outcomes, Map<String, Double> metrics) {
-        assertThat(outcomes.served()).containsKeys(
-                "WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT", "LARGE_VALUE", "LARGE_READ", "LARGE_TRANSACTION", "LARGE_RESULT", "BATCH");
-        assertThat(outcomes.refused().keySet().stream().map(name -> name.split(" ", 2)[0]))
-                .contains("WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT");
-        assertThat(metrics).containsKey("kv_limit_refusals_total{limit=\"server.tomcat.max-connections\"}");
-    }
-
-    private static void assertStoreMatches(Wire http, Outcomes outcomes) {
-        Set<String> stored = new HashSet<>();
-        http.get("/v1/kv?keys-only=true&prefix=" + Overload.WRITTEN, "Accept: application/x-ndjson")
-                .lines()
-                .forEach(line -> stored.add(line.path("key").asString("")));
-        assertThat(outcomes.appliedKeys().stream().filter(key -> !stored.contains(key))).as("lost writes").isEmpty();
-        assertThat(outcomes.refusedKeys().stream().filter(stored::contains)).as("refused writes in the store").isEmpty();
-        for (int i = 0; i < Overload.QUEUES; i++) {
-            for (String queue : List.of("/v1/locks/q" + i, "/v1/elections/q" + i)) {
-                await().atMost(Duration.ofMinutes(2)).pollDelay(Duration.ZERO)
-                        .untilAsserted(() -> assertThat(http.get(queue).text()).contains("holder").doesNotContain("waiter-"));
-            }
-        }
-    }
-
-    private static void awaitEmptyBudgets(LocalNode node) {
-        await().atMost(Duration.ofMinutes(2)).untilAsserted(() -> {
-            Map<String, Double> metrics = metrics(node);
-            IN_USE.forEach(name -> assertThat(metrics).as("%s", node).containsEntry(name, 0.0));
-        });
-    }
-
-    private static Wire wire(LocalNode node) {
-        return new Wire(node.settings().httpPort());
-    }
-
-    private static Map<String, Double> metrics(LocalNode node) {
-        return wire(node).get("/actuator/prometheus").text().lines()
-                .filter(line -> line.startsWith("kv_") && !line.contains("_bucket"))
-                .collect(Collectors.toMap(
-                        line -> line.substring(0, line.lastIndexOf(' ')),
-                        line -> Double.valueOf(line.substring(line.lastIndexOf(' ') + 1))));
-    }
-
-    /** Sends one request after another, each on a new connection, for as long as the load lasts. */
-    private CompletableFuture<Probe> repeat(IntFunction<Wire.Reply> request) {
-        return CompletableFuture.supplyAsync(() -> {
-            Probe probe = new Probe(new ArrayList<>(), new TreeMap<>());
-            for (int i = 0; loaded; i++) {
-                probe.measure(request, i);
-                LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(50));
-            }
-            Collections.sort(probe.times());
-            return probe;
-        }, task -> Thread.ofPlatform().daemon(true).start(task));
-    }
-
-    private record Probe(List<Duration> times, Map<String, Integer> failures) {
-        void measure(IntFunction<Wire.Reply> request, int number) {
-            long startNanos = System.nanoTime();
-            try {
-                Wire.Reply reply = request.apply(number);
-                if (reply.status() >= 300) {
-                    failures.merge(reply.status() + " " + reply.json().path("detail").asString(""), 1, Integer::sum);
-                }
-            } catch (RuntimeException e) {
-                failures.merge(e.toString(), 1, Integer::sum);
-            }
-            times.add(Duration.ofNanos(System.nanoTime() - startNanos));
-        }
-
-        Duration percentile(int percent) {
-            return times.get(Math.ceilDiv(times.size() * percent, 100) - 1);
-        }
-
-        @Override
-        public String toString() {
-            return times.size() + " requests, p50 " + percentile(50).toMillis() + " ms, p99 " + percentile(99).toMillis() + " ms, maximum "
-                    + percentile(100).toMillis() + " ms, failures " + failures;
-        }
+        new OverloadRun(cluster).check(Duration.ofSeconds(45));
     }
 }

@@ -1,0 +1,27 @@
+package io.canvass.kv.e2e;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.TimeUnit;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** An {@link OverloadRun} with the default settings, for {@code -Dcanvass.overload.time}. It needs two cores to itself. */
+@Tag("long")
+@Timeout(value = 1, unit = TimeUnit.DAYS)
+class TimedOverloadIT {
+    @RegisterExtension
+    private final LocalCluster cluster = OverloadRun.cluster();
+
+    @Test
+    void smallWritesStayFastInAnOverloadedCluster() throws IOException {
+        OverloadRun.Probe writes = new OverloadRun(cluster).check(Duration.parse(System.getProperty("canvass.overload.time", "PT10M")));
+        assertThat(writes.failures()).as("small writes that failed").isEmpty();
+        assertThat(writes.percentile(99)).as("the 99th percentile of small writes").isLessThan(Duration.ofSeconds(1));
+    }
+}
