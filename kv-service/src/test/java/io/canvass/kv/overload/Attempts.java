@@ -20,9 +20,9 @@ final class Attempts {
     static final int QUEUES = 16;
     static final int WATCHED_PREFIXES = 500;
     static final int READS_PER_RESULT = 4;
+    static final Duration ANSWER = Duration.ofSeconds(60);
 
     private static final int BATCH_LINES = 32;
-    private static final Duration ANSWER = Duration.ofSeconds(60);
     private static final String JSON = "application/json";
     /** Direct, so that the JDK does not copy it for each write to a socket. */
     private static final ByteBuffer FILLER = ByteBuffer.allocateDirect(LARGE_BYTES).put(ascii("v".repeat(LARGE_BYTES))).flip();

@@ -174,7 +174,7 @@ public final class Overload {
         void connect() {
             connecting++;
             unanswered++;
-            timers.add(new Timer(now() + attempt.patience().toNanos(), () -> end("the client gave up")));
+            timers.add(new Timer(now() + attempt.patience().toNanos(), this::leave));
             try {
                 channel.configureBlocking(false);
                 SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT, this);
@@ -218,6 +218,15 @@ public final class Overload {
             byte[] kept = new byte[Math.min(read, (attempt.kind().waits() ? KEPT_BYTES / 32 : KEPT_BYTES) - start.size())];
             input.get(0, kept);
             start.writeBytes(kept);
+        }
+
+        /** A watch stays only briefly, so it gets more time if its response has not begun. */
+        private void leave() {
+            if (attempt.kind() == Kind.WATCH && !ended && start.size() == 0) {
+                timers.add(new Timer(now() + Attempts.ANSWER.toNanos(), () -> end("the client gave up")));
+            } else {
+                end("the client gave up");
+            }
         }
 
         void leaveIfWaiting() {
