@@ -49,6 +49,7 @@ public class ReplicaConfiguration {
                 plan, properties, capacity, limits(memory), answering(begin, plan, properties, environment, bundles), security,
                 services.orderedStream().toList(), listener, hooks.orderedStream().toList());
         versions.know(new LeaseReuse(replica.store().queries()));
+        versions.knowAtMostOnce(replica.store()::guaranteesResults);
         forwards.limitResults(new ResultSizes(replica.store())::of, results);
         forwards.attach(replica);
         return replica;

@@ -71,7 +71,7 @@ final class ReplicatedStore implements Replication {
 
     @Override
     public boolean supports(int version) {
-        return VersionGate.allSupport(version, context.raft().configuration());
+        return context.versions().isInUse(version) || VersionGate.allSupport(version, context.raft().configuration());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.canvass.kv.replica;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -23,6 +24,7 @@ public final class VersionGate {
 
     private final ToIntFunction<Command> requiredVersion;
     private volatile Predicate<Command> reusesLease = _ -> false;
+    private volatile BooleanSupplier atMostOnceInUse = () -> false;
 
     /** @param requiredVersion returns the lowest protocol version that can apply a command */
     VersionGate(ToIntFunction<Command> requiredVersion) {
@@ -38,8 +40,26 @@ public final class VersionGate {
         reusesLease = leases::mayHappenIn;
     }
 
+    /** @param inUse whether the log already has a command of {@link Commands#AT_MOST_ONCE_VERSION} */
+    void knowAtMostOnce(BooleanSupplier inUse) {
+        atMostOnceInUse = inUse;
+    }
+
+    /** The version that the configuration must show for every member. */
     public int requiredVersion(Command command) {
-        return reusesLease.test(command) ? RaftConfig.LEASE_REUSE_VERSION : requiredVersion.applyAsInt(command);
+        int required = requiredVersion.applyAsInt(command);
+        if (isInUse(required)) {
+            return Commands.FIRST_VERSION;
+        }
+        return reusesLease.test(command) ? Math.max(required, RaftConfig.LEASE_REUSE_VERSION) : required;
+    }
+
+    /**
+     * Whether every member must support the version, even one whose version is not recorded yet. Deadlines then keep working
+     * while a new member has not connected.
+     */
+    boolean isInUse(int version) {
+        return version == Commands.AT_MOST_ONCE_VERSION && atMostOnceInUse.getAsBoolean();
     }
 
     /**

@@ -105,10 +105,10 @@ public final class Writes {
         });
     }
 
-    /** Leaves out the deadline while a member is too old to apply it. */
+    /** While a member is too old for deadlines, a request for the time is ignored. A time that the cluster has issued never is. */
     private Command keyed(Command command, Idempotent once) {
         Command keyed = Idempotent.under(once.key(), command);
-        if (once.sinceMillis().isEmpty() || !guaranteesResults()) {
+        if (once.sinceMillis().isEmpty() || (once.sinceMillis().getAsLong() == 0 && !guaranteesResults())) {
             return keyed;
         }
         return keyed.toBuilder()

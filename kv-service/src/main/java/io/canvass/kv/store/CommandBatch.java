@@ -279,6 +279,10 @@ final class CommandBatch implements AutoCloseable {
         return batch.leaseChanges();
     }
 
+    boolean guaranteesResults() {
+        return batch.system().withResults;
+    }
+
     /** The tokens of the tickets that reached the front of their queue or were removed. */
     List<Long> changedTickets() {
         return batch.changedTickets();

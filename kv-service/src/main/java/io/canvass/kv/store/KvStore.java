@@ -49,6 +49,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     private final AtomicReference<StoreState> state;
     private volatile AuthState auth;
+    private volatile boolean guaranteesResults;
     private volatile long durableIndex;
 
     private long unflushedBytes;
@@ -246,6 +247,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             List<Result> results = filling.fill(batch);
             AuthState authBefore = auth;
             commit(database, batch, entries.subList(0, results.size()));
+            guaranteesResults = batch.guaranteesResults();
             tell(state.get(), batch, authBefore);
             return results;
         }
@@ -268,6 +270,11 @@ public final class KvStore implements StateMachine<Result>, KvReader {
     /** Alarms about entries that were skipped because of a bug. May be called from any thread. */
     public List<Alarm> alarms() {
         return refusedEntries.alarms();
+    }
+
+    /** Whether the log has a command of {@link Commands#AT_MOST_ONCE_VERSION}. False until the next entry after a start. No I/O. */
+    public boolean guaranteesResults() {
+        return guaranteesResults;
     }
 
     private void tell(StoreState applied, CommandBatch batch, AuthState authBefore) {

@@ -46,6 +46,21 @@ class VersionGateTest {
     }
 
     @Test
+    void deadlinesNeedNoRecordedVersionOnceTheLogHasOne() {
+        VersionGate gate = VersionGate.ofThisRelease();
+        Command command = Command.newBuilder()
+                .setPut(Put.getDefaultInstance())
+                .setIdempotency(Idempotency.newBuilder().setSinceMillis(1))
+                .build();
+        Configuration joining = Configuration.ofVoters(List.of(member("kv-1", 8), member("kv-2", 0)));
+        assertThat(VersionGate.refusal(gate.requiredVersion(command), joining)).isPresent();
+
+        gate.knowAtMostOnce(() -> true);
+
+        assertThat(VersionGate.refusal(gate.requiredVersion(command), joining)).isEmpty();
+    }
+
+    @Test
     void commandsOfTheFirstVersionAreAlwaysAccepted() {
         Configuration untold = Configuration.ofVoters(List.of(member("kv-1", 0), member("kv-2", 0)));
         assertThat(VersionGate.refusal(Commands.FIRST_VERSION, untold)).isEmpty();

@@ -54,7 +54,9 @@ final class EntryClock {
         }
         long own = lastMicros == 0 ? 0 : lastMicros + micros(now - lastNanos);
         long others = TimeUnit.MILLISECONDS.toMicros(seen.millis()) + micros(now - seen.atNanos());
-        long elapsed = micros(own >= others ? now - lastNanos : now - seen.atNanos());
+        // Another leader's entries have used the time since this clock's last timestamp.
+        boolean newerSeen = own < others || TimeUnit.MILLISECONDS.toMicros(seen.millis()) > lastMicros;
+        long elapsed = micros(newerSeen ? now - seen.atNanos() : now - lastNanos);
         long expected = Math.max(own, others);
         long correction = elapsed / CORRECTION;
         if (Math.abs(wall - expected) > REPORTED_MICROS + correction) {

@@ -86,6 +86,17 @@ class EntryClockTest {
     }
 
     @Test
+    void aFormerLeaderWithAWrongClockCannotCatchUpAllAtOnce() {
+        assertThat(clock.millis()).isEqualTo(START);
+        clocks.passedMillis = DAY;
+        // The entry took a few milliseconds to be applied here.
+        applied = seenNow(START + DAY - 5);
+        clocks.wrongByMillis = DAY / 24;
+        clocks.passedMillis = DAY + 80;
+        assertThat(clock.millis()).isEqualTo(START + DAY + 90);
+    }
+
+    @Test
     void manyProposalsInOneMillisecondDoNotStopTheTime() {
         clock.millis();
         clocks.wrongByMillis = DAY;

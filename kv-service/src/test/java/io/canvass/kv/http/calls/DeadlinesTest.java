@@ -83,6 +83,16 @@ class DeadlinesTest extends ApiTest {
     }
 
     @Test
+    void aNodeThatDoesNotKnowTheMembersVersionsKeepsADeadline() {
+        http.put("/v1/kv/a", "1");
+        store.speak(0);
+
+        assertProblem(http.put("/v1/kv/a", "2", KEY, "Idempotency-Since: 1"), 410, "idempotency-expired");
+
+        assertThat(store.contents()).containsEntry("a", "1");
+    }
+
+    @Test
     void noCopyOfTheJavaClientsWritesIsAppliedAfterItsResultHasExpired() {
         try (CanvassClient client = CanvassClient.of("http://localhost:" + server.port())) {
             client.counter("sold").add(1);
