@@ -4,8 +4,8 @@ package io.canvass.kv.config;
  * The limits that this node enforces. They are the settings, lowered where the heap or the limit on open files could not
  * serve them all at once. docs/sizing.md explains the shares.
  *
- * @param watches open watch streams and long polls
- * @param waiters requests that wait for a lock, an election or a revision, and streams of locks and elections
+ * @param watches open streams of keys, locks and elections, and long polls
+ * @param waiters requests that wait for a lock, an election or a revision
  * @param bodyBytes request bodies in memory, each counted once
  * @param resultBytes responses in memory, each counted once
  * @param watchBufferBytes changes buffered for all watch streams

@@ -1,10 +1,6 @@
 package io.canvass.kv.service;
 
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -12,8 +8,9 @@ import java.util.function.ToLongFunction;
 
 import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.security.Call;
+import io.canvass.kv.service.Holdings.Held;
+import io.canvass.kv.service.Holdings.Part;
 import io.canvass.proto.kv.v1.Result;
-import org.jspecify.annotations.Nullable;
 
 /**
  * One admitted request: its caller, and everything that it holds. The API runs the request's work inside {@link #run}, and
@@ -31,11 +28,7 @@ public final class Admitted implements AutoCloseable {
     private final Client client;
     private final Budgets budgets;
     private final ScopedValue.Carrier scope;
-
-    // Guarded by this. Null while empty, because most requests hold nothing.
-    private @Nullable Map<Part, Held> held;
-    private @Nullable List<Runnable> endings;
-    private boolean closed;
+    private final Holdings holdings = new Holdings();
 
     /** Whether the request has got a budget before, so that a refusal would interrupt its work. */
     private volatile boolean begun;
@@ -43,17 +36,6 @@ public final class Admitted implements AutoCloseable {
     private volatile long progressNanos;
     private volatile boolean replayed;
     private volatile long logTimeMillis;
-
-    /** What a request gives back when it parks. */
-    private enum Part {
-        BODY,
-        RESULT,
-        QUEUE_PLACE,
-        THREAD,
-        TURN
-    }
-
-    private record Held(long bytes, Runnable release) {}
 
     Admitted(Call call, Client client, Budgets budgets) {
         this.call = call;
@@ -101,15 +83,15 @@ public final class Admitted implements AutoCloseable {
      * @throws Refusal if too many are
      */
     public void holdThread() {
-        hold(Part.THREAD, 0, budgets.takeThread(this).orElseThrow(budgets::tooManyActive));
+        holdings.hold(Part.THREAD, 0, budgets.takeThread(this).orElseThrow(budgets::tooManyActive));
     }
 
     /** For a request that has waited and may now send a long response. If no thread is free, it keeps its turn. */
     void tradeTurnForThread() {
-        if (holds(Part.TURN)) {
+        if (holdings.holds(Part.TURN)) {
             budgets.takeThread(this).ifPresent(thread -> {
-                hold(Part.THREAD, 0, thread);
-                release(Part.TURN);
+                holdings.hold(Part.THREAD, 0, thread);
+                holdings.release(Part.TURN);
             });
         }
     }
@@ -138,14 +120,14 @@ public final class Admitted implements AutoCloseable {
      * @throws Refusal if other requests are using the memory
      */
     public void holdBody(long bytes) {
-        if (bytes > SMALL_BYTES && bytes > bytesOf(Part.BODY)) {
+        if (bytes > SMALL_BYTES && bytes > holdings.bytesOf(Part.BODY)) {
             reserve(Part.BODY, budgets.bodies, bytes, patience());
         }
     }
 
     /** Like {@link #holdBody}, but returns false instead of waiting. */
     public boolean tryHoldBody(long bytes) {
-        return bytes <= SMALL_BYTES || bytes <= bytesOf(Part.BODY) || tryReserve(Part.BODY, budgets.bodies, bytes, Duration.ZERO);
+        return bytes <= SMALL_BYTES || bytes <= holdings.bytesOf(Part.BODY) || tryReserve(Part.BODY, budgets.bodies, bytes, Duration.ZERO);
     }
 
     /**
@@ -154,13 +136,13 @@ public final class Admitted implements AutoCloseable {
      * @param consequence a sentence that states what was not done
      */
     public Refusal bodyTooSlow(String consequence) {
-        Refusal shortage = holds(Part.BODY) ? budgets.bodies.usedUp() : budgets.tooManyActive();
+        Refusal shortage = holdings.holds(Part.BODY) ? budgets.bodies.usedUp() : budgets.tooManyActive();
         return shortage.withDetail("The body arrived too slowly while other requests were waiting (" + shortage.limit() + "). "
                 + consequence + " Retry after a second, or use another node.");
     }
 
     public void releaseBody() {
-        release(Part.BODY);
+        holdings.release(Part.BODY);
     }
 
     /** Reserves memory for the next result, in place of the previous one. */
@@ -172,7 +154,7 @@ public final class Admitted implements AutoCloseable {
 
     /** Call this when a long request has sent its results so far. */
     public void releaseResult() {
-        release(Part.RESULT);
+        holdings.release(Part.RESULT);
     }
 
     /** Reads a result whose size is not known in advance. If it does not fit yet, it is dropped and read again. */
@@ -236,20 +218,20 @@ public final class Admitted implements AutoCloseable {
     /** A new result replaces the previous one, whereas a body grows. */
     private boolean tryReserve(Part part, Budgets.Memory memory, long bytes, Duration wait) {
         if (part == Part.RESULT) {
-            release(part);
+            holdings.release(part);
         }
         Optional<MemoryBudget.Hold> more;
         try {
-            more = memory.budget().reserve(bytes - bytesOf(part), wait);
+            more = memory.budget().reserve(bytes - holdings.bytesOf(part), wait);
         } catch (InterruptedException e) {
             throw stopped();
         }
         more.ifPresent(reserved -> {
             begun = true;
-            Held before = take(part);
+            Held before = holdings.take(part);
             Runnable releaseBefore = before == null ? () -> memory.holders().remove(this) : before.release();
             memory.holders().add(this);
-            hold(part, bytes, () -> {
+            holdings.hold(part, bytes, () -> {
                 releaseBefore.run();
                 reserved.close();
             });
@@ -263,11 +245,11 @@ public final class Admitted implements AutoCloseable {
     }
 
     private boolean mayQueue() {
-        if (holds(Part.TURN) || holds(Part.QUEUE_PLACE)) {
+        if (holdings.holds(Part.TURN) || holdings.holds(Part.QUEUE_PLACE)) {
             return true;
         }
         Optional<Runnable> place = budgets.takeQueuePlace();
-        place.ifPresent(release -> hold(Part.QUEUE_PLACE, 0, release));
+        place.ifPresent(release -> holdings.hold(Part.QUEUE_PLACE, 0, release));
         return place.isPresent();
     }
 
@@ -276,10 +258,10 @@ public final class Admitted implements AutoCloseable {
      * request's turn, unless the request is closed first. {@code resume} must not block.
      */
     public void park(CompletableFuture<?> ready, Runnable resume) {
-        releaseAll();
+        holdings.releaseAll();
         begun = true;
         CompletableFuture<?> _ = ready.whenComplete((_, _) -> budgets.turns.take(this, endTurn -> {
-            if (hold(Part.TURN, 0, endTurn)) {
+            if (holdings.hold(Part.TURN, 0, endTurn)) {
                 resume.run();
             }
         }));
@@ -287,76 +269,12 @@ public final class Admitted implements AutoCloseable {
 
     /** Runs the action when the request ends, or now if it has ended. */
     public void onClose(Runnable action) {
-        synchronized (this) {
-            if (!closed) {
-                if (endings == null) {
-                    endings = new ArrayList<>(4);
-                }
-                endings.add(action);
-                return;
-            }
-        }
-        action.run();
-    }
-
-    /** Returns false, and releases the part, if the request has ended. */
-    private boolean hold(Part part, long bytes, Runnable release) {
-        synchronized (this) {
-            if (!closed) {
-                if (held == null) {
-                    held = new EnumMap<>(Part.class);
-                }
-                held.put(part, new Held(bytes, release));
-                return true;
-            }
-        }
-        release.run();
-        return false;
-    }
-
-    private synchronized boolean holds(Part part) {
-        return held != null && held.containsKey(part);
-    }
-
-    private synchronized long bytesOf(Part part) {
-        Held found = held == null ? null : held.get(part);
-        return found == null ? 0 : found.bytes();
-    }
-
-    private synchronized @Nullable Held take(Part part) {
-        return held == null ? null : held.remove(part);
-    }
-
-    private void release(Part part) {
-        Held found = take(part);
-        if (found != null) {
-            found.release().run();
-        }
-    }
-
-    private void releaseAll() {
-        Map<Part, Held> all;
-        synchronized (this) {
-            all = held;
-            held = null;
-        }
-        if (all != null) {
-            all.values().forEach(part -> part.release().run());
-        }
+        holdings.onClose(action);
     }
 
     /** Gives everything back, and ends the request's waits. A second call does nothing. */
     @Override
     public void close() {
-        List<Runnable> actions;
-        synchronized (this) {
-            closed = true;
-            actions = endings;
-            endings = null;
-        }
-        releaseAll();
-        if (actions != null) {
-            actions.forEach(Runnable::run);
-        }
+        holdings.close();
     }
 }
