@@ -168,7 +168,7 @@ tests:
           - exp_labels: {job: orders, severity: critical}
             exp_annotations:
               summary: "No node of orders is scraped"
-              description: "All its nodes are down, or Prometheus does not reach them."
+              description: "All its nodes are down, or Prometheus cannot reach them."
               runbook: docs/runbooks/alerts.md#canvassnometrics
       - alertname: CanvassNoMetrics
         eval_time: 100m
