@@ -10,7 +10,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A short {@link OverloadRun}. Its timeouts are long, because on a busy machine one garbage collection outlasts the default
- * election timeout. {@link TimedOverloadIT} has the defaults.
+ * election timeout. {@link TimedOverload} has the defaults.
  */
 @Tag("promise")
 @Timeout(600)

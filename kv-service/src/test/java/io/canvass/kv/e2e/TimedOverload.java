@@ -11,10 +11,13 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** An {@link OverloadRun} with the default settings, for {@code -Dcanvass.overload.time}. It needs two cores to itself. */
+/**
+ * An {@link OverloadRun} with the default settings, for {@code -Dcanvass.overload.time}. It needs two cores to itself, so its
+ * name keeps it out of the parallel test runs. Select it with {@code -Dit.test}.
+ */
 @Tag("long")
 @Timeout(value = 1, unit = TimeUnit.DAYS)
-class TimedOverloadIT {
+class TimedOverload {
     @RegisterExtension
     private final LocalCluster cluster = OverloadRun.cluster();
 
