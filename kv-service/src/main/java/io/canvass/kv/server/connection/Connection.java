@@ -133,10 +133,22 @@ public final class Connection {
             if (wrapper().getCurrentProcessor() instanceof Processor processor && isServing(processor)) {
                 return false;
             }
+            if (hasInput()) {
+                return false;
+            }
             wrapper().close();
             return true;
         } finally {
             wrapper().getLock().unlock();
+        }
+    }
+
+    /** After a pause of the process, requests may have arrived that the poller has not seen yet. */
+    private boolean hasInput() {
+        try {
+            return channel().socket().getInputStream().available() > 0;
+        } catch (IOException _) {
+            return false;
         }
     }
 
