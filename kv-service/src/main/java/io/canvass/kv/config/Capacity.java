@@ -44,6 +44,11 @@ public record Capacity(
      * such objects in two thirds of the heap. Once that part is full, every collection is a full one.
      */
     private static final int CONNECTIONS_PERCENT = 43;
+    /**
+     * The part of that share which stays free. With less, a full heap of 256 MiB has a full collection every few seconds, and a
+     * slow one outlasts the election timeout.
+     */
+    private static final long SPARE_BYTES = 32 * MIB;
     /** The share of the remaining heap that the other budgets divide. The garbage collector needs the rest. */
     private static final int USABLE_PERCENT = 80;
 
@@ -102,7 +107,8 @@ public record Capacity(
     public static Capacity of(KvProperties settings, Port port, Resources resources) {
         FileShares files = FileShares.of(resources.openFiles());
         long shared = Math.max(resources.heapBytes() - BASE_BYTES, LEAST_SHARED_BYTES);
-        long room = percent(shared, CONNECTIONS_PERCENT);
+        long spare = Math.min(SPARE_BYTES, percent(shared, CONNECTIONS_PERCENT) / 2);
+        long room = percent(shared, CONNECTIONS_PERCENT) - spare;
         long open = Math.min(port.wantedConnections(), files.clients());
         // Each waiting request also pays for its part of the connections that stay free.
         long perWaiting = port.waitingBytes() + port.connectionBytes() * FREE_CONNECTION_SHARE / (FREE_CONNECTION_SHARE - 1);
@@ -113,7 +119,7 @@ public record Capacity(
         long waitingBytes = (watches + waiters) * port.waitingBytes();
         int connections = (int) Math.min(open, (room - waitingBytes) / port.connectionBytes());
 
-        long rest = percent(shared - waitingBytes - connections * port.connectionBytes(), USABLE_PERCENT);
+        long rest = percent(shared - spare - waitingBytes - connections * port.connectionBytes(), USABLE_PERCENT);
         long largest = Math.max(settings.value().maxSize().toBytes(), settings.request().maxSize().toBytes());
         long bodyBytes = Math.max(percent(rest, BODY_PERCENT) / BODY_COPIES, 2 * largest);
         long active = Math.max(percent(rest, ACTIVE_PERCENT) / port.activeBytes(), LEAST_ACTIVE_REQUESTS);

@@ -29,8 +29,10 @@ class CapacityTest {
     }
 
     @Test
-    void theHeapOfTheClusterScriptServesAllWatches() {
-        assertThat(Capacity.of(DEFAULTS, Capacity.Port.DEFAULT, CLUSTER_SCRIPT).watches()).isEqualTo(5000);
+    void theHeapOfTheComposeFileServesAllClientsAndThatOfTheClusterScriptMost() {
+        Capacity compose = Capacity.of(DEFAULTS, Capacity.Port.DEFAULT, new Resources(410 * MIB, 20_000));
+        assertThat(List.of(compose.connections(), compose.watches(), compose.waiters())).containsExactly(10_000, 5000, 2000);
+        assertThat(Capacity.of(DEFAULTS, Capacity.Port.DEFAULT, CLUSTER_SCRIPT).watches()).isBetween(3000, 4000);
     }
 
     @ParameterizedTest
@@ -74,7 +76,8 @@ class CapacityTest {
                 .doesNotContain("heap");
         assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, CLUSTER_SCRIPT).lowered().orElseThrow())
                 .contains("kv.watch.max-buffered-size from 64 MiB to ", "kv.raft.max-uncommitted-size from 64 MiB to ", "larger heap")
-                .doesNotContain("kv.watch.max-streams", "ulimit");
+                .contains("kv.watch.max-streams from 5000 to ")
+                .doesNotContain("ulimit");
         assertThat(new CapacityReport(DEFAULTS, Capacity.Port.DEFAULT, new Resources(4096 * MIB, 20_000)).lowered()).isEmpty();
     }
 }

@@ -48,7 +48,8 @@ final class OverloadRun {
     /** Other tests turn the optimizing compiler off. */
     private static List<String> asInTheClusterScript() {
         return Stream.concat(
-                        Stream.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8", "-XX:SurvivorRatio=4"),
+                        Stream.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8", "-XX:SurvivorRatio=4",
+                                "-XX:+PerfDisableSharedMem"),
                         Repository.application().stream().filter(flag -> !flag.matches("-XX:(TieredStop|C1|ReservedCodeCache).*")))
                 .toList();
     }
