@@ -32,6 +32,7 @@ public class BoundedEndpoint extends NioEndpoint {
     private static final int WARM_SHARE = 4;
 
     private static final int BUFFER_BYTES = 8 << 10;
+    private static final long STOP_SECONDS = 2;
     private static final long RETRY_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
 
     /**
@@ -86,6 +87,20 @@ public class BoundedEndpoint extends NioEndpoint {
 
     public int openConnections() {
         return connections.size();
+    }
+
+    /** Waits briefly for requests on threads. One that reaches the servlet while Tomcat destroys it can deadlock with Tomcat. */
+    @Override
+    public void stopInternal() {
+        super.stopInternal();
+        int all = limits.activeRequests() + SPARE_THREADS;
+        try {
+            if (threads.tryAcquire(all, STOP_SECONDS, TimeUnit.SECONDS)) {
+                threads.release(all);
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
     }
 
     @Override
@@ -190,7 +205,7 @@ public class BoundedEndpoint extends NioEndpoint {
                 // A burst waits here, where it has no buffers yet.
                 threads.acquireUninterruptibly();
                 try {
-                    lent = read(connection, wrapper);
+                    lent = !wrapper.isClosed() && read(connection, wrapper);
                 } finally {
                     threads.release();
                 }
