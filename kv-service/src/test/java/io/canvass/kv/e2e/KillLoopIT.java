@@ -3,11 +3,13 @@ package io.canvass.kv.e2e;
 import java.util.List;
 import java.util.Random;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Timeout(1800)
+@Tag("promise")
 class KillLoopIT {
     /** Override with {@code -Dcanvass.kill.rounds} (docs/testing.md). */
     private static final int ROUNDS = Integer.getInteger("canvass.kill.rounds", 3);

@@ -17,6 +17,7 @@ import java.util.stream.Stream;
 import io.canvass.kv.docs.ReferencePage;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Checks docs/metrics.md, the alerts and the dashboard against the metrics of real nodes. */
 @Timeout(300)
+@Tag("promise")
 class MonitoringTest {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final Path ROOT = root();

@@ -7,6 +7,7 @@ import java.util.function.UnaryOperator;
 
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Checks {@link RetryRun}: no write is applied twice, and no write that was reported as not applied is applied.
  * {@code -Dretry.seeds=N} sets the number of runs, and {@code -Dretry.first=N} the first seed.
  */
+@Tag("promise")
 class RetryModelTest {
     @TempDir
     Path directory;

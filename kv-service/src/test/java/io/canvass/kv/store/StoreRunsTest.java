@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.nio.file.Path;
 
 import io.canvass.raft.simulation.MachineRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * Simulates the real store under elections, crashes and lost disks, and checks state hashes and client results.
  * {@code -Dsimulation.seeds=N} sets the number of runs, and {@code -Dsimulation.first=N} the first seed.
  */
+@Tag("promise")
 class StoreRunsTest {
     private static final long SEEDS = 15;
 

@@ -16,6 +16,7 @@ import io.canvass.kv.api.Wire;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,6 +28,7 @@ import static org.awaitility.Awaitility.await;
 
 /** No connection times out during these tests, so only the limits can close one. */
 @Timeout(120)
+@Tag("promise")
 class ConnectionLimitsTest {
     private static final int LIMIT = 40;
     private static final int MANY = 1000;
