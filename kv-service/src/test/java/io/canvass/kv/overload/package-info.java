@@ -1,4 +1,4 @@
-/** A load generator for {@code OverloadIT}. It runs tens of thousands of clients on one thread, because it shares the machine. */
+/** A load generator for {@code ShortOverload}. It runs tens of thousands of clients on one thread, because it shares the machine. */
 @NullMarked
 package io.canvass.kv.overload;
 

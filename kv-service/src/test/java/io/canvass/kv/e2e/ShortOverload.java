@@ -10,11 +10,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /**
  * A short {@link OverloadRun}. Its timeouts are long, because on a busy machine one garbage collection outlasts the default
- * election timeout. {@link TimedOverload} has the defaults.
+ * election timeout. {@link TimedOverload} has the defaults. Its name keeps it out of the parallel test runs, where other
+ * clusters would starve its leader. {@code .ci/run} runs it by itself.
  */
 @Tag("promise")
 @Timeout(600)
-class OverloadIT {
+class ShortOverload {
     @RegisterExtension
     private final LocalCluster cluster = OverloadRun.cluster("--kv.raft.election-timeout=5s", "--kv.request.timeout=40s");
 
