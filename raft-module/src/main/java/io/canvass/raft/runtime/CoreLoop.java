@@ -366,6 +366,8 @@ final class CoreLoop implements Runnable {
             }
             case Effect.RoleChanged changed -> {
                 LOG.debug("{} in epoch {}, leader {}", changed.role(), changed.epoch(), changed.leader());
+                // Publish first: requests that the listener wakes up read the leader from the status.
+                board.publish(core, now());
                 listener.roleChanged(changed.role(), changed.epoch(), changed.leader());
                 if (changed.role() != RoleName.LEADER) {
                     commits.forget();

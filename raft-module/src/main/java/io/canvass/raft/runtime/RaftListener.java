@@ -22,7 +22,7 @@ public interface RaftListener {
     /**
      * The role, epoch or leader changed. Each change is reported once, in order, and epochs never decrease. An epoch
      * has at most one leader, but the replica may lose contact with that leader and report it again later. A new leader
-     * is reported before it has committed anything.
+     * is reported before it has committed anything. {@link RaftNode#leadership} already shows the change.
      *
      * @param leader the leader to send requests to, or {@link ReplicaKey#NONE}
      */

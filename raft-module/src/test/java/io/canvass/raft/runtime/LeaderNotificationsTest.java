@@ -4,6 +4,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
@@ -61,6 +62,25 @@ class LeaderNotificationsTest {
         }
         recorders.values().forEach(LeaderNotificationsTest::assertInOrder);
         assertOneLeaderAnEpoch();
+    }
+
+    /** A request that a listener wakes up must not read the previous leader. */
+    @Test
+    void theNodeShowsEachChangeBeforeItIsReported() throws Exception {
+        List<Leadership> told = new CopyOnWriteArrayList<>();
+        List<Leadership> shown = new CopyOnWriteArrayList<>();
+        CompletableFuture<RaftNode<Integer>> node = new CompletableFuture<>();
+        try (LocalGroup group = new LocalGroup(directory, 1)) {
+            node.complete(group.start(group.ids().getFirst(), new RaftListener() {
+                @Override
+                public void roleChanged(RoleName role, long epoch, ReplicaKey leader) {
+                    shown.add(node.join().leadership());
+                    told.add(new Leadership(leader, epoch, role == RoleName.LEADER));
+                }
+            }));
+            group.awaitLeader();
+        }
+        assertThat(shown).isNotEmpty().isEqualTo(told);
     }
 
     private Recorder recorder(String id) {
