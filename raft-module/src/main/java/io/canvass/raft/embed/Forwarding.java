@@ -5,6 +5,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.raft.v1.ProposalsGrpc;
@@ -16,10 +17,10 @@ import io.canvass.raft.runtime.RaftNode;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.ClientStreamTracer;
 import io.grpc.Metadata;
 import io.grpc.Status;
-import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.StreamObserver;
 
@@ -68,8 +69,13 @@ final class Forwarding extends ProposalsGrpc.ProposalsImplBase {
         return ProposeResponse.newBuilder().setNotApplied(why).build();
     }
 
-    /** Sends a command to the leader and waits. A failed call counts as not applied only if it never had a connection. */
-    ProposeResponse send(Channel leader, Bytes command, long timeoutNanos) {
+    /**
+     * Sends a command to the leader and waits. A failed call counts as not applied only if it never had a connection.
+     *
+     * @param patienceNanos how much longer to wait for this leader; asked again after each change of leader
+     */
+    ProposeResponse send(Channel leader, Bytes command, long timeoutNanos, LeaderChanges changes, LongSupplier patienceNanos)
+            throws InterruptedException {
         AtomicBoolean connected = new AtomicBoolean();
         CallOptions options = CallOptions.DEFAULT
                 .withDeadlineAfter(timeoutNanos, TimeUnit.NANOSECONDS)
@@ -78,12 +84,52 @@ final class Forwarding extends ProposalsGrpc.ProposalsImplBase {
                 .setClusterId(clusterId)
                 .setCommand(ByteString.copyFrom(command.array()))
                 .build();
+        ClientCall<ProposeRequest, ProposeResponse> call = leader.newCall(ProposalsGrpc.getProposeMethod(), options);
+        CompletableFuture<ProposeResponse> response = new CompletableFuture<>();
+        ClientCalls.asyncUnaryCall(call, request, completing(response, connected));
         try {
-            return ClientCalls.blockingUnaryCall(leader, ProposalsGrpc.getProposeMethod(), options, request);
-        } catch (StatusRuntimeException e) {
-            boolean neverSent = e.getStatus().getCode() == Status.Code.UNAVAILABLE && !connected.get();
-            return neverSent ? notApplied("The leader cannot be reached") : failed(e);
+            awaitOrGiveUp(response, changes, patienceNanos);
+        } finally {
+            if (!response.isDone()) {
+                call.cancel("The leader was replaced, or the caller stopped waiting", null);
+            }
         }
+        return response.join();
+    }
+
+    private static void awaitOrGiveUp(CompletableFuture<?> response, LeaderChanges changes, LongSupplier patienceNanos)
+            throws InterruptedException {
+        while (!response.isDone()) {
+            CompletableFuture<?> change = changes.next();
+            long nanos = patienceNanos.getAsLong();
+            if (nanos <= 0) {
+                return;
+            }
+            LeaderChanges.await(CompletableFuture.anyOf(response, change), nanos);
+        }
+    }
+
+    private static StreamObserver<ProposeResponse> completing(CompletableFuture<ProposeResponse> response, AtomicBoolean connected) {
+        return new StreamObserver<>() {
+            private ProposeResponse answer = ProposeResponse.getDefaultInstance();
+
+            @Override
+            public void onNext(ProposeResponse received) {
+                answer = received;
+            }
+
+            @Override
+            public void onError(Throwable failure) {
+                Status.Code code = Status.fromThrowable(failure).getCode();
+                boolean neverSent = (code == Status.Code.UNAVAILABLE || code == Status.Code.CANCELLED) && !connected.get();
+                response.complete(neverSent ? notApplied("The leader cannot be reached") : failed(failure));
+            }
+
+            @Override
+            public void onCompleted() {
+                response.complete(answer);
+            }
+        };
     }
 
     private static ClientStreamTracer.Factory noting(AtomicBoolean connected) {

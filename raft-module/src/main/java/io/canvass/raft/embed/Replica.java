@@ -36,6 +36,8 @@ public final class Replica implements AutoCloseable {
     private final MemoryMachine machine;
     private final GrpcTransport transport;
     private final Forwarding forwarding;
+    private final LeaderChanges changes;
+    private final Duration electionTimeout;
     private final Duration requestTimeout;
 
     Replica(
@@ -44,12 +46,16 @@ public final class Replica implements AutoCloseable {
             MemoryMachine machine,
             GrpcTransport transport,
             Forwarding forwarding,
+            LeaderChanges changes,
+            Duration electionTimeout,
             Duration requestTimeout) {
         this.key = key;
         this.node = node;
         this.machine = machine;
         this.transport = transport;
         this.forwarding = forwarding;
+        this.changes = changes;
+        this.electionTimeout = electionTimeout;
         this.requestTimeout = requestTimeout;
     }
 
@@ -88,23 +94,33 @@ public final class Replica implements AutoCloseable {
         if (elsewhere.leader().isNone()) {
             throw elsewhere;
         }
+        String leader = elsewhere.leader().nodeId();
         ProposeResponse response;
         try {
-            response = forwarding.send(transport.channelTo(elsewhere.leader().nodeId()), command, timeoutNanos);
+            response = forwarding.send(transport.channelTo(leader), command, timeoutNanos, changes, () -> patienceNanos(leader));
         } catch (TransportException _) {
             // This replica does not know the leader's address yet.
             throw elsewhere;
-        }
-        if (!response.hasResult() && Thread.interrupted()) {
-            throw new InterruptedException();
         }
         return switch (response.getOutcomeCase()) {
             case RESULT -> response.getResult().toByteArray();
             case NOT_APPLIED -> throw elsewhere;
             case UNKNOWN, OUTCOME_NOT_SET ->
-                throw new RaftException.OutcomeUnknown("No result received from " + elsewhere.leader().nodeId()
-                        + ": " + response.getUnknown());
+                throw new RaftException.OutcomeUnknown("No result received from " + leader + ": " + response.getUnknown());
         };
+    }
+
+    /** A leader that has handed over still answers, so a replaced leader is abandoned only when it has been silent too long. */
+    private long patienceNanos(String asked) {
+        ReplicaKey leader = node.leadership().leader();
+        if (leader.isNone() || leader.nodeId().equals(asked)) {
+            return Long.MAX_VALUE;
+        }
+        return node.status().peers().stream()
+                .filter(peer -> peer.key().nodeId().equals(asked) && peer.contactAgeMillis() >= 0)
+                .mapToLong(peer -> electionTimeout.minusMillis(peer.contactAgeMillis()).toNanos())
+                .findFirst()
+                .orElse(Long.MAX_VALUE);
     }
 
     /**
@@ -122,10 +138,11 @@ public final class Replica implements AutoCloseable {
     private <T> T withLeader(Attempt<T> attempt) throws InterruptedException {
         long deadline = System.nanoTime() + requestTimeout.toNanos();
         while (true) {
+            CompletableFuture<?> change = changes.next();
             try {
                 return attempt.run(deadline - System.nanoTime());
             } catch (RaftException.NotLeader | RaftException.Superseded e) {
-                Thread.sleep(RETRY_PAUSE);
+                LeaderChanges.await(change, RETRY_PAUSE.toNanos());
                 if (deadline - System.nanoTime() < RETRY_PAUSE.toNanos()) {
                     throw e;
                 }

@@ -192,9 +192,10 @@ public final class ReplicaBuilder {
         GrpcTransport transport = GrpcTransport.open(
                 TransportConfig.of(clusterId, self, local.host(), local.port()), List.of(forwarding, reports), security);
         RaftNodeConfig config = RaftNodeConfig.of(RaftConfig.of(clusterId, self, electionTimeout.toNanos())).with(log);
-        RaftNode<Bytes> node = RaftNode.start(config, store, transport, machine, listener);
+        LeaderChanges changes = new LeaderChanges();
+        RaftNode<Bytes> node = RaftNode.start(config, store, transport, machine, RaftListener.ofAll(List.of(listener, changes)));
         started.complete(node);
-        return new Replica(self, node, machine, transport, forwarding, requestTimeout);
+        return new Replica(self, node, machine, transport, forwarding, changes, electionTimeout, requestTimeout);
     }
 
     private static NodeReport report(RaftStore store, RaftNode<Bytes> node) {
