@@ -78,6 +78,21 @@ public class ClusterConfiguration {
                 delays);
     }
 
+    /** Must not depend on the replica, which needs its listeners when it opens. */
+    @Bean
+    LeaderChanges leaderChanges(ThreadDelays delays) {
+        return new LeaderChanges(delays);
+    }
+
+    @Bean
+    ForwardMonitor forwardMonitor(
+            RaftAccess raft, ForwardClient forwards, LeaderChanges leaders, ThreadDelays delays, KvProperties properties) {
+        ForwardMonitor monitor = new ForwardMonitor(raft, forwards, delays, properties.raft().electionTimeout());
+        leaders.observe(monitor);
+        delays.every(ForwardMonitor.INTERVAL.toNanos(), monitor);
+        return monitor;
+    }
+
     @Bean
     WriteAttempt.Context writeContext(
             ClusterPlan plan,
@@ -85,11 +100,12 @@ public class ClusterConfiguration {
             ForwardClient forwards,
             NodeGate gate,
             ThreadDelays delays,
+            LeaderChanges leaders,
             VersionGate versions,
             KeepAlives leases,
             ObjectProvider<Spans> spans) {
         return new WriteAttempt.Context(
-                plan.nodeId(), raft, forwards, gate, delays, versions, leases, spans.getIfAvailable(() -> Spans.OFF));
+                plan.nodeId(), raft, forwards, gate, delays, leaders, versions, leases, spans.getIfAvailable(() -> Spans.OFF));
     }
 
     @Bean

@@ -7,7 +7,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import com.google.protobuf.ByteString;
 import io.canvass.raft.core.Bytes;
 
-/** Forwards writes to the leader over one stream per peer, which is opened on demand. Thread-safe. */
+/** Forwards writes to the leader over one stream per peer. Thread-safe. */
 final class ForwardClient implements AutoCloseable {
     private final PeerAccess peers;
     private final ByteString clusterId;
@@ -41,9 +41,26 @@ final class ForwardClient implements AutoCloseable {
 
     /** @param traceparent the forwarding span; empty if the request is not traced */
     ForwardCall send(String leaderId, Bytes command, long deadlineNanos, String traceparent) {
-        return streams
-                .computeIfAbsent(leaderId, id -> new ForwardStream(id, peers, clusterId, bounds, delays))
-                .send(command, deadlineNanos, traceparent);
+        return streamTo(leaderId).send(command, deadlineNanos, traceparent);
+    }
+
+    /** Opens the stream to a peer ahead of the first write, unless it is open. */
+    void open(String peer) {
+        streamTo(peer).open();
+    }
+
+    /** Ends the requests that are queued for a replaced leader as not sent. */
+    void recallUnsent(String formerLeader) {
+        Optional.ofNullable(streams.get(formerLeader)).ifPresent(ForwardStream::recallUnsent);
+    }
+
+    /** Ends the requests that a replaced leader has not answered as lost. */
+    void abandonSent(String formerLeader) {
+        Optional.ofNullable(streams.get(formerLeader)).ifPresent(ForwardStream::abandonSent);
+    }
+
+    private ForwardStream streamTo(String peer) {
+        return streams.computeIfAbsent(peer, id -> new ForwardStream(id, peers, clusterId, bounds, delays));
     }
 
     /** The number of requests sent to this peer and not yet answered. */

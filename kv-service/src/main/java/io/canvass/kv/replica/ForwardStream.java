@@ -2,7 +2,7 @@ package io.canvass.kv.replica;
 
 import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -38,7 +38,7 @@ final class ForwardStream {
     private final ReentrantLock lock = new ReentrantLock();
     // The fields below are guarded by the lock.
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
-    private final Map<Long, ForwardCall> sent = new HashMap<>();
+    private final Map<Long, ForwardCall> sent = new LinkedHashMap<>();
     private long bytesInFlight;
     private long lastId;
     private boolean sweeping;
@@ -88,6 +88,41 @@ final class ForwardStream {
         } finally {
             lock.unlock();
         }
+    }
+
+    void open() {
+        lock.lock();
+        try {
+            if (current.isEmpty()) {
+                dial();
+            }
+        } catch (IllegalArgumentException _) {
+            // The peer has just left the cluster.
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    void recallUnsent() {
+        List<Ending> endings = new ArrayList<>();
+        lock.lock();
+        try {
+            takeWaiting(peer + " is no longer the leader", endings);
+        } finally {
+            lock.unlock();
+        }
+        end(endings);
+    }
+
+    void abandonSent() {
+        List<Ending> endings = new ArrayList<>();
+        lock.lock();
+        try {
+            takeSent(peer + " was replaced as leader and has not answered", endings);
+        } finally {
+            lock.unlock();
+        }
+        end(endings);
     }
 
     int sent() {
@@ -226,15 +261,28 @@ final class ForwardStream {
                 return;
             }
             current = Optional.empty();
-            sent.values().forEach(call -> endings.add(new Ending(call, new PeerReply.Lost<>(why))));
-            sent.clear();
-            waiting.forEach(item -> endings.add(new Ending(item.call(), new PeerReply.NotSent<>(why))));
-            waiting.clear();
-            bytesInFlight = 0;
+            takeSent(why, endings);
+            takeWaiting(why, endings);
         } finally {
             lock.unlock();
         }
         end(endings);
+    }
+
+    private void takeSent(String why, List<Ending> endings) {
+        for (ForwardCall call : sent.values()) {
+            release(call);
+            endings.add(new Ending(call, new PeerReply.Lost<>(why)));
+        }
+        sent.clear();
+    }
+
+    private void takeWaiting(String why, List<Ending> endings) {
+        for (Waiting item : waiting) {
+            release(item.call());
+            endings.add(new Ending(item.call(), new PeerReply.NotSent<>(why)));
+        }
+        waiting.clear();
     }
 
     private void release(ForwardCall call) {

@@ -19,6 +19,7 @@ final class ReadAttempt {
     private final String requestId = RequestScope.current();
     private final NodeGate gate;
     private final Delays delays;
+    private final LeaderChanges leaders;
     private final long timeoutNanos;
     private final Backoff backoff = new Backoff();
     private final boolean leaseIsEnough;
@@ -28,10 +29,11 @@ final class ReadAttempt {
     private volatile String lastRefusal = "the leader has not confirmed it";
 
     /** @param leaseIsEnough whether the leader lease may confirm the read */
-    ReadAttempt(RaftAccess raft, NodeGate gate, Delays delays, long timeoutNanos, boolean leaseIsEnough) {
-        this.raft = raft;
-        this.gate = gate;
-        this.delays = delays;
+    ReadAttempt(WriteAttempt.Context context, long timeoutNanos, boolean leaseIsEnough) {
+        this.raft = context.raft();
+        this.gate = context.gate();
+        this.delays = context.delays();
+        this.leaders = context.leaders();
         this.timeoutNanos = timeoutNanos;
         this.leaseIsEnough = leaseIsEnough;
         this.endNanos = delays.nanoTime() + timeoutNanos;
@@ -70,13 +72,14 @@ final class ReadAttempt {
             fail(Reason.DRAINING, "This node is stopping; the read was not started");
             return;
         }
+        long leadersSeen = leaders.count();
         CompletableFuture<?> _ = confirmedHere().whenComplete((byLease, failure) -> {
             if (failure == null) {
                 result.complete(byLease);
                 next.cancel();
             } else {
                 try (RequestScope _ = RequestScope.open(requestId)) {
-                    refused(Failures.causeOf(failure));
+                    refused(Failures.causeOf(failure), leadersSeen);
                 }
             }
         });
@@ -90,18 +93,18 @@ final class ReadAttempt {
         }
     }
 
-    private void refused(Throwable failure) {
+    private void refused(Throwable failure, long leadersSeen) {
         switch (failure) {
             case RaftException.Overloaded overloaded -> fail(Reason.OVERLOADED, Failures.messageOf(overloaded));
             case RaftException.Stopped stopped -> fail(Failures.ofStopped(raft), Failures.messageOf(stopped));
-            case RaftException other -> askAgain(Failures.messageOf(other));
+            case RaftException other -> askAgain(Failures.messageOf(other), leadersSeen);
             case Throwable other -> fail(Reason.NO_QUORUM, "The read could not be confirmed: " + other);
         }
     }
 
-    private void askAgain(String why) {
+    private void askAgain(String why, long leadersSeen) {
         lastRefusal = why;
-        delays.after(backoff.nextNanos(), this::ask);
+        leaders.retry(leadersSeen, backoff.nextNanos(), this::ask);
     }
 
     private void timedOut() {

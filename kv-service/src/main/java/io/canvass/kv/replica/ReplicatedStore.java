@@ -63,15 +63,12 @@ final class ReplicatedStore implements Replication {
     }
 
     private CompletableFuture<Boolean> attempted(Duration timeout, boolean leaseIsEnough) {
-        return admitted(
-                () -> new ReadAttempt(context.raft(), context.gate(), context.delays(), timeout.toNanos(), leaseIsEnough)
-                        .start(),
-                _ -> {});
+        return admitted(() -> new ReadAttempt(context, timeout.toNanos(), leaseIsEnough).start(), _ -> {});
     }
 
     @Override
     public boolean supports(int version) {
-        return context.versions().isInUse(version) || VersionGate.allSupport(version, context.raft().configuration());
+        return context.supports(version);
     }
 
     @Override

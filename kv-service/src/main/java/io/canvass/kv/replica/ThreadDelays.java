@@ -90,6 +90,11 @@ final class ThreadDelays implements Delays, AutoCloseable {
         return deadline;
     }
 
+    /** Repeats a short task until this scheduler is closed. */
+    void every(long nanos, Runnable task) {
+        ScheduledFuture<?> _ = executor.scheduleWithFixedDelay(guarded(task), nanos, nanos, TimeUnit.NANOSECONDS);
+    }
+
     private Delayed scheduled(long nanos, Runnable task) {
         try {
             ScheduledFuture<?> scheduled = executor.schedule(guarded(task), nanos, TimeUnit.NANOSECONDS);

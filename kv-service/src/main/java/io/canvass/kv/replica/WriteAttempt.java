@@ -9,6 +9,7 @@ import java.util.function.Supplier;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.store.Commands;
 import io.canvass.kv.tracing.Spans;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Result;
@@ -26,9 +27,13 @@ import org.slf4j.LoggerFactory;
 /**
  * Drives one write until its future completes. The write is retried only if it was definitely not applied: it enters
  * {@link HandedOver} before a leader can see it, and returns to {@link Waiting} only after a definite refusal.
+ *
+ * <p>There is one exception. A write with an idempotency key is repeated once if its answer is lost, because the state machine
+ * applies it only once. Any failure after that has an unknown outcome.
  */
 final class WriteAttempt {
     private static final Logger LOG = LoggerFactory.getLogger(WriteAttempt.class);
+    private static final String MAY_BE_APPLIED = "; the write may or may not be applied";
 
     private final Context context;
     private final Bytes command;
@@ -40,6 +45,7 @@ final class WriteAttempt {
     private final Optional<Command> keepAlive;
     /** The parsed command, kept only if the leader may have to mark it. */
     private final Optional<Command> markable;
+    private final boolean hasIdempotencyKey;
     private final Supplier<Optional<SpaceGuard.Shortage>> shortage;
     private final long timeoutNanos;
     private final long deadlineNanos;
@@ -47,17 +53,22 @@ final class WriteAttempt {
     private final CompletableFuture<Result> result = new CompletableFuture<>();
     /** Set by {@link #start} before the first attempt. */
     private Delays.Delayed deadline = Delays.Delayed.NONE;
+    /** {@link LeaderChanges#count} before the latest attempt. */
+    private volatile long leadersSeen;
+    /** Why an earlier attempt may have been applied; empty if none can have been. */
+    private volatile Optional<String> lostAttempt = Optional.empty();
 
     private final AtomicReference<Stage> stage =
             new AtomicReference<>(new Waiting(Reason.NO_QUORUM, "no leader was asked yet"));
 
-    /** The dependencies shared by all writes on a node. */
+    /** The dependencies shared by all writes and reads on a node. */
     record Context(
             String nodeId,
             RaftAccess raft,
             ForwardClient forwards,
             NodeGate gate,
             Delays delays,
+            LeaderChanges leaders,
             VersionGate versions,
             KeepAlives keepAlives,
             Spans spans) {
@@ -70,7 +81,12 @@ final class WriteAttempt {
                 Delays delays,
                 VersionGate versions,
                 KeepAlives keepAlives) {
-            this(nodeId, raft, forwards, gate, delays, versions, keepAlives, Spans.OFF);
+            this(nodeId, raft, forwards, gate, delays, new LeaderChanges(delays), versions, keepAlives, Spans.OFF);
+        }
+
+        /** See {@link Replication#supports}. */
+        boolean supports(int version) {
+            return versions.isInUse(version) || VersionGate.allSupport(version, raft.configuration());
         }
     }
 
@@ -120,6 +136,7 @@ final class WriteAttempt {
         this.requiredVersion = context.versions().requiredVersion(command);
         this.keepAlive = Optional.of(command).filter(context.keepAlives()::concern);
         this.markable = Optional.of(command).filter(LeaderMarks::concern);
+        this.hasIdempotencyKey = command.hasIdempotency();
         this.timeoutNanos = timeoutNanos;
         this.deadlineNanos = context.delays().nanoTime() + timeoutNanos;
     }
@@ -143,6 +160,7 @@ final class WriteAttempt {
             fail(waiting, Reason.REMOVED, context.gate().whyRemoved());
             return;
         }
+        leadersSeen = context.leaders().count();
         Leadership leadership = context.raft().leadership();
         Optional<VersionGate.Refusal> tooNew = VersionGate.refusal(requiredVersion, context.raft().configuration());
         // Never send newer fields to a leader of release 0.1. It would propose them and then halt.
@@ -217,6 +235,7 @@ final class WriteAttempt {
             Spans.Work forward = context.spans().ask("forward", span).tag("kv.leader", leader.nodeId());
             ForwardCall call = context.forwards().send(leader.nodeId(), command, deadlineNanos, forward.told());
             handedOver.call = Optional.of(call);
+            context.leaders().forwarded(leadersSeen);
             CompletableFuture<?> _ = call.result().thenAccept(end -> {
                 forward.end();
                 try (RequestScope _ = RequestScope.open(requestId)) {
@@ -232,8 +251,17 @@ final class WriteAttempt {
             case PeerReply.NotSent<WriteResponse> full when full.status().getCode() == Status.Code.RESOURCE_EXHAUSTED ->
                 fail(handedOver, Reason.OVERLOADED, full.why());
             case PeerReply.NotSent<WriteResponse> notSent -> tryAgain(handedOver, notSent.why());
-            case PeerReply.Lost<WriteResponse> lost ->
-                fail(handedOver, Reason.OUTCOME_UNKNOWN, lost.why() + "; the write may or may not be applied");
+            case PeerReply.Lost<WriteResponse> lost -> lost(handedOver, lost.why());
+        }
+    }
+
+    private void lost(HandedOver handedOver, String why) {
+        // Earlier versions may evict the first attempt's result before the second attempt arrives.
+        if (hasIdempotencyKey && lostAttempt.isEmpty() && context.supports(Commands.AT_MOST_ONCE_VERSION)) {
+            lostAttempt = Optional.of(why);
+            again(handedOver, Reason.NO_QUORUM, why);
+        } else {
+            fail(handedOver, Reason.OUTCOME_UNKNOWN, why + MAY_BE_APPLIED);
         }
     }
 
@@ -269,7 +297,7 @@ final class WriteAttempt {
     private void again(Stage expected, Reason reason, String why) {
         if (stage.compareAndSet(expected, new Waiting(reason, why))) {
             LOG.debug("Retrying the write: {}", why);
-            context.delays().after(backoff.nextNanos(), this::propose);
+            context.leaders().retry(leadersSeen, backoff.nextNanos(), this::propose);
         }
     }
 
@@ -294,7 +322,10 @@ final class WriteAttempt {
     }
 
     private void succeed(HandedOver handedOver, Result answer) {
-        if (stage.compareAndSet(handedOver, DONE)) {
+        if (lostAttempt.isPresent() && answer.hasRefused() && !answer.getReplayed()) {
+            // Some refusals, such as a lost right, are not stored under the key and so say nothing about the first attempt.
+            fail(handedOver, Reason.OUTCOME_UNKNOWN, answer.getRefused().getDetail());
+        } else if (stage.compareAndSet(handedOver, DONE)) {
             deadline.cancel();
             result.complete(answer);
         }
@@ -308,7 +339,10 @@ final class WriteAttempt {
         boolean first = stage.compareAndSet(expected, DONE);
         if (first) {
             deadline.cancel();
-            result.completeExceptionally(failure);
+            result.completeExceptionally(lostAttempt
+                    .map(why -> new ReplicationException(
+                            Reason.OUTCOME_UNKNOWN, why + MAY_BE_APPLIED + ". A second attempt failed: " + failure.getMessage()))
+                    .orElse(failure));
         }
         return first;
     }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.ServerSocket;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
@@ -48,6 +49,14 @@ public final class LoopbackPeers implements PeerAccess, AutoCloseable {
     /** Breaks the peer's connections, as if its process had been killed. */
     public void kill(String nodeId) throws InterruptedException {
         server(nodeId).shutdownNow().awaitTermination();
+    }
+
+    /** Replaces the peer with a port that accepts connections and never answers. The caller closes the result. */
+    ServerSocket hang(String nodeId) throws IOException {
+        ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+        ManagedChannel channel = NettyChannelBuilder.forAddress("127.0.0.1", silent.getLocalPort()).usePlaintext().build();
+        Optional.ofNullable(channels.put(nodeId, channel)).ifPresent(ManagedChannel::shutdownNow);
+        return silent;
     }
 
     /** Resets the reconnect backoff. */
