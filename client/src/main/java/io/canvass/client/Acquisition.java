@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 
 /** The requests that acquire one lock. No thread is blocked while they wait. */
@@ -17,6 +18,7 @@ final class Acquisition {
     private final CanvassLock lock;
     private final long deadlineNanos;
     private final CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
+    private final AtomicInteger brokenWaits = new AtomicInteger();
     private volatile CompletableFuture<?> waiting = new CompletableFuture<>();
 
     Acquisition(Calls calls, CanvassLock lock, Duration wait) {
@@ -70,7 +72,7 @@ final class Acquisition {
 
     private void claimFailed(CanvassLock claimant, CanvassException failure) {
         if (failure.type().equals(Call.WAIT_BROKEN)) {
-            then(claimant.queuedToken(calls.timeout().plus(nextWait())), this::leaveQueue, result::completeExceptionally);
+            then(pauseIfAllBroke(), paused -> findPlace(claimant), result::completeExceptionally);
         } else if (!failure.type().equals("lock-held")) {
             result.completeExceptionally(failure);
         } else if (nextWait().isZero()) {
@@ -78,6 +80,19 @@ final class Acquisition {
         } else {
             attempt();
         }
+    }
+
+    /** Pauses only when the wait has broken once for each node. */
+    private CompletableFuture<Boolean> pauseIfAllBroke() {
+        if (brokenWaits.incrementAndGet() % calls.nodes().size() != 0) {
+            return CompletableFuture.completedFuture(false);
+        }
+        long millis = calls.pauseMillis(Call.FIRST_PAUSE_MILLIS);
+        return CompletableFuture.supplyAsync(() -> true, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, calls::execute));
+    }
+
+    private void findPlace(CanvassLock claimant) {
+        then(claimant.queuedToken(calls.timeout().plus(nextWait())), this::leaveQueue, result::completeExceptionally);
     }
 
     /**

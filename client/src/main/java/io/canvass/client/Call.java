@@ -39,7 +39,7 @@ final class Call {
     private static final Pattern LOCAL_REFUSAL =
             Pattern.compile("http-.*|not-found|value-too-large|body-too-large|too-many-operations|precondition-required|idempotency-.*");
 
-    private static final long FIRST_PAUSE_MILLIS = 50;
+    static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MAX_PAUSE_MILLIS = 1000;
 
     private final Calls calls;
@@ -52,6 +52,8 @@ final class Call {
     /** The nodes without an attempt in flight, in the order they will be tried. */
     private final Deque<URI> idle;
     private final Set<URI> untrusted = new HashSet<>();
+    /** The nodes that have failed since the last pause. */
+    private final Set<URI> failedSincePause = new HashSet<>();
     /** The cluster's time before the first attempt that could be applied. Raising it would allow a second application. */
     private long sinceMillis;
     private int attempts;
@@ -148,12 +150,24 @@ final class Call {
         Optional<Long> time = reply.clusterTime();
         time.ifPresent(millis -> calls.clusterTime().seen(millis, started));
         if (reply.status() < 300) {
-            result.complete(reply);
+            succeeded(node, reply);
         } else if (time.isPresent() && replaces(time.get(), since) && CanvassException.of(reply).type().equals(SINCE_UNKNOWN)) {
             repeatWithTime(node, time.get());
         } else {
             refused(node, reply);
         }
+    }
+
+    private void succeeded(URI node, Reply reply) {
+        // A node that waited for an election was passed over as slow, and the next in line may be the hung leader.
+        if (hasTriedSeveral()) {
+            calls.nodes().prefer(node);
+        }
+        result.complete(reply);
+    }
+
+    private synchronized boolean hasTriedSeveral() {
+        return attempts > 1;
     }
 
     /** Whether the cluster applies no attempt with this time: it is unknown, or from before the cluster was restored. */
@@ -193,7 +207,7 @@ final class Call {
             // Status 409 means that another attempt of this request is in flight.
             mayBeApplied |= refusal.outcome() == CanvassException.Outcome.UNKNOWN || status == 409 || status == 502 || status == 504;
             lastFailure = node + ": " + refusal.getMessage();
-            next(node, reply.retryAfter());
+            next(node, Optional.of(reply));
         } else if (refusal instanceof DeniedException || status >= 500 || LOCAL_REFUSAL.matcher(refusal.type()).matches()) {
             // These errors are not stored under the idempotency key, so an earlier attempt may still have been applied.
             giveUp(withOutcome(refusal));
@@ -210,22 +224,29 @@ final class Call {
         };
     }
 
-    /** Tries the next node immediately. After all nodes have failed, pauses before the next round. */
-    private void next(URI failed, Optional<Duration> retryAfter) {
+    /**
+     * Tries the next node immediately until all nodes have failed. From then on, it pauses after each refusal, and whenever the
+     * next node has already failed since the last pause.
+     *
+     * @param refusal empty if the connection failed
+     */
+    private void next(URI failed, Optional<Reply> refusal) {
         calls.nodes().failed(failed);
+        failedSincePause.add(failed);
         if (mayBeApplied && !request.longestWait().isZero()) {
             // A waiting request that may have been applied is not safe to repeat: see Acquisition.leaveQueue.
-            after(TimeUnit.MILLISECONDS.toNanos(FIRST_PAUSE_MILLIS), this::waitBroke);
+            giveUp(new UnavailableException(WAIT_BROKEN, lastFailure, outcome(), cause));
             return;
         }
         int rounds = attempts / calls.nodes().size();
-        if (rounds == 0) {
+        if (rounds == 0 || (refusal.isEmpty() && !failedSincePause.contains(idle.element()))) {
             attempt();
             return;
         }
+        failedSincePause.clear();
         long growing = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(rounds, 10));
-        long asked = retryAfter.map(Duration::toMillis).orElse(0L);
-        long pause = TimeUnit.MILLISECONDS.toNanos(Math.max(growing, Math.min(asked, MAX_PAUSE_MILLIS)));
+        long asked = refusal.flatMap(Reply::retryAfter).map(Duration::toMillis).orElse(0L);
+        long pause = TimeUnit.MILLISECONDS.toNanos(calls.pauseMillis(Math.max(growing, Math.min(asked, MAX_PAUSE_MILLIS))));
         if (!isInFlight() && pause >= leftNanos()) {
             // There is no time for another attempt.
             timedOut();
@@ -240,10 +261,6 @@ final class Call {
                 "None of the nodes " + calls.nodes() + " served the request in time. The last failure: " + lastFailure,
                 outcome(),
                 cause));
-    }
-
-    private synchronized void waitBroke() {
-        giveUp(new UnavailableException(WAIT_BROKEN, lastFailure, outcome(), cause));
     }
 
     synchronized void clientClosed() {

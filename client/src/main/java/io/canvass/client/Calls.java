@@ -17,6 +17,7 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
+import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
 import java.util.regex.Pattern;
 
@@ -38,6 +39,7 @@ final class Calls implements AutoCloseable {
     private final Nodes nodes;
     private final Supplier<String> token;
     private final Duration timeout;
+    private final LongUnaryOperator pauses;
     private final ScheduledThreadPoolExecutor timer;
     private final Set<Open> open = ConcurrentHashMap.newKeySet();
 
@@ -46,6 +48,12 @@ final class Calls implements AutoCloseable {
      * @param timeout the time limit of a request, including all attempts
      */
     Calls(HttpClient.Builder http, Nodes nodes, Supplier<String> token, Duration timeout, CallObserver observer) {
+        this(http, nodes, token, timeout, observer, LongUnaryOperator.identity());
+    }
+
+    /** @param pauses sees each pause between attempts, in milliseconds, and returns its actual length */
+    Calls(HttpClient.Builder http, Nodes nodes, Supplier<String> token, Duration timeout, CallObserver observer, LongUnaryOperator pauses) {
+        this.pauses = pauses;
         this.http = http.executor(this::execute).build();
         this.observer = observer;
         this.nodes = nodes;
@@ -156,6 +164,11 @@ final class Calls implements AutoCloseable {
 
     Duration timeout() {
         return timeout;
+    }
+
+    /** Every pause between attempts takes its length from here, so that tests can count pauses instead of timing them. */
+    long pauseMillis(long wanted) {
+        return pauses.applyAsLong(wanted);
     }
 
     ScheduledThreadPoolExecutor timer() {

@@ -30,7 +30,7 @@ public final class CanvassClient implements AutoCloseable {
     private final Calls calls;
     private final AsyncCanvassClient async;
 
-    private CanvassClient(Calls calls) {
+    CanvassClient(Calls calls) {
         this.calls = calls;
         this.async = new AsyncCanvassClient(calls);
     }

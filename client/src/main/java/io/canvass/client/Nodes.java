@@ -79,6 +79,11 @@ final class Nodes {
         }
     }
 
+    /** Later requests begin with this node. */
+    void prefer(URI node) {
+        preferred.set(urls.indexOf(node));
+    }
+
     @Override
     public String toString() {
         return urls.toString();

@@ -40,6 +40,8 @@ public final class Watch implements AutoCloseable, Open {
     /** The last revision that was reported completely. */
     private volatile long revision = UNKNOWN;
     private volatile long lastEventNanos;
+    /** Whether the current connection has reported progress. Used only by the watch's thread. */
+    private boolean progressed;
     private volatile String lastFailure = "no node answered.";
     /** The response body of the current connection. */
     private volatile InputStream stream = InputStream.nullInputStream();
@@ -103,6 +105,7 @@ public final class Watch implements AutoCloseable, Open {
         for (int turn = 0; !closed.isDone(); turn = (turn + 1) % nodes.size()) {
             URI node = nodes.get(turn);
             long before = revision;
+            progressed = false;
             try {
                 // Each round waits longer, in case all nodes are slow.
                 follow(node, calls.nodes().patience(calls.timeout()).multipliedBy(Math.min(MAX_ROUNDS, 1 + failures / nodes.size())));
@@ -125,7 +128,8 @@ public final class Watch implements AutoCloseable, Open {
                 end(new CanvassException("client-error", "The watch failed: " + e, CanvassException.Outcome.NOT_APPLIED, e));
                 return;
             }
-            failures = revision == before ? failures + 1 : 0;
+            // A connection to an idle cluster worked too, although the revision has not changed.
+            failures = revision != before ? 0 : progressed ? 1 : failures + 1;
             pause(failures);
         }
     }
@@ -139,13 +143,13 @@ public final class Watch implements AutoCloseable, Open {
         }
     }
 
-    /** Pauses only after all nodes have been tried. */
+    /** Pauses each time that all nodes have been tried. */
     private void pause(int failures) {
-        if (failures < calls.nodes().size()) {
+        if (failures == 0 || failures % calls.nodes().size() != 0) {
             return;
         }
         try {
-            closed.get(Math.min(MAX_PAUSE_MILLIS, 50L * failures), TimeUnit.MILLISECONDS);
+            closed.get(calls.pauseMillis(Math.min(MAX_PAUSE_MILLIS, 50L * failures)), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             end(new CanvassException("interrupted", "The watch's thread was interrupted", CanvassException.Outcome.NOT_APPLIED, e));
         } catch (ExecutionException | TimeoutException e) {
@@ -250,7 +254,10 @@ public final class Watch implements AutoCloseable, Open {
                     connected.complete(null);
                 }
                 case "change" -> changed(at, event);
-                case "progress" -> revision = at;
+                case "progress" -> {
+                    revision = at;
+                    progressed = true;
+                }
                 case "compacted" -> throw new RevisionCompactedException(
                         "revision-compacted",
                         "The changes after revision " + revision + " have been compacted and are no longer available",
