@@ -8,12 +8,16 @@ import java.util.List;
 
 /**
  * Creates an AOT cache for the jar that it runs from. One node of a temporary cluster records its classes and method
- * profiles under load, as follower and as leader. A cache works only with the same JVM, jar and garbage collector.
+ * profiles under load, as follower and as leader, and through a failover. A cache works only with the same JVM, jar and
+ * garbage collector.
  */
 public final class Train {
     private static final String USAGE = """
             Usage: java -cp EXTRACTED_JAR io.canvass.kv.aot.Train CACHE SECONDS [JVM FLAG]...
             Writes the file CACHE after SECONDS of load (0 to 999). With 0, the cache speeds up only the start.""";
+
+    /** The part of the training time that is left for the failover. */
+    private static final Duration FAILOVER_TIME = Duration.ofSeconds(1);
 
     private Train() {}
 
@@ -36,8 +40,10 @@ public final class Train {
             load.touchCommonRoutes();
             if (!time.isZero()) {
                 String token = load.createToken(cluster.adminToken());
-                load.run(time.dividedBy(3), 1, token);
-                load.run(time.multipliedBy(2).dividedBy(3), 0, token);
+                Duration loaded = time.minus(FAILOVER_TIME);
+                load.run(loaded.dividedBy(3), 1, token);
+                load.run(loaded.multipliedBy(2).dividedBy(3), 0, token);
+                load.failOver(cluster);
             }
             cluster.writeCache();
         }

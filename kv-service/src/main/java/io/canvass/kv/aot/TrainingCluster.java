@@ -96,6 +96,11 @@ final class TrainingCluster implements AutoCloseable {
         throw new IOException("A training node did not start. Its log:\n" + log(failed));
     }
 
+    /** Ends a node's process without a shutdown, like a crash. */
+    void kill(int node) {
+        nodes.get(node).destroyForcibly();
+    }
+
     /** Stops the recording node, whose JVM writes the cache as it exits. */
     void writeCache() throws IOException, InterruptedException {
         nodes.getFirst().destroy();

@@ -90,8 +90,30 @@ final class TrainingLoad {
             }
             return true;
         };
-        try (ExecutorService clients = Executors.newFixedThreadPool(CONNECTIONS)) {
-            for (Future<Boolean> done : clients.invokeAll(Collections.nCopies(CONNECTIONS, client))) {
+        runAll(Collections.nCopies(CONNECTIONS, client));
+    }
+
+    /**
+     * Lets the recording node vote for another node, and then kills that leader while requests arrive. The recording node comes
+     * next in the order of voters, so it normally wins the election.
+     */
+    void failOver(TrainingCluster cluster) throws IOException, InterruptedException {
+        int last = urls.size() - 1;
+        makeLeader(last - 1);
+        makeLeader(last);
+        String url = urls.getFirst() + "/v1/kv/train/failover";
+        send("PUT", url, VALUE);
+        cluster.kill(last);
+        runAll(List.<Callable<Response>>of(
+                () -> send("PUT", url, VALUE),
+                () -> send("PUT", url, VALUE, Map.of("Idempotency-Key", "\"failover\"")),
+                () -> send("GET", url, "")));
+        send("PUT", url, VALUE);
+    }
+
+    private static <T> void runAll(List<Callable<T>> tasks) throws IOException, InterruptedException {
+        try (ExecutorService clients = Executors.newFixedThreadPool(tasks.size())) {
+            for (Future<T> done : clients.invokeAll(tasks)) {
                 if (done.state() == Future.State.FAILED) {
                     throw new IOException(done.exceptionNow());
                 }
@@ -103,12 +125,12 @@ final class TrainingLoad {
     private void makeLeader(int node) throws IOException, InterruptedException {
         long deadline = System.nanoTime() + CATCH_UP_TIMEOUT.toNanos();
         String id = TrainingCluster.nodeId(node);
-        while (!id.equals(send("GET", urls.get(node) + "/v1/kv/train/absent", "").leader())) {
+        while (!id.equals(send("GET", urls.getFirst() + "/v1/kv/train/absent", "").leader())) {
             if (deadline - System.nanoTime() < 0) {
                 System.err.println("A leadership transfer failed. The cache may cover only one role.");
                 return;
             }
-            send("POST", urls.get(node) + "/v1/cluster/leader", "{\"to\":\"" + id + "\"}");
+            send("POST", urls.getFirst() + "/v1/cluster/leader", "{\"to\":\"" + id + "\"}");
             Thread.sleep(POLL_INTERVAL);
         }
     }
