@@ -1,0 +1,49 @@
+package io.canvass.kv.server.connection;
+
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+
+import org.apache.coyote.http11.Http11NioProtocol;
+import org.apache.tomcat.util.net.NioChannel;
+import org.apache.tomcat.util.net.SocketEvent;
+import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+@Timeout(120)
+class ConnectionTest {
+    /** Leaves input in the socket, as Tomcat does while the process is paused. */
+    private static final class PausedEndpoint extends BoundedEndpoint {
+        private final CompletableFuture<Connection> readable = new CompletableFuture<>();
+
+        @Override
+        public boolean processSocket(SocketWrapperBase<NioChannel> wrapper, SocketEvent event, boolean dispatch) {
+            Connection.of(wrapper).ifPresent(readable::complete);
+            return true;
+        }
+    }
+
+    @Test
+    void aConnectionWithUnreadInputIsNotIdle() throws Exception {
+        PausedEndpoint endpoint = new PausedEndpoint();
+        Http11NioProtocol protocol = new Http11NioProtocol(endpoint);
+        protocol.setAddress(InetAddress.getLoopbackAddress());
+        protocol.setPort(0);
+        endpoint.start();
+        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), endpoint.getLocalPort())) {
+            Clients.send(client, "G");
+            Connection connection = endpoint.readable.get();
+            assertThat(connection.closeIfIdle()).as("closed with input").isFalse();
+
+            assertThat(connection.channel().read(ByteBuffer.allocate(1))).isOne();
+            assertThat(connection.closeIfIdle()).as("closed without input").isTrue();
+            assertThat(Clients.readToEnd(client)).isZero();
+        } finally {
+            endpoint.stop();
+        }
+    }
+}
