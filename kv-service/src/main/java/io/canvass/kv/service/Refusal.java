@@ -49,6 +49,8 @@ public final class Refusal extends RuntimeException {
         RATE_LIMITED,
         TOO_MANY_WATCHES,
         OVERLOADED,
+        /** The range is too large to count within the request's time. */
+        COUNT_TIMED_OUT,
         NO_QUORUM,
         QUOTA_EXCEEDED,
         READ_ONLY,

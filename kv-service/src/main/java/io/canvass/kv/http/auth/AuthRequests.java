@@ -29,6 +29,7 @@ import io.canvass.kv.security.Caller;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.security.Tokens;
 import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.LastAdmin;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
 import io.canvass.kv.service.Repeat;
@@ -82,11 +83,11 @@ final class AuthRequests implements Endpoints {
     private final LastAdmin lastAdmin;
     private final SecureRandom random = new SecureRandom();
 
-    AuthRequests(ReadBarrier reads, Writes writes, Security security) {
+    AuthRequests(ReadBarrier reads, Writes writes, Security security, LastAdmin lastAdmin) {
         this.reads = reads;
         this.writes = writes;
         this.security = security;
-        this.lastAdmin = new LastAdmin(reads, security);
+        this.lastAdmin = lastAdmin;
     }
 
     @Override

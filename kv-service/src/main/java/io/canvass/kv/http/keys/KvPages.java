@@ -20,6 +20,7 @@ import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.Freshness;
 import io.canvass.kv.service.GuardedQueries;
+import io.canvass.kv.service.RangeCounts;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.store.KvQueries;
@@ -46,11 +47,11 @@ final class KvPages implements Endpoints {
     private final RangeCounts counts;
     private final ReadOptions plain;
 
-    KvPages(GuardedQueries reader, ReadBarrier reads, KvProperties settings, RangeStreams streams) {
+    KvPages(GuardedQueries reader, ReadBarrier reads, KvProperties settings, RangeStreams streams, RangeCounts counts) {
         this.reader = reader;
         this.reads = reads;
         this.streams = streams;
-        counts = new RangeCounts(reader, System::nanoTime);
+        this.counts = counts;
         plain = ReadOptions.plain(settings);
     }
 
@@ -148,7 +149,7 @@ final class KvPages implements Endpoints {
         query.requireAbsent("count-only counts the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
         long startNanos = System.nanoTime();
         Parking.after(request, reads.fresh(options), freshness -> {
-            RangeCounts.Count count = counts.count(range, options, startNanos);
+            RangeCounts.Count count = counts.count(range.span(), range.order(), range.separator(), options, startNanos);
             label(freshness, count.revision(), request, response);
             Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
                 json.writeNumberProperty("revision", count.revision());

@@ -61,7 +61,7 @@ public final class Refusals {
             case TOO_STALE -> ProblemType.TOO_STALE;
             case RATE_LIMITED -> ProblemType.RATE_LIMITED;
             case TOO_MANY_WATCHES -> ProblemType.TOO_MANY_WATCHES;
-            case OVERLOADED -> ProblemType.OVERLOADED;
+            case OVERLOADED, COUNT_TIMED_OUT -> ProblemType.OVERLOADED;
             case NO_QUORUM -> ProblemType.NO_QUORUM;
             case QUOTA_EXCEEDED -> ProblemType.QUOTA_EXCEEDED;
             case READ_ONLY -> ProblemType.READ_ONLY_ALARM;
@@ -85,6 +85,7 @@ public final class Refusals {
                     + " If-None-Match: * to create it. In a transaction, compare the key in 'if'. In a batch, add ifRevision or"
                     + " ifExists to the line.";
             case PROTECTED_RANGE -> " Delete the range's keys one by one, each with If-Match, or in a transaction that compares them.";
+            case COUNT_TIMED_OUT -> " Count smaller ranges, use another node, or stream the range as application/x-ndjson.";
             default -> "";
         };
     }

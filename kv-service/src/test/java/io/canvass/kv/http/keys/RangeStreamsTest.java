@@ -11,6 +11,7 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.server.LameDuck;
+import io.canvass.kv.service.RangeScans;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -105,7 +106,7 @@ class RangeStreamsTest extends ApiTest {
         seedLarge();
         Socket first = slow("/v1/kv");
         try (Socket second = slow("/v1/export")) {
-            await().until(() -> server.bean(RangeStreams.class).open() == TestServer.MAX_STREAMS);
+            await().until(() -> server.bean(RangeScans.class).open() == TestServer.MAX_STREAMS);
             for (String target : new String[] {"/v1/kv", "/v1/export"}) {
                 Wire.Reply third = http.get(target, NDJSON);
                 assertProblem(third, 503, "overloaded");
@@ -116,11 +117,11 @@ class RangeStreamsTest extends ApiTest {
             }
             assertThat(http.get("/v1/kv?limit=1").status()).isEqualTo(200);
             first.close();
-            await().until(() -> server.bean(RangeStreams.class).open() == 1);
+            await().until(() -> server.bean(RangeScans.class).open() == 1);
             assertThat(http.call("HEAD", "/v1/export", new byte[0]).status()).isEqualTo(200);
             assertThat(rest(second)).contains("{\"end\":true,\"count\":" + LARGE_KEYS + "}\n");
         }
-        await().until(() -> server.bean(RangeStreams.class).open() == 0);
+        await().until(() -> server.bean(RangeScans.class).open() == 0);
     }
 
     @Test
@@ -133,7 +134,7 @@ class RangeStreamsTest extends ApiTest {
         String request = "GET /v1/export HTTP/1.1\r\nHost: test\r\nConnection: close\r\n\r\n";
         socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
         assertThat(socket.getInputStream().read()).isEqualTo('H');
-        own.bean(RangeStreams.class).close();
+        own.bean(RangeScans.class).stop();
         assertThat(rest(socket)).contains("{\"error\":{\"type\":\"/problems/draining\"").doesNotContain("\"end\":true");
         assertProblem(new Wire(own.port()).get("/v1/export"), 503, "draining");
         own.stop();

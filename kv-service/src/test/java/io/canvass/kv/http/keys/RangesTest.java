@@ -4,9 +4,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.problem.Refusals;
+import io.canvass.kv.service.RangeCounts;
+import io.canvass.kv.service.ReadOptions;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.store.KeySpan;
+import io.canvass.kv.store.RangeQuery;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +25,7 @@ import tools.jackson.databind.JsonNode;
 
 import static java.nio.charset.StandardCharsets.US_ASCII;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 /** Range selection and cursors in {@code GET /v1/kv}. */
 class RangesTest extends ApiTest {
@@ -235,6 +245,23 @@ class RangesTest extends ApiTest {
         assertThat(http.get("/v1/kv?count-only=true&separator=/").json().path("count").asInt()).isEqualTo(2);
         assertThat(http.get("/v1/kv?count-only=true&start=b&end=c0").json().path("count").asInt()).isEqualTo(3);
         assertThat(http.get("/v1/kv?count-only=true&prefix=x").json().path("count").asInt()).isZero();
+    }
+
+    @Test
+    void aCountOfSeveralSlicesIsRefusedAfterTheTimeout() {
+        for (int i = 0; i <= 10_000; i++) {
+            store.seed(Bytes.ofUtf8("k" + i), new byte[0]);
+        }
+        assertThat(http.get("/v1/kv?count-only=true&prefix=k").json().path("count").asInt()).isEqualTo(10_001);
+
+        ReadOptions options = ReadOptions.plain(server.bean(KvProperties.class));
+        long longAgo = System.nanoTime() - 2 * options.timeout().toNanos();
+        KeySpan span = KeySpan.prefix(Bytes.ofUtf8("k"));
+        Refusal refusal = catchThrowableOfType(Refusal.class, () -> server.bean(RangeCounts.class)
+                .count(span, RangeQuery.Order.ASCENDING, Optional.empty(), options, longAgo));
+        assertThat(refusal.facts()).containsExactly(Map.entry("property", "kv.request.timeout"));
+        assertThat(Refusals.expected(refusal).isOverload()).isTrue();
+        assertThat(Refusals.expected(refusal).detail()).contains("more than 10000 keys", "application/x-ndjson");
     }
 
     @Test

@@ -1,19 +1,18 @@
-package io.canvass.kv.http.auth;
+package io.canvass.kv.service;
 
 import java.util.Optional;
 
 import io.canvass.kv.security.Security;
-import io.canvass.kv.service.Consistency;
-import io.canvass.kv.service.ReadBarrier;
-import io.canvass.kv.service.Refusal;
 import io.canvass.kv.store.AuthState;
 import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.stereotype.Component;
 
-/** Warns when a change leaves no principal with the {@code admin} right. */
-final class LastAdmin {
+/** Warns when a change leaves no principal with the {@code admin} right. Thread-safe. */
+@Component
+public final class LastAdmin {
     private static final String WARNING = "No token or certificate has the right 'admin' any more. Only the token in"
             + " kv.security.admin-token-file can change rights or members now.";
     private static final Logger LOG = LoggerFactory.getLogger(LastAdmin.class);
@@ -31,7 +30,7 @@ final class LastAdmin {
      *
      * @param before the rights before the change
      */
-    Optional<String> warning(AuthState before) {
+    public Optional<String> warning(AuthState before) {
         if (!hasAdmin(before)) {
             return Optional.empty();
         }
