@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
  * more carriers, and keeps them until they are idle again. This approach covers every native call and adds no cost to
  * requests.
  *
- * <p>Carriers that are merely busy are not added to, because more would take the processors from the consensus threads.
+ * <p>Carriers that are merely busy, or wait for a processor, are not added to. More would take the processors from the
+ * consensus threads and the garbage collector.
  */
 final class CarrierThreads implements AutoCloseable {
     private static final String JDK_LIMIT = "jdk.virtualThreadScheduler.maxPoolSize";
@@ -65,7 +66,7 @@ final class CarrierThreads implements AutoCloseable {
             CarrierTime before = CarrierTime.now();
             while (!ran.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
                 CarrierTime now = CarrierTime.now();
-                if (wereBlocked(before, now)) {
+                if (wereBlocked(before, now) && !CarrierTime.isAnyRunnable()) {
                     add();
                 }
                 before = now;

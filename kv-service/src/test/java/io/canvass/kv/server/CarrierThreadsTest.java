@@ -49,30 +49,34 @@ class CarrierThreadsTest {
         }
     }
 
-    /** A slow machine may cause a few more carriers, until they get their share of it. */
+    /** The rivals leave the carriers so little CPU time that it looks like a stalled disk. */
     @Test
-    void busyCarriersAreNotMultiplied() throws InterruptedException {
+    @EnabledOnOs(OS.LINUX)
+    void carriersThatAreBusyOrWaitForAProcessorAreNotMultiplied() throws InterruptedException {
         VirtualThreadSchedulerMXBean scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
         int before = scheduler.getParallelism();
         int usual = Runtime.getRuntime().availableProcessors();
         scheduler.setParallelism(usual);
         try (CarrierThreads carriers = new CarrierThreads()) {
             List<Thread> threads = new ArrayList<>();
-            for (int i = 0; i < 100 * usual; i++) {
-                threads.add(Thread.startVirtualThread(CarrierThreadsTest::work));
+            long endNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(2);
+            for (int i = 0; i < 20 * usual; i++) {
+                threads.add(Thread.startVirtualThread(() -> workUntil(endNanos)));
+            }
+            for (int i = 0; i < 20 * usual; i++) {
+                threads.add(Thread.ofPlatform().start(() -> workUntil(endNanos)));
             }
             carriers.start();
             for (Thread thread : threads) {
                 thread.join();
             }
-            assertThat(scheduler.getParallelism()).isLessThanOrEqualTo(8 * usual);
+            assertThat(scheduler.getParallelism()).isEqualTo(usual);
         } finally {
             scheduler.setParallelism(before);
         }
     }
 
-    private static void work() {
-        long endNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(30);
+    private static void workUntil(long endNanos) {
         while (System.nanoTime() < endNanos) {
             Thread.onSpinWait();
         }
