@@ -9,7 +9,8 @@ server:
   tomcat:
     # An idle connection costs a file descriptor and no thread or buffer. The node lowers this limit to fit (docs/sizing.md).
     max-connections: 10000
-    accept-count: 1024
+    # Linux's default maximum. A client whose connection does not fit waits a second or more before it tries again.
+    accept-count: 4096
     # The number of request buffers (about 45 KB each) kept for reuse. A node with a small heap keeps fewer.
     processor-cache: 512
     # The longest pause while a request is being received.

@@ -1,8 +1,13 @@
 package io.canvass.kv.server;
 
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.server.connection.BoundedEndpoint;
+import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
@@ -19,8 +24,11 @@ final class PortLimits implements MeterBinder {
 
     private static final long MANAGEMENT_SLOW_CLIENT_BYTES = 1 << 20;
 
+    private static final int MOST_SPARE_FILES = 1024;
+
     private final Capacity capacity;
     private final ObjectProvider<MeterRegistry> meters;
+    private final Map<String, Counter> refusals = new ConcurrentHashMap<>();
     private volatile @Nullable BoundedEndpoint api;
 
     PortLimits(ObjectProvider<Capacity> capacity, KvProperties properties, ObjectProvider<MeterRegistry> meters) {
@@ -29,25 +37,30 @@ final class PortLimits implements MeterBinder {
     }
 
     void limitApi(Connector connector) {
-        api = limit(connector, capacity.connections(), capacity.activeRequests(), capacity.slowClientBytes());
+        int spareFiles = Math.clamp(capacity.files().clients() - (long) capacity.connections(), 0, MOST_SPARE_FILES);
+        api = limit(connector, capacity.connections(), capacity.activeRequests(), capacity.slowClientBytes(), spareFiles);
     }
 
     void limitManagement(Connector connector) {
-        limit(connector, capacity.files().management(), MANAGEMENT_REQUESTS, MANAGEMENT_SLOW_CLIENT_BYTES);
+        limit(connector, capacity.files().management(), MANAGEMENT_REQUESTS, MANAGEMENT_SLOW_CLIENT_BYTES, 0);
     }
 
-    private BoundedEndpoint limit(Connector connector, int connections, int requests, long slowClientBytes) {
+    private BoundedEndpoint limit(Connector connector, int connections, int requests, long slowClientBytes, int spareFiles) {
         OpenHttp11Protocol http = (OpenHttp11Protocol) connector.getProtocolHandler();
         http.servedBy(connector);
         // A cached processor has its buffers, so it costs as much as an active request.
         http.setProcessorCache(Math.min(http.getProcessorCache() < 0 ? requests : http.getProcessorCache(), requests / 2));
         int allowed = http.getMaxConnections() < 0 ? connections : Math.min(http.getMaxConnections(), connections);
-        http.lendingEndpoint().limit(new BoundedEndpoint.Limits(allowed, requests, slowClientBytes), this::count);
+        http.lendingEndpoint().limit(new BoundedEndpoint.Limits(allowed, requests, slowClientBytes, spareFiles), this::count);
         return http.lendingEndpoint();
     }
 
+    /** Runs on the thread that accepts connections, where a bean lookup for each would be too slow. */
     private void count(String limit) {
-        meters.ifAvailable(registry -> registry.counter("kv.limit.refusals", "limit", limit).increment());
+        if (!refusals.containsKey(limit)) {
+            meters.ifAvailable(registry -> refusals.put(limit, registry.counter("kv.limit.refusals", "limit", limit)));
+        }
+        Optional.ofNullable(refusals.get(limit)).ifPresent(Counter::increment);
     }
 
     int connections() {

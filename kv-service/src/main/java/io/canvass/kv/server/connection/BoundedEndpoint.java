@@ -26,8 +26,8 @@ public class BoundedEndpoint extends NioEndpoint {
 
     /** Threads beyond the active requests, which answer probes and refuse the other requests. */
     private static final int SPARE_THREADS = 32;
-    /** Sockets that may be closed but still have their descriptor. */
-    private static final int MOST_CLOSING = 16;
+    /** Sockets that may be closed but still have their descriptor, even if no descriptors are spare. */
+    private static final int LEAST_CLOSING = 16;
     /** With fewer connections than the active requests divided by this number, idle ones keep their buffers. */
     private static final int WARM_SHARE = 4;
 
@@ -40,13 +40,15 @@ public class BoundedEndpoint extends NioEndpoint {
      *
      * @param activeRequests requests that the application serves on threads at once
      * @param slowClientBytes see {@link Stalls}
+     * @param spareFiles descriptors beyond the connections. Without them, a full port accepts only a few connections for each
+     *     turn of the selector, and on a busy machine its backlog overflows
      */
-    public record Limits(int connections, int activeRequests, long slowClientBytes) {}
+    public record Limits(int connections, int activeRequests, long slowClientBytes, int spareFiles) {}
 
     private final IdleConnections idle = new IdleConnections();
     private final Queue<SocketChannel> closing = new ConcurrentLinkedQueue<>();
     private final AtomicInteger closingCount = new AtomicInteger();
-    private Limits limits = new Limits(Integer.MAX_VALUE - 1, Integer.MAX_VALUE - SPARE_THREADS, Long.MAX_VALUE);
+    private Limits limits = new Limits(Integer.MAX_VALUE - 1, Integer.MAX_VALUE - SPARE_THREADS, Long.MAX_VALUE, 0);
     private Semaphore threads = new Semaphore(Integer.MAX_VALUE);
     private Stalls stalls = new Stalls(Long.MAX_VALUE, () -> {});
     private Consumer<String> exceeded = _ -> {};
@@ -124,7 +126,7 @@ public class BoundedEndpoint extends NioEndpoint {
                     exceeded.accept(CONNECTIONS);
                     continue;
                 }
-            } else if (getConnectionCount() + lingering - MOST_CLOSING <= limits.connections()) {
+            } else if (getConnectionCount() + lingering - LEAST_CLOSING - limits.spareFiles() <= limits.connections()) {
                 return;
             } else {
                 getPoller().getSelector().wakeup();
