@@ -234,8 +234,9 @@ public record KvProperties(
     }
 
     /**
-     * @param electionTimeout Time without a leader after which a voter sends pre-vote requests. Each timer is random,
-     *     between one and two times this value
+     * @param electionTimeout How long the leader may be silent before the followers ask, in turn, to replace it
+     * @param crashDetection Whether followers replace a leader at once if its port refuses connections or its node has
+     *     restarted. Otherwise they wait for the election timeout
      * @param heartbeatInterval Time between the heartbeats of an idle leader. At most half the election timeout
      * @param commitDelay How long the leader waits for another message to carry a new commit index before it sends the
      *     index separately
@@ -259,6 +260,7 @@ public record KvProperties(
             @DurationMin(millis = 50, message = ELECTION_RANGE) @DurationMax(seconds = 60, message = ELECTION_RANGE)
                     @DefaultValue("1s")
                     Duration electionTimeout,
+            @DefaultValue("true") boolean crashDetection,
             @DurationMin(millis = 1, message = "must be at least 1ms") @DefaultValue("100ms") Duration heartbeatInterval,
             @DurationMin(millis = 0, message = "must be at least 0ms") @DefaultValue("2ms") Duration commitDelay,
             @DurationMin(millis = 50, message = "must be at least 50ms") @DefaultValue("5s") Duration diskStallLimit,

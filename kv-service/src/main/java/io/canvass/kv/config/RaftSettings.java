@@ -35,6 +35,7 @@ public final class RaftSettings {
     public static KvProperties.Raft fitted(KvProperties.Raft raft, Capacity capacity) {
         return new KvProperties.Raft(
                 raft.electionTimeout(),
+                raft.crashDetection(),
                 raft.heartbeatInterval(),
                 raft.commitDelay(),
                 raft.diskStallLimit(),

@@ -147,6 +147,7 @@ public final class Replica implements RaftAccess, PeerAccess {
                 .begin(Duration.ofNanos(raft.leaseReads() ? raft.electionTimeoutNanos() : 0));
         GrpcTransport transport = GrpcTransport.open(
                 transportConfig(plan, maxMessageBytes, raft, properties.raft().protocolVersion()), services, security);
+        transport.crashDetection(properties.raft().crashDetection());
         try {
             RaftNodeConfig config = new RaftNodeConfig(
                     raft, properties.raft().diskStallLimit(), RaftNodeConfig.MAX_PENDING_PROPOSALS, addresses(plan),

@@ -46,6 +46,23 @@ final class Elections {
         canvass(hint);
     }
 
+    /**
+     * Stops protecting a leader whose process seems to be gone. The evidence may be wrong, so it only brings the pre-vote
+     * forward. A replica without Pre-Vote must therefore ignore it. So must a replica that makes lease promises, because
+     * they last as long as the protection.
+     */
+    void onPeerGone(ReplicaKey peer, long seenAtNanos) {
+        if (state.role() instanceof Role.Follower follower
+                && follower.leader().matches(peer)
+                && state.heardWithinTimeout()
+                && seenAtNanos > state.memory().lastContactNanos()
+                && !state.config.leaseReads()
+                && !state.config.capped()) {
+            state.leaderGone();
+            state.update(new Role.Follower(follower.leader(), false, Turns.afterEvidence(state, follower.leader())));
+        }
+    }
+
     /** Starts a pre-vote round. Nothing is persisted and the epoch does not change. */
     private void canvass(ReplicaKey hint) {
         preVoteRounds++;
@@ -188,6 +205,11 @@ final class Elections {
                 && (response.preVote() || response.epoch() == state.epoch());
         String voter = from.nodeId();
         replaceRound(counts ? round.grantedBy(voter) : round.refusedBy(voter, reasonOf(response)));
+        if (state.role() instanceof Role.Prospective prospective && !counts) {
+            state.update(prospective.withTimer(Turns.afterRefusal(state, prospective.timer())));
+        } else if (state.role() instanceof Role.Candidate candidate) {
+            state.update(candidate.withTimer(Turns.afterSplit(state, candidate.round(), candidate.timer())));
+        }
         settle();
     }
 
@@ -209,7 +231,7 @@ final class Elections {
     }
 
     private void onOldPeer(Round round) {
-        if (round.phase() != RoundSummary.Phase.PRE_VOTE) {
+        if (round.phase() != RoundSummary.Phase.PRE_VOTE || asksOnEvidenceAlone()) {
             return;
         }
         if (mayPromote(round)) {
@@ -217,6 +239,12 @@ final class Elections {
         } else {
             close(round, RoundSummary.Ending.GUARD_REFUSED);
         }
+    }
+
+    /** An old peer's answer is not a grant, so nobody else would have confirmed that the leader is gone. */
+    private boolean asksOnEvidenceAlone() {
+        return state.memory().leaderGone()
+                && state.now() - state.memory().lastContactNanos() < state.config.electionTimeoutNanos();
     }
 
     /**

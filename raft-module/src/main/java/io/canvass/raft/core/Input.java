@@ -88,6 +88,13 @@ public sealed interface Input {
     record PeerLost(long nowNanos, ReplicaKey peer, Lane lane) implements Input {}
 
     /**
+     * There is evidence that the process of this peer has ended. The evidence may be wrong, and may be repeated.
+     *
+     * @param seenAtNanos when the oldest part of the evidence was seen
+     */
+    record PeerGone(long nowNanos, ReplicaKey peer, long seenAtNanos) implements Input {}
+
+    /**
      * The state machine is durable up to {@code upTo}, so the log may be compacted that far.
      *
      * @param must compact up to this index even if a peer still needs the entries; at most {@code upTo}

@@ -134,7 +134,7 @@ final class LeaderRequests {
             commitAtFirstContact = commitIndex;
         }
         state.become(
-                new Role.Follower(from, true, state.freshTimer()), RoundSummary.Ending.ENDED_BY_LEADER_CONTACT);
+                new Role.Follower(from, true, Turns.afterContact(state, from)), RoundSummary.Ending.ENDED_BY_LEADER_CONTACT);
     }
 
     /** The number of the request's entries that are already in the log, or -1 if the log lacks {@code prev}. */

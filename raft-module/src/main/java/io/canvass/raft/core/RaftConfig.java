@@ -5,7 +5,7 @@ import java.util.UUID;
 /**
  * The settings of a {@link RaftCore}. All times are in nanoseconds.
  *
- * @param electionTimeoutNanos the election timeout T; each election timer is drawn from (T, 2T]
+ * @param electionTimeoutNanos the election timeout T; a follower protects a silent leader for this long
  * @param heartbeatNanos the heartbeat interval; at most T / 2
  * @param commitDelayNanos how long the leader waits for an append to carry a new commit index before it sends the index
  *     separately; 0 to send it immediately

@@ -108,6 +108,7 @@ public final class RaftCore {
                 }
             }
             case Input.PeerLost lost -> onPeerLost(lost);
+            case Input.PeerGone gone -> elections.onPeerGone(gone.peer(), gone.seenAtNanos());
             case Input.Compact compact -> onCompact(compact);
             case Input.SnapshotInstalled installed -> following.onInstalled(installed.base());
             case Input.StorageFailed failed -> onStorageFailed(failed.reason());

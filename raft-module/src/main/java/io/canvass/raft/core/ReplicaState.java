@@ -19,17 +19,38 @@ final class ReplicaState {
      * @param contacts the number of messages accepted from the leader
      * @param lastContactNanos when the last of those messages arrived, or {@link #NEVER}
      * @param resignedAtNanos when the resignation arrived, or {@link #NEVER}
+     * @param goneAtNanos when this replica accepted evidence that the leader is gone; {@link #NEVER} again after contact
+     * @param lostLeader the leader that this replica heard in the previous epoch, if this replica began the current one;
+     *     otherwise {@link ReplicaKey#NONE}
      */
-    record EpochMemory(boolean leaderResigned, long contacts, long lastContactNanos, long resignedAtNanos) {
+    record EpochMemory(
+            boolean leaderResigned,
+            long contacts,
+            long lastContactNanos,
+            long resignedAtNanos,
+            long goneAtNanos,
+            ReplicaKey lostLeader) {
         static final long NEVER = -1;
-        static final EpochMemory FRESH = new EpochMemory(false, 0, NEVER, NEVER);
+        static final EpochMemory FRESH = after(ReplicaKey.NONE);
+
+        static EpochMemory after(ReplicaKey lostLeader) {
+            return new EpochMemory(false, 0, NEVER, NEVER, NEVER, lostLeader);
+        }
 
         EpochMemory contact(long now) {
-            return new EpochMemory(leaderResigned, contacts + 1, now, resignedAtNanos);
+            return new EpochMemory(leaderResigned, contacts + 1, now, resignedAtNanos, NEVER, ReplicaKey.NONE);
         }
 
         EpochMemory resigned(long now) {
-            return new EpochMemory(true, contacts, lastContactNanos, now);
+            return new EpochMemory(true, contacts, lastContactNanos, now, goneAtNanos, lostLeader);
+        }
+
+        EpochMemory gone(long now) {
+            return new EpochMemory(leaderResigned, contacts, lastContactNanos, resignedAtNanos, now, lostLeader);
+        }
+
+        boolean leaderGone() {
+            return goneAtNanos != NEVER;
         }
     }
 
@@ -182,7 +203,7 @@ final class ReplicaState {
     ReplicaKey leaderToUse() {
         return switch (role) {
             case Role.Leader l -> self();
-            case Role.Follower f -> memory.leaderResigned() ? ReplicaKey.NONE : f.leader();
+            case Role.Follower f -> memory.leaderResigned() || memory.leaderGone() ? ReplicaKey.NONE : f.leader();
             case Role.Unattached u -> ReplicaKey.NONE;
             case Role.Prospective p -> ReplicaKey.NONE;
             case Role.Candidate c -> ReplicaKey.NONE;
@@ -282,8 +303,9 @@ final class ReplicaState {
     /** Increments the epoch, votes for this replica and becomes Candidate. */
     void raiseEpoch(Round round, RoundSummary.Ending endingOfRoundBefore) {
         long before = hardState.epoch();
+        boolean followed = memory.lastContactNanos() != EpochMemory.NEVER && !config.capped();
+        memory = EpochMemory.after(followed ? hardState.leader() : ReplicaKey.NONE);
         setHardState(new HardState(before + 1, self(), ReplicaKey.NONE));
-        memory = EpochMemory.FRESH;
         become(new Role.Candidate(round, new ElectionTimer.WhenDurable(log.tokenInForce())), before, endingOfRoundBefore);
     }
 
@@ -338,6 +360,10 @@ final class ReplicaState {
         memory = memory.resigned(now);
     }
 
+    void leaderGone() {
+        memory = memory.gone(now);
+    }
+
     private void setHardState(HardState next) {
         if (next.epoch() < hardState.epoch()) {
             throw new IllegalStateException("The epoch cannot decrease from " + hardState.epoch() + " to " + next.epoch());
@@ -371,6 +397,11 @@ final class ReplicaState {
     ElectionTimer shortTimer() {
         long half = config.electionTimeoutNanos() / 2;
         return timerIn(half + 1 + random.nextLong(half));
+    }
+
+    /** A random time from 0 to just below the bound. */
+    long jitter(long boundNanos) {
+        return random.nextLong(boundNanos);
     }
 
     ElectionTimer timerIn(long nanos) {

@@ -25,7 +25,8 @@ public sealed interface Role {
     record Leader(Replication replication) implements Role {}
 
     /**
-     * @param heardFromLeader whether it has heard from the leader directly, not just from another peer (KAFKA-17641)
+     * @param heardFromLeader whether it has heard from the leader directly, not just from another peer (KAFKA-17641), and
+     *     has not learned since that the leader resigned or is gone
      */
     record Follower(ReplicaKey leader, boolean heardFromLeader, ElectionTimer timer) implements Role {}
 

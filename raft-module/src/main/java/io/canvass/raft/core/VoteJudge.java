@@ -34,17 +34,8 @@ final class VoteJudge {
     }
 
     /**
-     * Whether the follower considers its leader alive. A voter stops following a silent leader when its election timer
-     * expires. An observer has no timer, so this method checks the time of its last contact instead. Without that
-     * check, an observer that was promoted without knowing it would refuse pre-votes permanently after the leader dies.
-     */
-    private static boolean hearsLeader(ReplicaState state, Role.Follower follower) {
-        return follower.heardFromLeader() && (state.mayCampaign() || state.heardWithinTimeout());
-    }
-
-    /**
-     * Decides a pre-vote that passed {@link #screen}. It is refused if this replica has just started, has a live
-     * leader, or has a more up-to-date log than the requester.
+     * Decides a pre-vote that passed {@link #screen}. It is refused if this replica has just started, leads, has
+     * heard from its leader within the election timeout, or has a more up-to-date log than the requester.
      */
     static VoteRefusal judgePreVote(ReplicaState state, ReplicaKey from, Message.VoteRequest request) {
         if (justStarted(state)) {
@@ -53,7 +44,7 @@ final class VoteJudge {
         boolean leaderAlive =
                 switch (state.role()) {
                     case Role.Leader l -> true;
-                    case Role.Follower f -> hearsLeader(state, f) && !f.leader().matches(from);
+                    case Role.Follower f -> state.heardWithinTimeout() && !f.leader().matches(from);
                     case Role.Unattached u -> false;
                     case Role.Prospective p -> false;
                     case Role.Candidate c -> false;

@@ -44,6 +44,7 @@ public final class ReplicaBuilder {
     private PeerSecurity security = PeerSecurity.plain();
     private RaftListener listener = RaftListener.NONE;
     private Duration electionTimeout = Duration.ofSeconds(1);
+    private boolean crashDetection = true;
     private Duration requestTimeout = Duration.ofSeconds(10);
     private Duration firstStartTimeout = Duration.ofMinutes(5);
     private LogPolicy log;
@@ -96,11 +97,19 @@ public final class ReplicaBuilder {
     }
 
     /**
-     * Sets the election timeout. A follower starts an election after one to two timeouts without a message from a
-     * leader. Default: 1 s.
+     * Sets the election timeout. The followers replace a leader that has been silent for this long. Default: 1 s.
      */
     public ReplicaBuilder electionTimeout(Duration timeout) {
         electionTimeout = checked("electionTimeout", timeout);
+        return this;
+    }
+
+    /**
+     * Sets whether the followers replace a leader at once if its port refuses connections or it has restarted. Default:
+     * true.
+     */
+    public ReplicaBuilder crashDetection(boolean enabled) {
+        crashDetection = enabled;
         return this;
     }
 
@@ -191,6 +200,7 @@ public final class ReplicaBuilder {
         ReportService reports = new ReportService(nodeId, () -> started.isDone() ? report(store, started.join()) : new NodeReport.Unknown());
         GrpcTransport transport = GrpcTransport.open(
                 TransportConfig.of(clusterId, self, local.host(), local.port()), List.of(forwarding, reports), security);
+        transport.crashDetection(crashDetection);
         RaftNodeConfig config = RaftNodeConfig.of(RaftConfig.of(clusterId, self, electionTimeout.toNanos())).with(log);
         LeaderChanges changes = new LeaderChanges();
         RaftNode<Bytes> node = RaftNode.start(config, store, transport, machine, RaftListener.ofAll(List.of(listener, changes)));

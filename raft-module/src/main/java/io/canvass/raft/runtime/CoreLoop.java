@@ -222,6 +222,7 @@ final class CoreLoop implements Runnable {
                 }
                 step(new Input.PeerLost(now(), lost.peer(), lost.lane()));
             }
+            case Event.PeerGone gone -> step(new Input.PeerGone(now(), gone.peer(), gone.seenAtNanos() - originNanos));
             case Event.ChangeAsked asked -> change(asked);
             case Event.CheckAsked asked -> check(asked);
             case Event.TransferAsked asked -> transfer(asked);

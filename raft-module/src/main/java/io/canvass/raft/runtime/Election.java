@@ -65,7 +65,9 @@ public record Election(
         /** The leader was asked to resign or is shutting down. */
         RESIGNED,
         /** The leader is no longer a voter. */
-        REMOVED
+        REMOVED,
+        /** The leader's port refused connections, or the leader's node had started again. */
+        LEADER_GONE
     }
 
     /** An event during an election. */

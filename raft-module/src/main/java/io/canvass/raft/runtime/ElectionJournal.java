@@ -197,6 +197,7 @@ final class ElectionJournal {
         return switch (input) {
             case null -> Election.Cause.STARTED;
             case Input.Received received -> causeOf(received.message());
+            case Input.PeerGone _ -> Election.Cause.LEADER_GONE;
             // A leader that resigns always gives a reason. No reason was given, so this replica was a follower, and its
             // timer must have expired.
             case Input.TimeReached _,

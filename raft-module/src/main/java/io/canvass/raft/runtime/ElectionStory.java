@@ -34,6 +34,7 @@ public final class ElectionStory {
             case LEADER_SILENT -> election.contactAgeMillis() < 0
                     ? led + "was named by another node but never heard"
                     : led + "was not heard for " + length(election.contactAgeMillis());
+            case LEADER_GONE -> led + "was gone: its port refused connections, or its node had started again";
             case LEADER_RESIGNED -> led + "resigned";
             case TRANSFER_ORDERED -> led + "ordered " + election.self() + " to take over";
             case OTHER_TAKES_OVER -> led + "ordered " + by + " to take over, and that node asked for votes";

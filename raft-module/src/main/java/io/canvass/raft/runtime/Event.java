@@ -62,6 +62,9 @@ sealed interface Event {
 
     record StreamLost(ReplicaKey peer, Lane lane) implements Event {}
 
+    /** @param seenAtNanos on the host's clock */
+    record PeerGone(ReplicaKey peer, long seenAtNanos) implements Event {}
+
     record ChangeAsked(MemberChange change, boolean force, ProposalOutcome outcome) implements Event {}
 
     record CheckAsked(

@@ -84,6 +84,7 @@ final class Inbox {
             case Event.EntriesRead e -> {}
             case Event.EntriesMissing e -> {}
             case Event.StreamLost s -> {}
+            case Event.PeerGone g -> {}
             case Event.ApplyFailed a -> {}
             case Event.DamageFound d -> {}
             case Event.CloseAsked c -> {}

@@ -170,6 +170,11 @@ public final class RaftNode<R> implements AutoCloseable {
             }
 
             @Override
+            public void peerGone(ReplicaKey peer, long seenAtNanos) {
+                inbox.offer(new Event.PeerGone(peer, seenAtNanos));
+            }
+
+            @Override
             public void withdrawn(String why) {
                 quarantine(why);
                 listener.directoryCopied(why);

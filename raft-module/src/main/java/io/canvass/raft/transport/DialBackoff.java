@@ -3,15 +3,15 @@ package io.canvass.raft.transport;
 import java.util.random.RandomGenerator;
 
 /**
- * Exponential backoff between connection attempts, with jitter so that peers do not reconnect together. The maximum is
- * short, because an election may be waiting for the connection. Not thread-safe.
+ * Exponential backoff between connection attempts, with jitter so that peers do not reconnect together. The first retry
+ * is immediate and the maximum is short, because an election may be waiting for the outcome. Not thread-safe.
  */
 final class DialBackoff {
-    static final long MIN_NANOS = 50_000_000;
+    static final long MIN_NANOS = 4_000_000;
     static final long MAX_NANOS = 1_000_000_000;
 
     private final RandomGenerator random;
-    private long boundNanos = MIN_NANOS;
+    private long boundNanos;
 
     DialBackoff(RandomGenerator random) {
         this.random = random;
@@ -19,11 +19,11 @@ final class DialBackoff {
 
     long nextNanos() {
         long bound = boundNanos;
-        boundNanos = Math.min(MAX_NANOS, bound * 2);
+        boundNanos = Math.clamp(bound * 2, MIN_NANOS, MAX_NANOS);
         return bound / 2 + random.nextLong(bound / 2 + 1);
     }
 
     void reset() {
-        boundNanos = MIN_NANOS;
+        boundNanos = 0;
     }
 }

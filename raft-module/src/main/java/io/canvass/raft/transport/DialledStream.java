@@ -1,5 +1,6 @@
 package io.canvass.raft.transport;
 
+import java.net.ConnectException;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -40,6 +41,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
 
     // Set on gRPC's thread before Owner.ended is called.
     private volatile boolean refusedByPeer;
+    private volatile boolean portClosed;
 
     /** Receives the stream's events on gRPC's thread: at most one handshake result, and then the end. */
     interface Owner {
@@ -222,6 +224,11 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
         return refusedByPeer;
     }
 
+    /** Whether the TCP connection was refused. */
+    boolean foundPortClosed() {
+        return portClosed;
+    }
+
     /** Whether a request can be sent now. */
     boolean isReady() {
         synchronized (sending) {
@@ -264,8 +271,18 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
             context.refusals().count(RefusalReason.OVERSIZED_MESSAGE, to.nodeId(), describe(status));
         }
         TlsFailures.of(status).ifPresent(failure -> context.refusals().count(RefusalReason.TLS_HANDSHAKE, to.nodeId(), failure));
+        portClosed = isConnectionRefused(status.getCause());
         channel.shutdownNow();
         owner.ended(this, reason);
+    }
+
+    /**
+     * Timeouts and resets can have the same exception type, so only the message tells them apart. On Linux its words may be
+     * translated, but it also has the error number.
+     */
+    private static boolean isConnectionRefused(@Nullable Throwable cause) {
+        String message = cause instanceof ConnectException ? cause.getMessage() : null;
+        return message != null && (message.contains("Connection refused") || message.contains("error(-111)"));
     }
 
     private static String describe(Status status) {

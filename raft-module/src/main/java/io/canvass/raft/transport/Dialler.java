@@ -74,6 +74,15 @@ final class Dialler {
         }
     }
 
+    /** Connects now to a peer that has just started. May be called from any thread. */
+    void redial(String nodeId) {
+        PeerLink link = links.get(nodeId);
+        if (link != null) {
+            link.lane(Lane.CONTROL).redial();
+            link.lane(Lane.DATA).redial();
+        }
+    }
+
     /** May be called from any thread. */
     boolean prepare(String nodeId, Lane lane) {
         PeerLink link = links.get(nodeId);

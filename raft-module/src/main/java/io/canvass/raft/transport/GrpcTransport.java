@@ -26,7 +26,8 @@ import org.slf4j.LoggerFactory;
 /**
  * A transport over gRPC. It keeps a control stream and a data stream to each member, and opens a third for snapshots.
  * Each stream has its own TCP connection, so that large messages never delay a heartbeat. A broken stream reconnects
- * with a backoff of up to one second and a new DNS lookup. All waits and queues are bounded.
+ * at once, and then with a backoff of up to one second. Each attempt looks the name up again. All waits and queues are
+ * bounded.
  *
  * <p>Thread-safe. {@link Transport.Listener} is called on the transport's threads, in order for each stream.
  * {@link Transport.Listener#peerLost} is called once per established stream, after its last message and before any
@@ -50,6 +51,8 @@ public final class GrpcTransport implements Transport {
     private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
     private final AtomicBoolean started = new AtomicBoolean();
     private final AtomicBoolean closed = new AtomicBoolean();
+
+    private volatile boolean crashDetection = true;
 
     /** The components that exist between start and close. */
     private record Running(
@@ -93,6 +96,14 @@ public final class GrpcTransport implements Transport {
     }
 
     /**
+     * Sets whether {@link Transport.Listener#peerGone} is called; by default it is. Without it, a crashed leader is replaced
+     * only after the election timeout. Call this before {@link #start}.
+     */
+    public void crashDetection(boolean enabled) {
+        crashDetection = enabled;
+    }
+
+    /**
      * @throws TransportException if the address cannot be bound; the transport is then closed
      * @throws IllegalStateException if the transport was already started or closed
      */
@@ -115,7 +126,7 @@ public final class GrpcTransport implements Transport {
             LOG.warn("This JVM caches DNS results permanently (networkaddress.cache.ttl), so a member whose IP address"
                     + " changes will not be found. Set the property to a few seconds.");
         }
-        Running parts = assemble(new GatedListener(listener), incarnation);
+        Running parts = assemble(new GatedListener(listener, crashDetection), incarnation);
         running.set(parts);
         try {
             parts.server().start();
@@ -132,7 +143,8 @@ public final class GrpcTransport implements Transport {
         DialLoop loop = new DialLoop(name + "-dial");
         AsyncResolver resolver = new AsyncResolver(hostResolver, name + "-dns");
         StreamTable<PeerStream> table = new StreamTable<>(
-                config.clusterId(), config.self(), incarnation, config.protocolVersion(), random);
+                config.clusterId(), config.self(), incarnation, config.protocolVersion(), random,
+                (peer, again) -> peerStarted(listener, peer, again));
         Handshake handshake = new Handshake(config, table);
         InboundTls tls = new InboundTls(security, refusals, config.connectTimeout().toNanos());
         InboundStreams inbound = new InboundStreams(
@@ -151,6 +163,16 @@ public final class GrpcTransport implements Transport {
                 new AtomicLong());
         PeerServer server = new PeerServer(config.listening(), eventLoops, refusals, tls, served(inbound, tls));
         return new Running(listener, loop, resolver, eventLoops, server, table, new Dialler(context));
+    }
+
+    private void peerStarted(Listener listener, ReplicaKey peer, boolean again) {
+        if (again) {
+            listener.peerGone(peer, System.nanoTime());
+        }
+        Running parts = running.get();
+        if (parts != null) {
+            parts.dialler().redial(peer.nodeId());
+        }
     }
 
     private List<ServerServiceDefinition> served(InboundStreams inbound, InboundTls tls) {
@@ -278,10 +300,12 @@ public final class GrpcTransport implements Transport {
     /** Stops forwarding events to a listener once the transport is closing. */
     private static final class GatedListener implements Transport.Listener {
         private final Transport.Listener listener;
+        private final boolean crashDetection;
         private volatile boolean open = true;
 
-        GatedListener(Transport.Listener listener) {
+        GatedListener(Transport.Listener listener, boolean crashDetection) {
             this.listener = listener;
+            this.crashDetection = crashDetection;
         }
 
         void shut() {
@@ -306,6 +330,13 @@ public final class GrpcTransport implements Transport {
         public void peerLost(ReplicaKey peer, Lane lane) {
             if (open) {
                 listener.peerLost(peer, lane);
+            }
+        }
+
+        @Override
+        public void peerGone(ReplicaKey peer, long seenAtNanos) {
+            if (open && crashDetection) {
+                listener.peerGone(peer, seenAtNanos);
             }
         }
     }

@@ -3,6 +3,7 @@ package io.canvass.raft.transport;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicReference;
@@ -16,8 +17,11 @@ import org.jspecify.annotations.Nullable;
  * backoff. Runs on the dial loop, except for {@link #prepare} and stream callbacks.
  */
 final class LaneLink implements DialledStream.Owner {
-    /** The backoff is reset after a stream has stayed up for this long. */
-    private static final long STABLE_NANOS = DialBackoff.MAX_NANOS;
+    /**
+     * The backoff is reset after a stream has stayed up for this long. It is short, so that connections which are reset again
+     * and again never stay down for an election timeout.
+     */
+    private static final long STABLE_NANOS = 50_000_000;
 
     /** An on-demand lane keeps reconnecting for this long after it was last requested. */
     private static final long WANTED_NANOS = 5_000_000_000L;
@@ -36,6 +40,9 @@ final class LaneLink implements DialledStream.Owner {
     // Accessed only on the dial loop.
     private ReplicaKey peer;
     private final DialBackoff backoff = new DialBackoff(ThreadLocalRandom.current());
+    private final RefusedDials<InetAddress> refusedDials = new RefusedDials<>();
+    private @Nullable Dial dialled;
+    private boolean backingOff;
     private long attempts;
     private int rotation;
     private @Nullable DialledStream stream;
@@ -44,6 +51,9 @@ final class LaneLink implements DialledStream.Owner {
     private boolean closed;
     private Demand demand;
     private long wantedNanos;
+
+    /** An attempt at one of a name's addresses. */
+    private record Dial(InetAddress chosen, List<InetAddress> addresses, long begunNanos) {}
 
     /** Whether the link should be connected. */
     private enum Demand {
@@ -109,6 +119,17 @@ final class LaneLink implements DialledStream.Owner {
         }
     }
 
+    /** Ends the backoff, because the peer has just started. */
+    void redial() {
+        context.loop().execute(() -> {
+            backoff.reset();
+            if (backingOff) {
+                cancelDeadline();
+                dial();
+            }
+        });
+    }
+
     boolean isUp() {
         return up.get() != null;
     }
@@ -133,6 +154,7 @@ final class LaneLink implements DialledStream.Owner {
     }
 
     private void dial() {
+        backingOff = false;
         if (closed || context.table().hasWithdrawn()) {
             return;
         }
@@ -160,6 +182,7 @@ final class LaneLink implements DialledStream.Owner {
     private void connect(List<InetAddress> addresses) {
         InetAddress chosen = addresses.get(Math.floorMod(rotation, addresses.size()));
         rotation++;
+        dialled = new Dial(chosen, addresses, System.nanoTime());
         InetSocketAddress target = new InetSocketAddress(chosen, address.port());
         DialledStream next =
                 new DialledStream(context, this, context.channels().forStream(peer.nodeId(), address, target), peer, lane);
@@ -181,6 +204,7 @@ final class LaneLink implements DialledStream.Owner {
     }
 
     private void fail(String why) {
+        refusedDials.failed();
         watcher.unreached(lane, why);
         retry(false);
     }
@@ -189,6 +213,7 @@ final class LaneLink implements DialledStream.Owner {
         attempts++;
         cancelDeadline();
         long wait = refused && demand == Demand.WANTED ? REFUSED_NANOS : backoff.nextNanos();
+        backingOff = true;
         deadline = context.loop().schedule(this::dial, wait);
     }
 
@@ -227,15 +252,30 @@ final class LaneLink implements DialledStream.Owner {
         }
         stream = null;
         if (wasUp) {
+            refusedDials.broke();
             watcher.down(lane, why);
             if (System.nanoTime() - upSinceNanos >= STABLE_NANOS) {
                 backoff.reset();
             }
         } else if (!closed) {
+            weigh(ended);
             watcher.unreached(lane, why);
         }
         if (!closed) {
             retry(ended.isRefused());
+        }
+    }
+
+    /** Reports that the peer's process is gone, if this failed attempt completes the evidence. */
+    private void weigh(DialledStream failed) {
+        Dial dial = dialled;
+        if (lane != Lane.CONTROL || dial == null || !failed.foundPortClosed()) {
+            refusedDials.failed();
+            return;
+        }
+        OptionalLong seenAt = refusedDials.refused(dial.chosen(), dial.addresses(), dial.begunNanos());
+        if (seenAt.isPresent() && !context.table().hasStreamFrom(peer)) {
+            context.listener().peerGone(peer, seenAt.getAsLong());
         }
     }
 

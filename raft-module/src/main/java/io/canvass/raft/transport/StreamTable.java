@@ -69,6 +69,7 @@ public final class StreamTable<S> {
     private final Incarnation incarnation;
     private final int protocolVersion;
     private final RandomGenerator random;
+    private final Starts starts;
     private final IdentityHashMap<S, Line<S>> lines = new IdentityHashMap<>();
     private final Map<Place, Line<S>> inUse = new HashMap<>();
     private final IdentityOwners holders = new IdentityOwners();
@@ -100,6 +101,19 @@ public final class StreamTable<S> {
     /** A stream loss that must be reported to the core. */
     public record Lost(ReplicaKey peer, Lane lane) {}
 
+    /** Is told of each new process of a peer, before any message of it. The table is locked meanwhile. */
+    @FunctionalInterface
+    public interface Starts {
+        /** @param again whether an earlier process of the replica was connected, which must therefore have ended */
+        void started(ReplicaKey peer, boolean again);
+    }
+
+    /** Creates a table that tells nobody about new processes. */
+    public StreamTable(
+            UUID clusterId, ReplicaKey self, Incarnation incarnation, int protocolVersion, RandomGenerator random) {
+        this(clusterId, self, incarnation, protocolVersion, random, (_, _) -> {});
+    }
+
     /**
      * @param self this replica, including its directory ID
      * @param incarnation this process
@@ -107,7 +121,8 @@ public final class StreamTable<S> {
      * @param random must differ between two processes of a replica
      */
     public StreamTable(
-            UUID clusterId, ReplicaKey self, Incarnation incarnation, int protocolVersion, RandomGenerator random) {
+            UUID clusterId, ReplicaKey self, Incarnation incarnation, int protocolVersion, RandomGenerator random, Starts starts) {
+        this.starts = starts;
         this.clusterId = clusterId;
         this.self = self;
         this.incarnation = incarnation;
@@ -213,7 +228,12 @@ public final class StreamTable<S> {
                 .map(Line::stream)
                 .toList();
         return switch (holders.claim(line.peer(), line.incarnation(), knownRival, !held.isEmpty())) {
-            case ACCEPTED -> use(line);
+            case ACCEPTED -> {
+                if (line.incarnation().isKnown() && !line.incarnation().equals(holder)) {
+                    starts.started(line.peer(), holder.isKnown() && line.incarnation().starts() > holder.starts());
+                }
+                yield use(line);
+            }
             case DISPUTED ->
                 new Welcome.Refused<>(
                         RefusalReason.DIRECTORY_IN_USE,
@@ -343,6 +363,11 @@ public final class StreamTable<S> {
         Line<S> line = lines.get(stream);
         long correlation = line == null ? OutstandingRequests.NONE : line.outstanding().remove(number);
         return correlation == OutstandingRequests.NONE ? OptionalLong.empty() : OptionalLong.of(correlation);
+    }
+
+    /** Whether a stream from this peer is open. Its process is then taken to be alive, whatever its port says. */
+    public synchronized boolean hasStreamFrom(ReplicaKey peer) {
+        return inUse.keySet().stream().anyMatch(place -> place.direction() == Direction.INBOUND && place.peer().matches(peer));
     }
 
     // ---- closing

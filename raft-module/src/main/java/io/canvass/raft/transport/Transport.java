@@ -75,6 +75,14 @@ public interface Transport extends AutoCloseable {
         void peerLost(ReplicaKey peer, Lane lane);
 
         /**
+         * The process of this peer seems to have ended: its stream broke and all its addresses refuse connections, or a
+         * later start of the peer has connected. This may be wrong, and may be reported repeatedly.
+         *
+         * @param seenAtNanos the {@link System#nanoTime} at which the oldest part of the evidence was seen
+         */
+        default void peerGone(ReplicaKey peer, long seenAtNanos) {}
+
+        /**
          * A peer refused this process because another process is running on a copy of its data directory. The transport
          * no longer sends or delivers messages. The replica must halt and stop serving requests.
          *

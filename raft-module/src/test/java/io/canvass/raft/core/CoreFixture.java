@@ -7,8 +7,8 @@ import java.util.UUID;
 
 /**
  * One replica, n1, whose disk, clock and random source the test controls. The election timeout is 1000 time units.
- * Unless a test scripts the random values, an election timer lasts 1200 units, or 700 on a follower whose leader has
- * resigned.
+ * Unless a test scripts the random values, a random election timer lasts 1200 units, or 700 on a follower whose leader
+ * has resigned.
  */
 final class CoreFixture {
     static final UUID CLUSTER = new UUID(0xCA, 1);
@@ -27,6 +27,13 @@ final class CoreFixture {
      * resigns. The core picks a random duration that is longer than half of T and at most T.
      */
     static final long SHORT = T / 2 + 1 + DRAW;
+
+    /** The time between the turns of two followers. */
+    static final long SLOT = T / 10;
+    /** The random part of a turn, unless a test scripts it. */
+    static final long JITTER = SLOT / 20 - 1;
+    /** How long the timer lasts after contact with n2, in a cluster of three. The follower n3 has the first turn. */
+    static final long IN_TURN = T + turn(1);
 
     static final ReplicaKey N1 = replica(1);
     static final ReplicaKey N2 = replica(2);
@@ -52,6 +59,11 @@ final class CoreFixture {
         started = core.start(0);
         last = started;
         note(started);
+    }
+
+    /** How long the follower with this rank waits once it no longer protects its leader. */
+    static long turn(int rank) {
+        return rank * SLOT + SLOT / 20 + JITTER;
     }
 
     static ReplicaKey replica(int i) {

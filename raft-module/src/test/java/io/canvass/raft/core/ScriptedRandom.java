@@ -4,7 +4,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.random.RandomGenerator;
 
-/** Returns scripted values, then a constant, so that tests know every timer. Counts its calls. */
+/** Returns scripted values, then a constant or the highest allowed value, so that tests know every timer. Counts its calls. */
 final class ScriptedRandom implements RandomGenerator {
     private final long usual;
     private final Deque<Long> script = new ArrayDeque<>();
@@ -27,7 +27,7 @@ final class ScriptedRandom implements RandomGenerator {
     @Override
     public long nextLong(long bound) {
         draws++;
-        long value = script.isEmpty() ? usual : script.removeFirst();
+        long value = script.isEmpty() ? Math.min(usual, bound - 1) : script.removeFirst();
         if (value < 0 || value >= bound) {
             throw new IllegalStateException("Scripted value " + value + " is not below " + bound);
         }

@@ -86,6 +86,7 @@ final class ScriptRunner {
             case "mend" -> mend(words);
             case "isolate" -> isolate(words.getFirst());
             case "break" -> breakStreams(words.get(0), words.get(1));
+            case "gone" -> one(words).peerGone(ScriptCluster.key(words.get(1)), words.size() > 2 ? number(words, 2) : 0);
             case "propose" -> propose(words);
             case "read" -> one(words).read(++requests);
             case "resign" -> one(words).resign();

@@ -171,6 +171,12 @@ final class ScriptedReplica {
         cluster.settle();
     }
 
+    /** @param ageMillis how long ago the evidence was seen */
+    void peerGone(ReplicaKey peer, int ageMillis) {
+        process().transport().peerGone(peer, process().nanoTime() - ageMillis);
+        cluster.settle();
+    }
+
     // ---- disk
 
     /** Syncs this many of the oldest writes, and any others in the same batch. */

@@ -12,8 +12,9 @@ import io.canvass.raft.core.Role;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The final phase of a run, after the cluster has recovered. It kills the leader and measures the failover. It then
- * isolates a candidate and checks that its return costs exactly one election. The {@link AimedFaults} run last.
+ * The final phase of a run, after the cluster has recovered. It checks that a false alarm causes no election. It
+ * then ends the leader's process or its machine, and measures the failover. It isolates a candidate and checks that its
+ * return costs exactly one election. The {@link AimedFaults} run last.
  */
 final class Epilogue {
     private static final long T = RunOptions.TIMEOUT_NANOS;
@@ -22,7 +23,8 @@ final class Epilogue {
 
     private final Simulation simulation;
     private final RandomGenerator random;
-    private long electedNanos;
+    private boolean killed;
+    private int voters;
     private long writtenNanos;
     private long candidacies;
     private long elections;
@@ -32,12 +34,17 @@ final class Epilogue {
         this.random = random;
     }
 
-    /** The time from the leader's crash to the next leader; 0 if not measured. */
-    long electedNanos() {
-        return electedNanos;
+    /** Whether only the leader's process ended, and no follower had to keep a lease promise. */
+    boolean couldActOnEvidence() {
+        return killed && !simulation.options().cluster().leaseReads();
     }
 
-    /** The time from the leader's crash to the next acknowledged write. */
+    /** The number of voters when the leader crashed. */
+    int voters() {
+        return voters;
+    }
+
+    /** The time from the leader's crash to the next acknowledged write; 0 if not measured. */
     long writtenNanos() {
         return writtenNanos;
     }
@@ -56,6 +63,7 @@ final class Epilogue {
         if (steady() == null || spare() < 1 || !simulation.options().cluster().oldPeers().isEmpty()) {
             return;
         }
+        falseAlarm();
         leaderDies();
         if (live().size() >= 3) {
             leftOverEpoch();
@@ -101,6 +109,25 @@ final class Epilogue {
                                 && follower.heardFromLeader()));
     }
 
+    /** Breaks or refuses connections to the leader in a way that leaves a majority without evidence. */
+    private void falseAlarm() {
+        SimulatedReplica leader = simulation.leader();
+        if (leader == null) {
+            return;
+        }
+        long epoch = leader.core().hardState().epoch();
+        List<SimulatedReplica> followers = live().stream().filter(replica -> replica != leader).toList();
+        switch (random.nextInt(3)) {
+            case 0 -> FalseAlarms.allConnectionsReset(simulation);
+            case 1 -> FalseAlarms.someAddressesRefuse(simulation, leader, T, random);
+            default -> FalseAlarms.firewallRejects(simulation, followers.get(random.nextInt(followers.size())), leader, T);
+        }
+        simulation.runFor(2 * T);
+        if (!leader.leads() || leader.core().hardState().epoch() != epoch) {
+            throw new InvariantViolation("FalseAlarmsAreHarmless", "broken connections deposed " + leader.key());
+        }
+    }
+
     private void leaderDies() {
         SimulatedReplica dead = simulation.leader();
         if (dead == null) {
@@ -108,7 +135,13 @@ final class Epilogue {
         }
         // Crash the leader at a random point between two heartbeats.
         simulation.runFor(random.nextLong(T));
-        dead.crash();
+        voters = dead.core().configuration().voters().size();
+        killed = random.nextBoolean();
+        if (killed) {
+            dead.kill();
+        } else {
+            dead.crash();
+        }
         long died = simulation.now();
         Entry written = null;
         SimulatedReplica through = null;
@@ -118,7 +151,6 @@ final class Epilogue {
             }
             SimulatedReplica leader = simulation.leader();
             if (leader != null) {
-                electedNanos = electedNanos == 0 ? simulation.now() - died : electedNanos;
                 if (written == null || leader != through || !leader.memory().contains(written)) {
                     through = leader;
                     written = simulation.clients().writeThrough(leader);

@@ -35,7 +35,13 @@ final class Faults {
         TRANSFER,
         HANDOVER,
         MEMBERS,
-        STREAM_LOST
+        STREAM_LOST,
+        KILL,
+        KILL_AND_RESTART,
+        FIREWALL_REJECTS,
+        PROXY_RESTARTS,
+        SOME_ADDRESSES_REFUSE,
+        ALL_CONNECTIONS_RESET
     }
 
     private static final long TIMEOUT = RunOptions.TIMEOUT_NANOS;
@@ -151,7 +157,20 @@ final class Faults {
             case HANDOVER -> handOver(victim, other);
             case MEMBERS -> Churn.strike(simulation, random);
             case STREAM_LOST -> streamLost(victim, simulation.replica(other));
+            case KILL -> kill(victim, harm());
+            case KILL_AND_RESTART -> kill(victim, 1);
+            case FIREWALL_REJECTS -> FalseAlarms.firewallRejects(simulation, simulation.replica(other), victim, harm());
+            case PROXY_RESTARTS -> FalseAlarms.proxyRestarts(simulation, victim, 1 + random.nextLong(TIMEOUT / 2));
+            case SOME_ADDRESSES_REFUSE -> FalseAlarms.someAddressesRefuse(simulation, victim, harm(), random);
+            case ALL_CONNECTIONS_RESET -> FalseAlarms.allConnectionsReset(simulation);
         };
+    }
+
+    private boolean kill(SimulatedReplica victim, long downNanos) {
+        if (victim.isUp()) {
+            simulation.ports().kill(victim);
+        }
+        return crash(victim, downNanos);
     }
 
     private boolean crashAll() {

@@ -156,7 +156,7 @@ final class Network {
             detained.add(envelope);
             return;
         }
-        boolean cutOff = cut[from.number()][envelope.to().number()];
+        boolean cutOff = cut[from.number()][envelope.to().number()] || isRejected(envelope);
         if (cutOff || random.nextDouble() < weather.lost()) {
             simulation.tally().count(cutOff ? Tally.Count.LOST_ON_A_CUT_LINK : Tally.Count.LOST);
             trace(envelope, "is lost");
@@ -175,11 +175,46 @@ final class Network {
 
     /** Called before a crash, to notify the peers that have a stream to this replica. */
     void crashing(SimulatedReplica receiver) {
+        boolean killed = simulation.ports().wasKilled(receiver);
+        List<SimulatedReplica> others = simulation.replicas().stream().filter(other -> other != receiver).toList();
         if (onStreams) {
-            receiver.streams().crashed(random);
+            // Streams are opened on demand here, but a real peer always has a control stream to lose.
+            others.stream().filter(SimulatedReplica::isRunning).forEach(other -> other.streams().isReady(receiver.key(), Lane.CONTROL));
+            receiver.streams().crashed(() -> killed ? drawDelay() : 1 + random.nextLong(RunOptions.TIMEOUT_NANOS));
             return;
         }
-        simulation.replicas().stream().filter(other -> other != receiver).forEach(other -> breakStream(other, receiver));
+        ReplicaKey key = receiver.key();
+        for (SimulatedReplica other : others) {
+            breakStream(other, receiver);
+            if (killed) {
+                simulation.agenda().in(drawDelay(), () -> other.streamLost(key, Lane.CONTROL));
+            }
+        }
+    }
+
+    /** Resets the connections that one server has opened to another. */
+    void reset(SimulatedReplica from, SimulatedReplica to) {
+        if (!onStreams) {
+            from.streamLost(to.key(), Lane.CONTROL);
+            from.streamLost(to.key(), Lane.DATA);
+        } else if (from.isRunning()) {
+            from.streams().isReady(to.key(), Lane.CONTROL);
+            from.streams().reset(to);
+        } else if (from.isUp()) {
+            from.streams().reset(to);
+        }
+    }
+
+    /** A delay without a spike. */
+    long drawDelay() {
+        return 1 + random.nextLong(weather.delayNanos());
+    }
+
+    /** Whether a firewall rejects the connection that this message needs. A response uses the connection of its request. */
+    private boolean isRejected(Envelope envelope) {
+        return envelope.message() instanceof Message.Request
+                ? simulation.ports().rejectsAll(envelope.from(), envelope.to())
+                : simulation.ports().rejectsAll(envelope.to(), envelope.from());
     }
 
     /** Snapshot chunks are never lost silently: the stream breaks and the sender is notified. */
@@ -224,6 +259,9 @@ final class Network {
             breakStream(envelope.from(), envelope.to());
             return;
         }
+        if (envelope.to().isUp()) {
+            envelope.to().redials().heard(envelope.from(), envelope.life());
+        }
         switch (envelope.message()) {
             case Message.Request request -> {
                 // The receiver only echoes this number, so it can identify the stream too.
@@ -253,7 +291,7 @@ final class Network {
 
     /** Whether a stream in this direction would work now. */
     boolean isOpen(SimulatedReplica from, SimulatedReplica to) {
-        return to.isUp() && isLinked(from, to);
+        return to.isUp() && isLinked(from, to) && !simulation.ports().rejectsAll(from, to);
     }
 
     /** Whether messages go both ways between these two servers. */
@@ -291,6 +329,7 @@ final class Network {
         for (boolean[] row : cut) {
             Arrays.fill(row, false);
         }
+        simulation.ports().mendAll();
     }
 
     void weather(Weather next) {

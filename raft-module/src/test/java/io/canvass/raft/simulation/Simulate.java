@@ -23,9 +23,9 @@ public final class Simulate {
     private final Tally tally = new Tally();
     /** The times from the last fault to an acknowledged write, by number of voters. */
     private final Map<Integer, List<Long>> recoveries = new TreeMap<>();
-    /** The failover times of a healthy cluster, to a new leader and to an acknowledged write, by number of voters. */
-    private final Map<Integer, List<Long>> elected = new TreeMap<>();
-    private final Map<Integer, List<Long>> written = new TreeMap<>();
+    /** The times from the death of a healthy cluster's leader to an acknowledged write, by number of voters. */
+    private final Map<Integer, List<Long>> afterKill = new TreeMap<>();
+    private final Map<Integer, List<Long>> afterSilence = new TreeMap<>();
     /** A histogram of how many elections the return of an isolated candidate caused. */
     private final Map<Long, Long> leftOver = new TreeMap<>();
 
@@ -99,9 +99,10 @@ public final class Simulate {
         tally.add(report.tally());
         recoveries.computeIfAbsent(report.voters(), voters -> new ArrayList<>()).add(report.committedAfterNanos());
         Epilogue epilogue = report.epilogue();
-        if (epilogue.electedNanos() > 0) {
-            elected.computeIfAbsent(report.voters(), voters -> new ArrayList<>()).add(epilogue.electedNanos());
-            written.computeIfAbsent(report.voters(), voters -> new ArrayList<>()).add(epilogue.writtenNanos());
+        if (epilogue.writtenNanos() > 0) {
+            (epilogue.couldActOnEvidence() ? afterKill : afterSilence)
+                    .computeIfAbsent(epilogue.voters(), voters -> new ArrayList<>())
+                    .add(epilogue.writtenNanos());
         }
         if (epilogue.elections() > 0) {
             leftOver.merge(epilogue.elections(), 1L, Long::sum);
@@ -129,8 +130,8 @@ public final class Simulate {
             row("pre-vote round ended: " + ending, tally.preVoteEndings().getOrDefault(ending, 0L));
         }
         table("A new write is acknowledged after the end of all faults", recoveries);
-        table("Another leader after the death of a leader in peace", elected);
-        table("A new write is acknowledged after the death of a leader in peace", written);
+        table("A new write is acknowledged after the leader's process is killed", afterKill);
+        table("A new write is acknowledged after the leader falls silent, or is killed under lease reads", afterSilence);
         System.out.println("\nElections caused by the return of an isolated candidate:\n\n| elections | runs |\n|--:|--:|");
         leftOver.forEach((count, runs) -> row(Long.toString(count), runs));
     }

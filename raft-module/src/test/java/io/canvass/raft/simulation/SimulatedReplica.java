@@ -242,6 +242,12 @@ final class SimulatedReplica {
         simulation.settle();
     }
 
+    /** Ends only the process. Its machine resets the connections at once, and refuses new ones. */
+    void kill() {
+        simulation.ports().kill(this);
+        crash();
+    }
+
     void crash() {
         trace("crashes");
         SimulatedNode ending = running();
@@ -347,6 +353,11 @@ final class SimulatedReplica {
         return clock.read() - clock.started();
     }
 
+    /** The reading of its process's monotonic clock. */
+    long hostNanos() {
+        return clock.read();
+    }
+
     /** The time that this machine has measured since the run began. */
     long machineNanos() {
         return clock.readSinceBeginning();
@@ -379,6 +390,26 @@ final class SimulatedReplica {
         if (to != null) {
             to.process().run(() -> to.transport().streamLost(peer, lane));
         }
+    }
+
+    Redials redials() {
+        return running().transport().redials();
+    }
+
+    /** Runs a task of its transport now, or after a pause ends. */
+    void run(Runnable task) {
+        running().process().run(task);
+    }
+
+    void peerGone(ReplicaKey peer, long seenAtNanos) {
+        SimulatedNode to = running();
+        to.process().run(() -> to.transport().peerGone(peer, seenAtNanos));
+    }
+
+    /** Called when a later start of this peer greets it. */
+    void peerRestarted(ReplicaKey peer) {
+        simulation.tally().count(Tally.Count.GREETING_OF_A_LATER_START);
+        peerGone(peer, hostNanos());
     }
 
     /** Called when its node sends a message. */

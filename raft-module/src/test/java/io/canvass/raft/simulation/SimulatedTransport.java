@@ -13,17 +13,31 @@ final class SimulatedTransport extends TransportModel {
     private final Simulation simulation;
     private final SimulatedReplica replica;
     private final Streams streams;
+    private final Redials redials;
 
     SimulatedTransport(
             Simulation simulation, SimulatedReplica replica, RandomGenerator random, Configuration configuration) {
         super(configuration);
         this.streams = new Streams(simulation, replica, random);
+        this.redials = new Redials(simulation, replica);
         this.simulation = simulation;
         this.replica = replica;
     }
 
     Streams streams() {
         return streams;
+    }
+
+    Redials redials() {
+        return redials;
+    }
+
+    @Override
+    public void streamLost(ReplicaKey peer, Lane lane) {
+        super.streamLost(peer, lane);
+        if (lane == Lane.CONTROL) {
+            redials.broke(peer);
+        }
     }
 
     @Override

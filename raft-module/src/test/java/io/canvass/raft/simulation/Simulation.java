@@ -33,6 +33,7 @@ final class Simulation {
     private final EventQueue agenda = new EventQueue();
     private final Trace trace;
     private final Network network;
+    private final PeerPorts ports = new PeerPorts(this);
     private final Clients clients;
     private final List<SimulatedReplica> replicas = new ArrayList<>();
     private final List<Observer> observers;
@@ -58,6 +59,7 @@ final class Simulation {
         for (int number = 0; number < options.servers(); number++) {
             replicas.add(new SimulatedReplica(this, number, random.split(), bootstrap));
         }
+        Failover failover = new Failover(tally);
         observers = List.of(
                 tally,
                 new RareEvents(this),
@@ -68,7 +70,8 @@ final class Simulation {
                 new MembershipSafety(),
                 new HandoverSafety(),
                 new SaidIsDurable(),
-                new StableLeadership(this),
+                failover,
+                new StableLeadership(this, failover),
                 new SlowIsNotDead(this),
                 new StateHashes(),
                 new Timers(),
@@ -203,6 +206,10 @@ final class Simulation {
 
     Network network() {
         return network;
+    }
+
+    PeerPorts ports() {
+        return ports;
     }
 
     Clients clients() {

@@ -13,7 +13,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks stable leadership (see {@code docs/design/elections.md}). Suppose that no higher epoch exists, and that a
  * fixed majority including the leader has been in contact for two election timeouts, with every gap in contact shorter
- * than one timeout. Then no replica may become Candidate, whatever happens in the rest of the network.
+ * than one timeout. Then no replica may become Candidate, whatever happens in the rest of the network. Evidence that the
+ * leader is gone counts as a gap.
  */
 final class StableLeadership implements Observer {
     /** A period in which a replica never went a full election timeout, on its own clock, without hearing from the leader. */
@@ -22,12 +23,14 @@ final class StableLeadership implements Observer {
     private record Office(long epoch, long sinceNanos, long life) {}
 
     private final Simulation simulation;
+    private final Failover failover;
     private final Map<Integer, Contact> contacts = new HashMap<>();
     private final Map<Integer, Office> offices = new HashMap<>();
     /** The highest epoch so far, in any replica or message. */
     private long highestEpoch;
 
-    StableLeadership(Simulation simulation) {
+    StableLeadership(Simulation simulation, Failover failover) {
+        this.failover = failover;
         this.simulation = simulation;
     }
 
@@ -35,6 +38,9 @@ final class StableLeadership implements Observer {
     public void stepped(Step step) {
         if (Promotions.isPromotion(step) && Promotions.causeOf(step) == Promotions.Cause.ROUND_WON) {
             judge(step);
+        }
+        if (step.input() instanceof Input.PeerGone && failover.knowsLeaderGone(step.replica(), step.stateAfter().epoch())) {
+            contacts.remove(step.replica().number());
         }
         highestEpoch = Math.max(highestEpoch, step.stateAfter().epoch());
         if (step.after() instanceof Role.Leader && !(step.before() instanceof Role.Leader)) {

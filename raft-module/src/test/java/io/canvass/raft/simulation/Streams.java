@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.LongSupplier;
 import java.util.random.RandomGenerator;
 
 import io.canvass.raft.core.Effect;
@@ -50,7 +51,12 @@ final class Streams {
                 replica.key(),
                 new Incarnation(replica.life(), 1 + random.nextLong(Long.MAX_VALUE - 1)),
                 replica.config().protocolVersion(),
-                random);
+                random,
+                (peer, again) -> {
+                    if (again) {
+                        replica.peerRestarted(peer);
+                    }
+                });
     }
 
     /** The stream and correlation ID for this message; empty if there is no stream. */
@@ -152,11 +158,20 @@ final class Streams {
         }
     }
 
+    /** Breaks the streams that this process opened to the peer. */
+    void reset(SimulatedReplica other) {
+        for (Stream stream : List.copyOf(open)) {
+            if (stream.dialler == this && stream.acceptor.replica == other) {
+                endBothEnds(stream);
+            }
+        }
+    }
+
     /** Called when this process crashes. Each peer notices after a random delay. */
-    void crashed(RandomGenerator random) {
+    void crashed(LongSupplier delayNanos) {
         for (Stream stream : open) {
             Streams other = stream.dialler == this ? stream.acceptor : stream.dialler;
-            simulation.agenda().in(1 + random.nextLong(RunOptions.TIMEOUT_NANOS), () -> other.ended(stream));
+            simulation.agenda().in(delayNanos.getAsLong(), () -> other.ended(stream));
         }
     }
 }

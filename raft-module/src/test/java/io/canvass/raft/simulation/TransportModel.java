@@ -57,6 +57,12 @@ public abstract class TransportModel implements Transport {
         }
     }
 
+    public void peerGone(ReplicaKey peer, long seenAtNanos) {
+        if (listener != null && !closed) {
+            listener.peerGone(peer, seenAtNanos);
+        }
+    }
+
     @Override
     public Map<String, PeerConnection> peers() {
         Map<String, PeerConnection> peers = new LinkedHashMap<>();

@@ -32,7 +32,10 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     final List<Transport.Inbound> received = new CopyOnWriteArrayList<>();
     final List<Lost> lost = new CopyOnWriteArrayList<>();
     final List<String> withdrawn = new CopyOnWriteArrayList<>();
+    final List<Gone> gone = new CopyOnWriteArrayList<>();
     private final boolean releasing;
+
+    record Gone(ReplicaKey peer, long seenAtNanos) {}
 
     record Lost(ReplicaKey peer, Lane lane) {}
 
@@ -87,6 +90,13 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     static TestNode start(String nodeId, PeerSecurity security, BindableService... services) {
         TransportConfig config = config(nodeId, 0);
         return new TestNode(config, GrpcTransport.open(config, List.of(services), security), true);
+    }
+
+    static TestNode startWithoutCrashDetection(String nodeId, HostResolver resolver) {
+        TransportConfig config = config(nodeId, 0);
+        GrpcTransport transport = GrpcTransport.open(config, List.of(), resolver, PeerSecurity.plain());
+        transport.crashDetection(false);
+        return new TestNode(config, transport, true);
     }
 
     /** Starts a node that holds received messages until the test releases them. */
@@ -160,6 +170,11 @@ final class TestNode implements Transport.Listener, AutoCloseable {
     @Override
     public void peerLost(ReplicaKey peer, Lane lane) {
         lost.add(new Lost(peer, lane));
+    }
+
+    @Override
+    public void peerGone(ReplicaKey peer, long seenAtNanos) {
+        gone.add(new Gone(peer, seenAtNanos));
     }
 
     @Override

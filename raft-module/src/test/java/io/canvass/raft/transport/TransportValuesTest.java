@@ -22,8 +22,9 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 /** Tests the transport's small helper classes, which need no network. */
 class TransportValuesTest {
     @Test
-    void backoffDoublesUpToItsMaximumWithJitterInTheUpperHalf() {
+    void backoffStartsAtZeroAndDoublesUpToItsMaximumWithJitterInTheUpperHalf() {
         DialBackoff backoff = new DialBackoff(new Random(1));
+        assertThat(backoff.nextNanos()).isZero();
         long bound = DialBackoff.MIN_NANOS;
         for (int i = 0; i < 20; i++) {
             assertThat(backoff.nextNanos()).isBetween(bound / 2, bound);
@@ -31,14 +32,15 @@ class TransportValuesTest {
         }
         assertThat(bound).isEqualTo(DialBackoff.MAX_NANOS);
         backoff.reset();
-        assertThat(backoff.nextNanos()).isLessThanOrEqualTo(DialBackoff.MIN_NANOS);
+        assertThat(backoff.nextNanos()).isZero();
     }
 
     @Test
     void peersDisconnectedTogetherReconnectAtDifferentTimes() {
         List<Long> waits = new ArrayList<>();
         for (int seed = 0; seed < 5; seed++) {
-            waits.add(new DialBackoff(new Random(seed)).nextNanos());
+            DialBackoff backoff = new DialBackoff(new Random(seed));
+            waits.add(backoff.nextNanos() + backoff.nextNanos());
         }
         assertThat(waits).doesNotHaveDuplicates();
     }
