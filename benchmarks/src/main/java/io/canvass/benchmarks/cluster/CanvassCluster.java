@@ -5,7 +5,7 @@ import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -18,6 +18,8 @@ public final class CanvassCluster extends Cluster {
     private final boolean authentication;
     private final Map<String, String> environment;
     private final String adminToken = UUID.randomUUID().toString();
+    /** The command line that the script gave to each node. */
+    private final Map<Integer, List<String>> commands = new HashMap<>();
 
     public CanvassCluster(Spec spec, Path checkout, Map<String, String> environment, boolean authentication) {
         super(spec);
@@ -26,6 +28,8 @@ public final class CanvassCluster extends Cluster {
         this.environment = new HashMap<>(environment);
         this.environment.put("KV_RAFT_ELECTIONTIMEOUT", spec.electionMillis() + "ms");
         this.environment.put("KV_RAFT_HEARTBEATINTERVAL", spec.heartbeatMillis() + "ms");
+        // The default of bin/cluster, which a restart does not use.
+        this.environment.put("MALLOC_ARENA_MAX", System.getenv().getOrDefault("MALLOC_ARENA_MAX", "2"));
     }
 
     @Override
@@ -34,7 +38,10 @@ public final class CanvassCluster extends Cluster {
             environment.put("KV_SECURITY_AUTHENTICATION", "true");
             environment.put("KV_SECURITY_ADMINTOKENFILE", Files.writeString(spec.directory().resolve("admin-token"), adminToken).toString());
         }
-        script("up", "--http-port=" + spec.httpPort(), "--peer-port=" + spec.peerPort());
+        script(checkout, environment, "up", "--nodes=" + spec.voters(), "--http-port=" + spec.httpPort(), "--peer-port=" + spec.peerPort());
+        for (int node : nodes()) {
+            rememberCommand(node);
+        }
         if (authentication) {
             createClientToken();
         }
@@ -53,17 +60,35 @@ public final class CanvassCluster extends Cluster {
         return spec.directory().resolve("client-token");
     }
 
+    /** Repeats the node's command line without the script, whose checks would start another JVM each time. */
     @Override
     public Duration restart(int node) throws IOException, InterruptedException {
-        script("start", Integer.toString(node));
-        // The script writes the PID file when it launches the JVM, after its own checks.
-        return Duration.between(Files.getLastModifiedTime(directory(node).resolve("pid")).toInstant(), Instant.now());
+        ProcessBuilder command = new ProcessBuilder(new ArrayList<>(commands.getOrDefault(node, List.of()))).directory(directory(node).toFile());
+        command.environment().putAll(environment);
+        long start = System.nanoTime();
+        ProcessHandle process = Processes.launch(command, directory(node).resolve("log"));
+        Files.writeString(directory(node).resolve("pid"), process.pid() + "\n");
+        Processes.await("readiness of " + directory(node), () -> !send(request(node, "GET", "/readyz", "")).isEmpty());
+        return Duration.ofNanos(System.nanoTime() - start);
     }
 
-    private void script(String... args) throws IOException, InterruptedException {
-        ProcessBuilder command = new ProcessBuilder(checkout.resolve("bin/cluster").toString(), "--dir=" + spec.directory());
+    /** Restarts a node with the given jar and the script of that jar's checkout. Later restarts keep the jar. */
+    public void upgrade(int node, Path newer, Path jar) throws IOException, InterruptedException {
+        Map<String, String> withJar = new HashMap<>(environment);
+        withJar.put("CANVASS_JAR", jar.toString());
+        script(newer, withJar, "kill", Integer.toString(node));
+        script(newer, withJar, "start", Integer.toString(node));
+        rememberCommand(node);
+    }
+
+    private void rememberCommand(int node) throws IOException {
+        commands.put(node, Files.readString(Path.of("/proc/" + process(node).pid() + "/cmdline")).replace('\0', '\n').lines().toList());
+    }
+
+    private void script(Path from, Map<String, String> variables, String... args) throws IOException, InterruptedException {
+        ProcessBuilder command = new ProcessBuilder(from.resolve("bin/cluster").toString(), "--dir=" + spec.directory());
         command.command().addAll(List.of(args));
-        command.environment().putAll(environment);
+        command.environment().putAll(variables);
         Processes.run(command);
     }
 
@@ -86,6 +111,15 @@ public final class CanvassCluster extends Cluster {
     @Override
     boolean leads(int node) throws IOException, InterruptedException {
         return field(send(request(node, "GET", "/actuator/health/cluster/raft", "")), "role").equals("LEADER");
+    }
+
+    @Override
+    NodeState state(int node) throws IOException, InterruptedException {
+        String health = send(request(node, "GET", "/actuator/health/cluster/raft", ""));
+        return new NodeState(
+                health.contains("\"leader\":") && !health.contains("\"connected\":false"),
+                Long.parseLong(field(health, "epoch")),
+                Long.parseLong(field(health, "appliedIndex")));
     }
 
     @Override

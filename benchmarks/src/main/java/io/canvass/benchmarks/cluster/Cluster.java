@@ -11,25 +11,26 @@ import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import io.canvass.benchmarks.load.LoadOptions;
 import io.canvass.benchmarks.load.LoadRun;
 import io.canvass.benchmarks.load.Report;
 import io.canvass.benchmarks.load.ServerUsage;
 
-/** Three voters on the loopback interface, numbered from 1. */
+/** Voters on the loopback interface, numbered from 1. */
 public abstract class Cluster {
-    public static final List<Integer> NODES = List.of(1, 2, 3);
-
     final Spec spec;
     private final HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private int keys;
@@ -50,6 +51,8 @@ public abstract class Cluster {
 
     abstract boolean leads(int node) throws IOException, InterruptedException;
 
+    abstract NodeState state(int node) throws IOException, InterruptedException;
+
     /** Returns the {@code load} command options that select this cluster's protocol and credentials. */
     abstract List<String> clientArguments();
 
@@ -61,16 +64,20 @@ public abstract class Cluster {
         return spec.name();
     }
 
+    public List<Integer> nodes() {
+        return IntStream.rangeClosed(1, spec.voters()).boxed().toList();
+    }
+
     public void start() throws IOException, InterruptedException {
-        Processes.requireFreePorts(spec.httpPort(), NODES.size());
-        Processes.requireFreePorts(spec.peerPort(), NODES.size());
+        Processes.requireFreePorts(spec.httpPort(), spec.voters());
+        Processes.requireFreePorts(spec.peerPort(), spec.voters());
         Files.createDirectories(spec.directory());
         launch();
     }
 
     /** Kills the nodes and deletes their data. Their logs are kept. */
     public void destroy() throws IOException, InterruptedException {
-        for (int node : NODES) {
+        for (int node : nodes()) {
             Optional<ProcessHandle> process = findProcess(node);
             if (process.isPresent()) {
                 process.get().destroyForcibly();
@@ -90,7 +97,11 @@ public abstract class Cluster {
     }
 
     public List<Long> pids() throws IOException {
-        return List.of(process(1).pid(), process(2).pid(), process(3).pid());
+        List<Long> pids = new ArrayList<>();
+        for (int node : nodes()) {
+            pids.add(process(node).pid());
+        }
+        return pids;
     }
 
     public ServerUsage usage(int node) throws IOException {
@@ -104,7 +115,7 @@ public abstract class Cluster {
     public int leader() throws IOException, InterruptedException {
         AtomicInteger leader = new AtomicInteger();
         Processes.await("a leader in " + name(), () -> {
-            for (int node : NODES) {
+            for (int node : nodes()) {
                 if (leads(node)) {
                     leader.set(node);
                     return true;
@@ -113,6 +124,19 @@ public abstract class Cluster {
             return false;
         });
         return leader.get();
+    }
+
+    /** Waits until all nodes are connected, have a leader in the same epoch, and have applied the same entries. Needs an idle cluster. */
+    public NodeState awaitAgreement() throws IOException, InterruptedException {
+        Set<NodeState> states = new HashSet<>();
+        Processes.await("the nodes of " + name() + " to agree", () -> {
+            states.clear();
+            for (int node : nodes()) {
+                states.add(state(node));
+            }
+            return states.size() == 1 && states.iterator().next().healthy();
+        });
+        return states.iterator().next();
     }
 
     /** Imports keys until the cluster has {@code total} keys. The values differ, so that compression cannot shrink them much. */
@@ -137,7 +161,7 @@ public abstract class Cluster {
         List<String> args = new ArrayList<>(clientArguments());
         args.addAll(List.of("--pids", pids().stream().map(String::valueOf).collect(Collectors.joining(","))));
         args.addAll(List.of("--payload", Integer.toString(spec.payload()), "--keys", Integer.toString(keys), "--target"));
-        for (int node : spec.spread() ? NODES : List.of(leader())) {
+        for (int node : spec.spread() ? nodes() : List.of(leader())) {
             args.add(url(node).toString());
         }
         args.addAll(List.of(more.split(" ", -1)));
@@ -191,8 +215,11 @@ public abstract class Cluster {
         return matcher.group(1);
     }
 
+    /** @param healthy whether the node has a leader and reports no broken connection */
+    public record NodeState(boolean healthy, long epoch, long appliedIndex) {}
+
     /** @param spread whether load goes to all nodes instead of the leader */
-    public record Spec(String name, Path directory, int httpPort, int peerPort, int electionMillis, int payload, boolean spread) {
+    public record Spec(String name, Path directory, int voters, int httpPort, int peerPort, int electionMillis, int payload, boolean spread) {
         int heartbeatMillis() {
             return electionMillis / 10;
         }

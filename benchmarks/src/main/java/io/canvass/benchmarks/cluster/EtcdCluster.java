@@ -16,8 +16,6 @@ import java.util.stream.Collectors;
 
 /** Runs the {@code etcd} on the PATH. */
 public final class EtcdCluster extends Cluster {
-    private static final Path SETSID = Path.of("/usr/bin/setsid");
-
     private final Map<Integer, ProcessHandle> processes = Collections.synchronizedMap(new HashMap<>());
 
     public EtcdCluster(Spec spec) {
@@ -26,10 +24,10 @@ public final class EtcdCluster extends Cluster {
 
     @Override
     void launch() throws IOException, InterruptedException {
-        for (int node : NODES) {
+        for (int node : nodes()) {
             launchNode(node);
         }
-        for (int node : NODES) {
+        for (int node : nodes()) {
             awaitReady(node);
         }
     }
@@ -52,7 +50,7 @@ public final class EtcdCluster extends Cluster {
                 "--advertise-client-urls=" + url(node),
                 "--listen-peer-urls=" + peerUrl(node),
                 "--initial-advertise-peer-urls=" + peerUrl(node),
-                "--initial-cluster=" + NODES.stream().map(n -> "etcd-" + n + "=" + peerUrl(n)).collect(Collectors.joining(",")),
+                "--initial-cluster=" + nodes().stream().map(n -> "etcd-" + n + "=" + peerUrl(n)).collect(Collectors.joining(",")),
                 "--heartbeat-interval=" + spec.heartbeatMillis(),
                 "--election-timeout=" + spec.electionMillis(),
                 // Canvass keeps the same number of revisions. By default etcd keeps all, which would inflate its memory.
@@ -60,13 +58,7 @@ public final class EtcdCluster extends Cluster {
                 "--auto-compaction-retention=1000000",
                 "--quota-backend-bytes=8000000000",
                 "--logger=zap");
-        // bin/cluster gives each node its own session. Linux can divide CPU time by session, so each etcd node gets its own
-        // session too.
-        if (Files.isExecutable(SETSID)) {
-            command.command().addFirst(SETSID.toString());
-        }
-        command.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()));
-        processes.put(node, command.start().toHandle());
+        processes.put(node, Processes.launch(command, directory.resolve("log")));
     }
 
     private void awaitReady(int node) throws IOException, InterruptedException {
@@ -91,6 +83,14 @@ public final class EtcdCluster extends Cluster {
     boolean leads(int node) throws IOException, InterruptedException {
         String status = send(request(node, "POST", "/v3/maintenance/status", "{}"));
         return field(status, "member_id").equals(field(status, "leader"));
+    }
+
+    /** The gateway omits fields that are zero, so a node without a leader has no such field. */
+    @Override
+    NodeState state(int node) throws IOException, InterruptedException {
+        String status = send(request(node, "POST", "/v3/maintenance/status", "{}"));
+        return new NodeState(
+                status.contains("\"leader\":"), Long.parseLong(field(status, "raftTerm")), Long.parseLong(field(status, "raftAppliedIndex")));
     }
 
     @Override

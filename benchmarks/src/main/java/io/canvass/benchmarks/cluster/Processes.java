@@ -15,8 +15,17 @@ public final class Processes {
     private static final Duration WAIT_LIMIT = Duration.ofSeconds(90);
     /** Long enough for a command that runs a Maven build. */
     private static final Duration COMMAND_LIMIT = Duration.ofMinutes(15);
+    private static final Path SETSID = Path.of("/usr/bin/setsid");
 
     private Processes() {}
+
+    /** Starts a process in its own session, as {@code bin/cluster} does, because Linux can divide CPU time by session. */
+    public static ProcessHandle launch(ProcessBuilder command, Path log) throws IOException {
+        if (Files.isExecutable(SETSID)) {
+            command.command().addFirst(SETSID.toString());
+        }
+        return command.redirectErrorStream(true).redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile())).start().toHandle();
+    }
 
     /** Runs a command and returns its output. A nonzero exit status throws an exception. */
     public static String run(ProcessBuilder command) throws IOException, InterruptedException {

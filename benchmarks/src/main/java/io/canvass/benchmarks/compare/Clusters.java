@@ -2,6 +2,7 @@ package io.canvass.benchmarks.compare;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -13,7 +14,7 @@ import io.canvass.benchmarks.cluster.Processes;
 
 /**
  * Starts clusters on first use, and keeps them running for later benchmarks. The clusters are named canvass, canvass-auth,
- * baseline and etcd.
+ * canvass-5 (five voters), baseline and etcd. The clusters mixed-1 and mixed-2 start as the baseline, to be upgraded in part.
  */
 final class Clusters {
     private final Options options;
@@ -58,13 +59,19 @@ final class Clusters {
         return cluster;
     }
 
-    /** Returns a Canvass and an etcd cluster that use the election timeout from the command line. */
-    List<Cluster> forElections() throws IOException, InterruptedException {
-        if (electionMillis != options.get(Setting.ELECTION_MS)) {
-            destroyAll();
-            electionMillis = options.get(Setting.ELECTION_MS);
+    /** Returns clusters that use the election timeout from the command line. All other clusters are destroyed. */
+    List<Cluster> forElections(String... names) throws IOException, InterruptedException {
+        for (Cluster cluster : running) {
+            if (electionMillis != options.get(Setting.ELECTION_MS) || !List.of(names).contains(cluster.name())) {
+                destroy(cluster);
+            }
         }
-        return List.of(get("canvass"), get("etcd"));
+        electionMillis = options.get(Setting.ELECTION_MS);
+        List<Cluster> clusters = new ArrayList<>();
+        for (String name : names) {
+            clusters.add(get(name));
+        }
+        return clusters;
     }
 
     void destroy(Cluster cluster) throws IOException, InterruptedException {
@@ -104,20 +111,26 @@ final class Clusters {
 
     private Cluster create(String name) {
         return switch (name) {
-            case "etcd" -> new EtcdCluster(spec(name, 3));
-            case "baseline" -> {
-                Path checkout = options.baseline.orElseThrow();
-                yield new CanvassCluster(spec(name, 6), checkout, Map.of("CANVASS_JAR", checkout.resolve(Options.SERVICE_JAR).toString()), false);
-            }
-            default -> new CanvassCluster(spec(name, 0), options.root, Map.of(), name.equals("canvass-auth"));
+            case "etcd" -> new EtcdCluster(spec(name, 3, 3));
+            case "baseline" -> baseline(spec(name, 3, 6));
+            case "mixed-1" -> baseline(spec(name, 3, 0));
+            case "mixed-2" -> baseline(spec(name, 3, 3));
+            case "canvass-5" -> new CanvassCluster(spec(name, 5, 0), options.root, Map.of(), false);
+            default -> new CanvassCluster(spec(name, 3, 0), options.root, Map.of(), name.equals("canvass-auth"));
         };
     }
 
-    private Cluster.Spec spec(String name, int portOffset) {
+    private Cluster baseline(Cluster.Spec spec) {
+        Path checkout = options.baseline.orElseThrow();
+        return new CanvassCluster(spec, checkout, Map.of("CANVASS_JAR", checkout.resolve(Options.SERVICE_JAR).toString()), false);
+    }
+
+    private Cluster.Spec spec(String name, int voters, int portOffset) {
         started++;
         return new Cluster.Spec(
                 name,
                 directory.resolve(started + "-" + name),
+                voters,
                 options.get(Setting.HTTP_PORT) + portOffset,
                 options.get(Setting.PEER_PORT) + portOffset,
                 electionMillis,

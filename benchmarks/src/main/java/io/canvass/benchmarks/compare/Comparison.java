@@ -70,7 +70,9 @@ public final class Comparison {
             case COLD -> cold::againstEtcd;
             case AUTH -> cold::authentication;
             case STOP -> new StopRow(options, clusters, results);
-            case FAILOVER -> new FailoverRow(options, clusters, results);
+            case FAILOVER -> new FailoverRows(options, clusters, results)::againstEtcd;
+            case MIXED -> new FailoverRows(options, clusters, results)::againstBaseline;
+            case BUSY -> new BusyRow(options, clusters, results);
         };
     }
 

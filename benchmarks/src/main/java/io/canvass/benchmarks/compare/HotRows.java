@@ -92,7 +92,7 @@ record HotRows(Options options, Clusters clusters, Results results) {
     }
 
     private void restartFollower(Cluster cluster, String job) throws IOException, InterruptedException {
-        int follower = cluster.leader() % Cluster.NODES.size() + 1;
+        int follower = cluster.leader() % cluster.nodes().size() + 1;
         ProcessHandle process = cluster.process(follower);
         process.destroy();
         Processes.awaitExit(process);

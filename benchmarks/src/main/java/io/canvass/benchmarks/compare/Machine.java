@@ -19,7 +19,7 @@ final class Machine {
                 + ", load average " + Numbers.decimal(ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage())
                 + " at the start. " + Fdatasync.measure(directory).text() + ".\n"
                 + "Canvass checkout " + commit(options.root) + " on Java " + Runtime.version() + "; " + peers
-                + ". Three voters each, load sent to " + (options.spread ? "all nodes" : "the leader") + ".\nSettings: `"
+                + ". Three voters each unless stated, load sent to " + (options.spread ? "all nodes" : "the leader") + ".\nSettings: `"
                 + settings.stream().map(setting -> setting.flag() + " " + options.get(setting)).collect(Collectors.joining(" ")) + "`";
     }
 

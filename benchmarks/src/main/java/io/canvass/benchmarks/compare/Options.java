@@ -25,6 +25,9 @@ final class Options {
     List<String> systems = List.of("canvass", "etcd");
     List<Integer> connections = List.of(1, 16, 64, 256);
     List<Integer> inFlight = List.of(1, 64, 1_024);
+    List<Fault> faults = List.of(Fault.values());
+    List<Integer> writers = List.of(0, 16);
+    List<Integer> voters = List.of(3, 5);
     Path directory = root.resolve(".bench");
     Optional<Path> baseline = Optional.empty();
     boolean spread;
@@ -51,9 +54,11 @@ final class Options {
             }
         }
         if (rows.isEmpty()) {
-            rows.addAll(ratesOnly ? EnumSet.of(Row.PUT, Row.GET) : EnumSet.complementOf(EnumSet.of(Row.BASELINE)));
+            rows.addAll(ratesOnly ? EnumSet.of(Row.PUT, Row.GET) : EnumSet.complementOf(EnumSet.of(Row.BASELINE, Row.MIXED, Row.BUSY)));
         }
-        baseline.ifPresent(_ -> rows.add(Row.BASELINE));
+        if (baseline.isPresent() && !rows.contains(Row.MIXED) && !rows.contains(Row.BUSY)) {
+            rows.add(Row.BASELINE);
+        }
         rows.removeIf(row -> (row == Row.PUT || row == Row.GET) && !ops.contains(row.id()));
         validate();
     }
@@ -63,11 +68,14 @@ final class Options {
                 + Stream.of(Row.values()).map(Row::help).collect(Collectors.joining()) + """
 
                 Options:
-                  --rows LIST          rows to run (all; only put and get with --only, --connections or --systems)
-                  --baseline DIR       another built checkout; adds the baseline row
+                  --rows LIST          rows to run (all but mixed and busy; only put and get with --only, --connections or --systems)
+                  --baseline DIR       another built checkout; adds the baseline row, unless --rows has mixed or busy
                   --only put|get       measure one operation
                   --connections LIST   connection counts for the put and get rows (1,16,64,256)
                   --systems LIST       systems to measure in the put, get and sync rows (canvass,etcd)
+                  --faults LIST        what happens to the leader in the failover row (kill,pause)
+                  --writers LIST       numbers of writers in the failover row; 0 is an idle cluster (0,16)
+                  --voters LIST        cluster sizes in the failover row; etcd runs only with 3 (3,5)
                   --in-flight LIST     concurrent proposals, for raft (1,64,1024)
                   --spread             connect to all nodes instead of the leader
                   --markdown           print Markdown tables
@@ -112,6 +120,9 @@ final class Options {
             case "--only" -> ops = List.of(oneOf(flag, value, List.of("put", "get")));
             case "--systems" -> systems = items.map(item -> oneOf(flag, item, List.of("canvass", "etcd"))).sorted().toList();
             case "--connections" -> connections = items.map(item -> number(flag, item, 1, 100_000)).toList();
+            case "--faults" -> faults = items.map(item -> Fault.valueOf(oneOf(flag, item, List.of("kill", "pause")).toUpperCase(Locale.ROOT))).toList();
+            case "--writers" -> writers = items.map(item -> number(flag, item, 0, 1_000)).toList();
+            case "--voters" -> voters = items.map(item -> Integer.valueOf(oneOf(flag, item, List.of("3", "5")))).toList();
             case "--in-flight" -> inFlight = items.map(item -> number(flag, item, 1, 4_096)).toList();
             case "--dir" -> directory = Path.of(value).toAbsolutePath();
             case "--baseline" -> baseline = Optional.of(Path.of(value).toAbsolutePath());
@@ -129,7 +140,8 @@ final class Options {
         if (rows.isEmpty()) {
             throw new UsageException("--only excludes every row in --rows");
         }
-        if (rows.contains(Row.BASELINE) && baseline.filter(checkout -> Files.exists(checkout.resolve(SERVICE_JAR))).isEmpty()) {
+        boolean usesBaseline = baseline.isPresent() || rows.contains(Row.BASELINE) || rows.contains(Row.MIXED);
+        if (usesBaseline && baseline.filter(checkout -> Files.exists(checkout.resolve(SERVICE_JAR))).isEmpty()) {
             throw new UsageException("--baseline must name a checkout that contains " + SERVICE_JAR);
         }
         if (systems.size() == 1 && !EnumSet.of(Row.PUT, Row.GET, Row.SYNC, Row.BASELINE).containsAll(rows)) {

@@ -50,6 +50,11 @@ final class Results {
         publish(table(lines, false).stripTrailing());
     }
 
+    /** The run's directory, for files with single measurements. */
+    Path file(String name) {
+        return file.resolveSibling(name);
+    }
+
     void note(String text) throws IOException {
         notes.append("- ").append(text).append('\n');
         publish(text);

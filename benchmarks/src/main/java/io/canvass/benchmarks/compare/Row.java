@@ -15,7 +15,9 @@ enum Row {
     COLD("PUT and GET on nodes that have just started"),
     AUTH("PUT and GET on newly started nodes, with and without authentication"),
     STOP("graceful stop of the leader under load"),
-    FAILOVER("time from a leader kill to the first acknowledged write");
+    FAILOVER("time from a kill or pause of the leader to the first acknowledged write"),
+    MIXED("the same after a kill, with some or all nodes from the checkout in --baseline"),
+    BUSY("elections under full load beside a busy process; also of the checkout in --baseline");
 
     private final String description;
 

@@ -24,7 +24,7 @@ record StopRow(Options options, Clusters clusters, Results results) implements S
 
     @Override
     public void run() throws IOException, InterruptedException {
-        List<Cluster> both = clusters.forElections();
+        List<Cluster> both = clusters.forElections("canvass", "etcd");
         Stops ours = new Stops();
         Stops peer = new Stops();
         for (int pair = 0; pair < options.get(Setting.PAIRS); pair++) {
@@ -72,7 +72,7 @@ record StopRow(Options options, Clusters clusters, Results results) implements S
     private static void write(Cluster cluster, LoadOptions put, int client, Stops stops) {
         SplittableRandom random = new SplittableRandom(client);
         for (int attempt = client; stops.writing; attempt++) {
-            try (BlockingClient connection = new BlockingClient(put, cluster.url(attempt % Cluster.NODES.size() + 1))) {
+            try (BlockingClient connection = new BlockingClient(put, cluster.url(attempt % cluster.nodes().size() + 1))) {
                 boolean open = true;
                 while (open && stops.writing) {
                     open = connection.send(random.nextInt(put.keys()));

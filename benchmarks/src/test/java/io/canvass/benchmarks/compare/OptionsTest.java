@@ -13,9 +13,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 class OptionsTest {
     @Test
-    void defaultsToAllRowsAtFullSize() {
+    void defaultsToTheRowsAgainstEtcdAtFullSize() {
         Options options = new Options(List.of());
-        assertThat(EnumSet.complementOf(EnumSet.copyOf(options.rows))).containsExactly(Row.BASELINE);
+        assertThat(EnumSet.complementOf(EnumSet.copyOf(options.rows))).containsExactly(Row.BASELINE, Row.MIXED, Row.BUSY);
         assertThat(options.deviations(Setting.values())).isEmpty();
     }
 
@@ -41,6 +41,9 @@ class OptionsTest {
         "--pairs 0, --pairs takes a number from 1 to 100",
         "--pairs, missing value",
         "--rows baseline, --baseline must name a checkout",
+        "--rows mixed, --baseline must name a checkout",
+        "--voters 4, --voters takes 3",
+        "--faults cut, --faults takes kill",
         "--rows cold --systems etcd, --systems applies only",
         "--large-keys 5, must be greater than --keys",
     })
