@@ -67,7 +67,7 @@ final class Elections {
     private void canvass(ReplicaKey hint) {
         preVoteRounds++;
         Round round = countingItself(beginRound(RoundSummary.Phase.PRE_VOTE, state.epoch()));
-        state.become(new Role.Prospective(hint, round, state.freshTimer()), RoundSummary.Ending.TIMED_OUT);
+        state.become(new Role.Prospective(hint, round, Turns.forRound(state)), RoundSummary.Ending.TIMED_OUT);
         request(round, false);
         settle();
     }

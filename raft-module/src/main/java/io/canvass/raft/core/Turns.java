@@ -27,25 +27,34 @@ final class Turns {
     }
 
     /**
-     * The timer of a prospective replica that was refused. It may have asked too early, so it gets three more chances: once
-     * more in its own slot, and in its next two turns. After that, the random timer of its round stands.
+     * The timer of a new pre-vote round. A round begun on evidence ends by the turn that the replica would have had without
+     * it, because the others may have no evidence.
+     */
+    static ElectionTimer forRound(ReplicaState state) {
+        ElectionTimer fresh = state.freshTimer();
+        return state.memory().leaderGone() ? orTurn(state, fresh, endOfProtection(state)) : fresh;
+    }
+
+    /**
+     * The timer of a prospective replica that was refused. It may have asked too early, so it gets three more chances after
+     * the evidence, and three after the timeout: once more in its own slot, and in its next two turns. After that, the random
+     * timer of its round stands.
      */
     static ElectionTimer afterRefusal(ReplicaState state, ElectionTimer running) {
         ReplicaState.EpochMemory memory = state.memory();
         if (memory.lastContactNanos() == ReplicaState.EpochMemory.NEVER) {
             return running;
         }
-        ReplicaKey leader = state.hardState().leader();
-        long lost = memory.leaderGone() ? memory.goneAtNanos() : memory.lastContactNanos() + state.config.electionTimeoutNanos();
         long slot = slotNanos(state);
         long cycle = slot * Math.max(1, state.configuration().voters().size() - 1);
+        ElectionTimer timer = running;
         for (long offset : new long[] {slot / REPEATS_PER_SLOT, cycle, 2 * cycle}) {
-            long from = lost + offset - state.now();
-            if (from + rank(state, leader) * slot > 0) {
-                return earlier(running, inTurn(state, leader, from));
+            timer = orTurn(state, timer, endOfProtection(state) + offset);
+            if (memory.leaderGone()) {
+                timer = orTurn(state, timer, memory.goneAtNanos() + offset);
             }
         }
-        return running;
+        return timer;
     }
 
     /**
@@ -58,6 +67,18 @@ final class Turns {
                 && round.refused().containsValue(VoteRefusal.ALREADY_VOTED)
                 && round.voters().stream().allMatch(voter -> voter.matches(lost) || !round.awaits(voter));
         return split ? earlier(running, inTurn(state, lost, slotNanos(state) / 2)) : running;
+    }
+
+    private static long endOfProtection(ReplicaState state) {
+        return state.memory().lastContactNanos() + state.config.electionTimeoutNanos();
+    }
+
+    /** Shortens the timer to this replica's turn in the sequence that begins at the given time, if that turn is still ahead. */
+    private static ElectionTimer orTurn(ReplicaState state, ElectionTimer timer, long firstTurnNanos) {
+        ReplicaKey leader = state.hardState().leader();
+        long from = firstTurnNanos - state.now();
+        boolean ahead = from + rank(state, leader) * slotNanos(state) > 0;
+        return ahead ? earlier(timer, inTurn(state, leader, from)) : timer;
     }
 
     private static ElectionTimer inTurn(ReplicaState state, ReplicaKey leader, long fromNanos) {

@@ -64,7 +64,9 @@ class AnyInputTest {
             case 1, 2 -> replica.persisted();
             case 3 -> replica.propose(1, "x");
             case 4 -> dice.nextInt(4) > 0 ? replica.read(1L, 2L) : replica.resign();
-            case 5 -> replica.step(new Input.PeerLost(replica.now(), from, pick(List.of(Lane.CONTROL, Lane.DATA))));
+            case 5 -> replica.step(dice.nextBoolean()
+                    ? new Input.PeerLost(replica.now(), from, pick(List.of(Lane.CONTROL, Lane.DATA)))
+                    : new Input.PeerGone(replica.now(), from, replica.now() - dice.nextInt(100)));
             case 6, 7 -> replica.request(from, request());
             default -> answer(from);
         };

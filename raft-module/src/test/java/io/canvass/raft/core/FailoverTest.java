@@ -142,19 +142,27 @@ class FailoverTest {
 
     @Test
     void refusedRoundIsRepeatedThreeTimesAndThenWaitsForAFullTimer() {
-        CoreFixture replica = asking(voters(3));
-        List<Long> starts = new ArrayList<>();
-        for (int i = 0; i < 4; i++) {
-            replica.response(N3, replica.asked(N3), preVoteRefused(5, N2, replica.round().id()));
-            starts.add(replica.deadline() - GONE - turn(1));
-            replica.timeReached(replica.deadline());
-        }
-        assertThat(starts).containsExactly(SLOT / 4, 2 * SLOT, 4 * SLOT, 4 * SLOT + FULL);
+        CoreFixture replica = followerThatHeard(voters(3));
+        replica.timeReached(replica.deadline());
+        assertThat(startsAfterFourRefusals(replica)).containsExactly(SLOT / 4, 2 * SLOT, 4 * SLOT, 4 * SLOT + FULL);
     }
 
     @Test
-    void unansweredRoundKeepsItsFullTimer() {
-        CoreFixture replica = asking(voters(5));
+    void repeatsOnEvidenceDoNotUseUpThoseAfterTheTimeout() {
+        CoreFixture replica = asking(voters(3));
+        assertThat(startsAfterFourRefusals(replica)).containsExactly(SLOT / 4, 2 * SLOT, 4 * SLOT, 2 * T - GONE);
+        assertThat(startsAfterFourRefusals(replica)).containsExactly(SLOT / 4, 2 * SLOT, 4 * SLOT, 4 * SLOT + FULL);
+    }
+
+    @Test
+    void evidenceDoesNotCostTheTurnAfterTheTimeout() {
+        assertThat(asking(voters(3)).deadline()).isEqualTo(2 * T + turn(1));
+    }
+
+    @Test
+    void roundWithoutARefusalKeepsItsFullTimer() {
+        CoreFixture replica = followerThatHeard(voters(5));
+        replica.timeReached(replica.deadline());
         replica.response(N3, replica.asked(N3), preVoteGranted(5, N2, replica.round().id()));
         assertThat(replica.deadline()).isEqualTo(replica.now() + FULL);
     }
@@ -225,6 +233,18 @@ class FailoverTest {
         gone(replica);
         replica.timeReached(replica.deadline());
         return replica;
+    }
+
+    /** When the next four rounds start, counted from now. */
+    private static List<Long> startsAfterFourRefusals(CoreFixture replica) {
+        long first = replica.now();
+        List<Long> starts = new ArrayList<>();
+        for (int i = 0; i < 4; i++) {
+            replica.response(N3, replica.asked(N3), preVoteRefused(5, N2, replica.round().id()));
+            starts.add(replica.deadline() - first);
+            replica.timeReached(replica.deadline());
+        }
+        return starts;
     }
 
     private static void splitTheVote(CoreFixture replica, long epoch, ReplicaKey leader) {

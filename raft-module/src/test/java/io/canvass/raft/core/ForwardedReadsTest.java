@@ -4,7 +4,7 @@ import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.core.CoreFixture.CLUSTER;
 import static io.canvass.raft.core.CoreFixture.Configs;
-import static io.canvass.raft.core.CoreFixture.FULL;
+import static io.canvass.raft.core.CoreFixture.IN_TURN;
 import static io.canvass.raft.core.CoreFixture.N1;
 import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.N3;
@@ -49,7 +49,7 @@ class ForwardedReadsTest {
                 .containsExactly(send(N2, 1, new Message.ReadIndexRequest(CLUSTER, N2, 5, 1), 0));
         assertThat(replica.deadline()).isEqualTo(T + T);
         assertThat(replica.response(N2, 1, confirmed(5, 1, 3))).containsExactly(readAt(11, 3), readAt(12, 3));
-        assertThat(replica.deadline()).isEqualTo(T + FULL);
+        assertThat(replica.deadline()).isEqualTo(T + IN_TURN);
     }
 
     @Test

@@ -3,6 +3,7 @@ package io.canvass.raft.core;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.core.CoreFixture.FULL;
+import static io.canvass.raft.core.CoreFixture.IN_TURN;
 import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.N3;
 import static io.canvass.raft.core.CoreFixture.NONE;
@@ -31,7 +32,8 @@ class FourLocksTest {
     private static final RoundId FIRST = new RoundId(1, 1);
     private static final RoundId SECOND = new RoundId(1, 2);
     private static final LogPosition END = at(3, 2);
-    private static final long EXPIRED = T + FULL;
+    /** The replica asks late, when its chances to repeat a refused round are over. */
+    private static final long EXPIRED = 3 * T;
 
     /** A replica that started a pre-vote because the leader, n2, went silent. */
     private static CoreFixture prospective() {
@@ -50,7 +52,7 @@ class FourLocksTest {
                         became(RoleName.FOLLOWER, 5, N2),
                         reply(N2, matched(5, N2, 0), 0));
         assertThat(replica.role())
-                .isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(EXPIRED + 10 + FULL)));
+                .isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(EXPIRED + 10 + IN_TURN)));
     }
 
     @Test
@@ -63,7 +65,7 @@ class FourLocksTest {
                         became(RoleName.FOLLOWER, 5, N2),
                         reply(N2, Messages.mismatched(5, N2, END), 1));
         assertThat(replica.role())
-                .isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(EXPIRED + 10 + FULL)));
+                .isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(EXPIRED + 10 + IN_TURN)));
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.util.function.Function;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.core.CoreFixture.FULL;
+import static io.canvass.raft.core.CoreFixture.IN_TURN;
 import static io.canvass.raft.core.CoreFixture.N1;
 import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.N3;
@@ -14,6 +15,7 @@ import static io.canvass.raft.core.CoreFixture.NONE;
 import static io.canvass.raft.core.CoreFixture.T;
 import static io.canvass.raft.core.CoreFixture.at;
 import static io.canvass.raft.core.CoreFixture.hard;
+import static io.canvass.raft.core.CoreFixture.turn;
 import static io.canvass.raft.core.CoreFixture.voters;
 import static io.canvass.raft.core.Effects.became;
 import static io.canvass.raft.core.Effects.persist;
@@ -51,7 +53,7 @@ class LeaderContactTest {
                         became(RoleName.FOLLOWER, 5, N3),
                         reply(N3, matched(5, N3, 0), 1));
 
-        assertThat(replica.role()).isEqualTo(new Role.Follower(N3, true, new ElectionTimer.At(1100 + FULL)));
+        assertThat(replica.role()).isEqualTo(new Role.Follower(N3, true, new ElectionTimer.At(1100 + T + turn(0))));
     }
 
     @Test
@@ -65,7 +67,7 @@ class LeaderContactTest {
                         became(RoleName.FOLLOWER, 5, N2),
                         reply(N2, matched(5, N2, 0), 0));
 
-        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1300 + FULL)));
+        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1300 + IN_TURN)));
     }
 
     @Test
@@ -79,7 +81,7 @@ class LeaderContactTest {
                         became(RoleName.FOLLOWER, 5, N2),
                         reply(N2, matched(5, N2, 0), 1));
 
-        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1300 + FULL)));
+        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1300 + IN_TURN)));
     }
 
     @Test
@@ -88,10 +90,10 @@ class LeaderContactTest {
 
         assertThat(replica.at(1100).request(N2, heartbeat(5)))
                 .containsExactly(reply(N2, matched(5, N2, 0), 0));
-        assertThat(replica.deadline()).isEqualTo(1100 + FULL);
+        assertThat(replica.deadline()).isEqualTo(1100 + IN_TURN);
         assertThat(replica.at(1200).request(N2, append(5, at(7, 4), 0)))
                 .containsExactly(reply(N2, mismatched(5, N2, at(3, 2)), 1));
-        assertThat(replica.deadline()).isEqualTo(1200 + FULL);
+        assertThat(replica.deadline()).isEqualTo(1200 + IN_TURN);
     }
 
     @Test
@@ -100,7 +102,7 @@ class LeaderContactTest {
 
         assertThat(replica.request(N2, heartbeat(5))).containsExactly(reply(N2, matched(5, N2, 0), 0));
 
-        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1300 + FULL)));
+        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1300 + IN_TURN)));
     }
 
     @Test
@@ -119,7 +121,7 @@ class LeaderContactTest {
                     .allMatch(e -> e instanceof Effect.RoundEnded ended
                             && ended.round().ending() == RoundSummary.Ending.HIGHER_EPOCH);
             assertThat(replica.role())
-                    .isEqualTo(new Role.Follower(N3, true, new ElectionTimer.At(replica.now() + FULL)));
+                    .isEqualTo(new Role.Follower(N3, true, new ElectionTimer.At(replica.now() + T + turn(0))));
         }
     }
 
@@ -283,7 +285,7 @@ class LeaderContactTest {
                             persist(1, hard(epoch, kept, N4)),
                             became(RoleName.FOLLOWER, epoch, N4),
                             reply(N4, matched(epoch, N4, 0), epoch - 5));
-            assertThat(replica.role()).isEqualTo(new Role.Follower(N4, true, new ElectionTimer.At(T + FULL)));
+            assertThat(replica.role()).isEqualTo(new Role.Follower(N4, true, new ElectionTimer.At(T + T + turn(0))));
         }
     }
 

@@ -3,6 +3,7 @@ package io.canvass.raft.core;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.core.CoreFixture.FULL;
+import static io.canvass.raft.core.CoreFixture.IN_TURN;
 import static io.canvass.raft.core.CoreFixture.N1;
 import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.N3;
@@ -12,6 +13,7 @@ import static io.canvass.raft.core.CoreFixture.at;
 import static io.canvass.raft.core.CoreFixture.command;
 import static io.canvass.raft.core.CoreFixture.configuration;
 import static io.canvass.raft.core.CoreFixture.hard;
+import static io.canvass.raft.core.CoreFixture.turn;
 import static io.canvass.raft.core.CoreFixture.voters;
 import static io.canvass.raft.core.Effects.became;
 import static io.canvass.raft.core.Effects.persist;
@@ -53,7 +55,7 @@ class MembershipTimerTest {
         CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1100);
 
         replica.request(N2, append(5, END, 0, configuration(4, 5, N2, N3)));
-        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1100 + FULL)));
+        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1100 + IN_TURN)));
 
         replica.request(N2, append(5, new LogPosition(5, 4), 4));
 
@@ -83,7 +85,7 @@ class MembershipTimerTest {
         replica.at(1200).request(N3, append(6, END, 0, command(4, 6)));
 
         assertThat(replica.core.configuration().isVoter(N1)).isTrue();
-        assertThat(replica.role()).isEqualTo(new Role.Follower(N3, true, new ElectionTimer.At(1200 + FULL)));
+        assertThat(replica.role()).isEqualTo(new Role.Follower(N3, true, new ElectionTimer.At(1200 + T + turn(2))));
     }
 
     @Test

@@ -2,7 +2,6 @@ package io.canvass.raft.core;
 
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.core.CoreFixture.FULL;
 import static io.canvass.raft.core.CoreFixture.N1;
 import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.N3;
@@ -94,8 +93,8 @@ class PreVoteGrantTableTest {
     }
 
     @Test
-    void followerRefusesForAsLongAsItsTimerHasNotBeenHandled() {
-        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(T + FULL + T);
+    void followerRefusesUntilItsLastContactIsATimeoutOld() {
+        CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(T + T - 1);
         assertRefuses(replica, N3, SAME, N2, VoteRefusal.LEADER_ALIVE);
     }
 

@@ -2,10 +2,8 @@ package io.canvass.raft.core;
 
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.T;
 import static io.canvass.raft.core.CoreFixture.voters;
-import static io.canvass.raft.core.Messages.heartbeat;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** All replicas share one election timeout, but each timer has a random duration. */
@@ -17,10 +15,10 @@ class RandomTimersTest {
         assertThat(one.deadline()).isEqualTo(T + 1);
         assertThat(other.deadline()).isEqualTo(T + T / 2 + 1);
 
-        one.request(N2, heartbeat(5));
-        other.request(N2, heartbeat(5));
+        one.timeReached(2 * T);
+        other.timeReached(2 * T);
 
-        assertThat(one.deadline()).isEqualTo(2 * T);
-        assertThat(other.deadline()).isEqualTo(T + 1);
+        assertThat(one.deadline()).isEqualTo(4 * T);
+        assertThat(other.deadline()).isEqualTo(3 * T + 1);
     }
 }

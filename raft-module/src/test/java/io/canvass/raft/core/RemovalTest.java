@@ -16,6 +16,7 @@ import static io.canvass.raft.core.CoreFixture.at;
 import static io.canvass.raft.core.CoreFixture.command;
 import static io.canvass.raft.core.CoreFixture.member;
 import static io.canvass.raft.core.CoreFixture.otherDisk;
+import static io.canvass.raft.core.CoreFixture.turn;
 import static io.canvass.raft.core.CoreFixture.voters;
 import static io.canvass.raft.core.Effects.complete;
 import static io.canvass.raft.core.Effects.resigned;
@@ -130,12 +131,12 @@ class RemovalTest {
         assertThat(replica.core.status().voter()).isFalse();
         assertThat(replica.role().electionTimer())
                 .as("it may be needed yet")
-                .isEqualTo(new ElectionTimer.At(ELECTED + CoreFixture.FULL));
+                .isEqualTo(new ElectionTimer.At(ELECTED + T + turn(2)));
 
         replica.request(N2, append(6, at(4, 5), 4, command(5, 6)));
 
         assertThat(replica.core.status().voter()).isTrue();
-        assertThat(replica.role().electionTimer()).isEqualTo(new ElectionTimer.At(ELECTED + CoreFixture.FULL));
+        assertThat(replica.role().electionTimer()).isEqualTo(new ElectionTimer.At(ELECTED + T + turn(2)));
     }
 
     // ---- removing a peer

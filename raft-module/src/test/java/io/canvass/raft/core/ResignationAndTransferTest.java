@@ -4,13 +4,14 @@ import java.util.List;
 
 import org.junit.jupiter.api.Test;
 
-import static io.canvass.raft.core.CoreFixture.FULL;
 import static io.canvass.raft.core.CoreFixture.HEARTBEAT;
 import static io.canvass.raft.core.CoreFixture.N1;
 import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.N3;
 import static io.canvass.raft.core.CoreFixture.NONE;
+import static io.canvass.raft.core.CoreFixture.T;
 import static io.canvass.raft.core.CoreFixture.hard;
+import static io.canvass.raft.core.CoreFixture.turn;
 import static io.canvass.raft.core.CoreFixture.voters;
 import static io.canvass.raft.core.Effects.reply;
 import static io.canvass.raft.core.Effects.sentTo;
@@ -84,6 +85,6 @@ class ResignationAndTransferTest {
         replica.request(N3, heartbeat(6));
 
         assertThat(replica.role())
-                .isEqualTo(new Role.Follower(N3, true, new ElectionTimer.At(replica.now() + FULL)));
+                .isEqualTo(new Role.Follower(N3, true, new ElectionTimer.At(replica.now() + T + turn(0))));
     }
 }

@@ -5,6 +5,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.core.CoreFixture.FULL;
+import static io.canvass.raft.core.CoreFixture.IN_TURN;
 import static io.canvass.raft.core.CoreFixture.N1;
 import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.N3;
@@ -61,7 +62,7 @@ class SnapshotInstallTest {
         CoreFixture replica = RoleFixtures.followerThatHeard(voters(3)).at(1500);
 
         assertThat(replica.request(N2, part(5, SNAPSHOT))).containsExactly(taken());
-        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1500 + FULL)));
+        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1500 + IN_TURN)));
     }
 
     @Test
@@ -199,7 +200,7 @@ class SnapshotInstallTest {
 
         assertThat(replica.request(N2, lastPart(5, new LogBase(at(30, 5), THREE))))
                 .containsExactly(reply(N2, snapshot(5, N2, Message.SnapshotResult.BUSY), 1));
-        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1500 + FULL)));
+        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(1500 + IN_TURN)));
     }
 
     @Test

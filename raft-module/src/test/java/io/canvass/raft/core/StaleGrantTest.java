@@ -14,6 +14,7 @@ import static io.canvass.raft.core.CoreFixture.NONE;
 import static io.canvass.raft.core.CoreFixture.T;
 import static io.canvass.raft.core.CoreFixture.at;
 import static io.canvass.raft.core.CoreFixture.hard;
+import static io.canvass.raft.core.CoreFixture.turn;
 import static io.canvass.raft.core.Effects.became;
 import static io.canvass.raft.core.Effects.persist;
 import static io.canvass.raft.core.Effects.preVoteEnded;
@@ -36,7 +37,7 @@ class StaleGrantTest {
     private static final LogPosition END = at(3, 2);
     private static final HardState FOLLOWS_N2 = hard(5, NONE, N2);
     /** When the follower's timer expires. It last heard n2 at T. */
-    private static final long EXPIRED = T + FULL;
+    private static final long EXPIRED = T + T + turn(3);
 
     private final CoreFixture replica = RoleFixtures.followerThatHeard(CoreFixture.voters(5));
 
@@ -61,7 +62,7 @@ class StaleGrantTest {
         // Step 4: the delayed grant arrives. It would have completed the majority.
         assertThat(replica.at(EXPIRED + 30).response(N4, 3, preVoteGranted(5, N2, FIRST))).isEmpty();
         // Step 5: no vote was stored or requested, and the replica stays a follower until the next timeout.
-        assertFollowsUntil(EXPIRED + 20 + FULL);
+        assertFollowsUntil(EXPIRED + 20 + T + turn(3));
     }
 
     private void assertFollowsUntil(long timeout) {

@@ -8,6 +8,7 @@ import net.jqwik.api.constraints.LongRange;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.core.CoreFixture.FULL;
+import static io.canvass.raft.core.CoreFixture.IN_TURN;
 import static io.canvass.raft.core.CoreFixture.N2;
 import static io.canvass.raft.core.CoreFixture.N3;
 import static io.canvass.raft.core.CoreFixture.NONE;
@@ -30,9 +31,9 @@ class TimersTest {
         CoreFixture replica = voters(3).draws(first, second).start();
         assertThat(replica.deadline()).isEqualTo(T + 1 + first).isGreaterThan(T).isLessThanOrEqualTo(2 * T);
 
-        replica.at(500).request(N2, heartbeat(5));
+        replica.timeReached(2 * T);
 
-        assertThat(replica.deadline() - 500).isEqualTo(T + 1 + second).isGreaterThan(T).isLessThanOrEqualTo(2 * T);
+        assertThat(replica.deadline() - 2 * T).isEqualTo(T + 1 + second).isGreaterThan(T).isLessThanOrEqualTo(2 * T);
     }
 
     @Test
@@ -100,7 +101,7 @@ class TimersTest {
         replica.request(N2, heartbeat(5));
 
         assertThat(replica.timeReached(T + 3 * T)).isEmpty();
-        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(4 * T + FULL)));
+        assertThat(replica.role()).isEqualTo(new Role.Follower(N2, true, new ElectionTimer.At(4 * T + IN_TURN)));
     }
 
     @Test

@@ -21,8 +21,8 @@ import io.canvass.raft.core.VoteRefusal;
 final class Failover implements Observer {
     private static final long T = RunOptions.TIMEOUT_NANOS;
     private static final long SLOT = T / 10;
-    /** Three repeats, and one new start after a split vote. */
-    private static final int MOST_EARLY_ROUNDS = 4;
+    /** Three repeats on evidence, the turn after the timeout with its three repeats, and one new start after a split vote. */
+    private static final int MOST_EARLY_ROUNDS = 8;
 
     /** @param gone whether evidence that counts has arrived since */
     private record Contact(ReplicaKey leader, long epoch, long atClock, boolean gone, boolean resigned) {}
@@ -92,6 +92,9 @@ final class Failover implements Observer {
     }
 
     private void message(Step step, Input.Received received, boolean protecting) {
+        if (received.message() instanceof Message.Request request && !request.to().matches(step.replica().key())) {
+            return;
+        }
         int number = step.replica().number();
         Contact before = contacts.get(number);
         boolean sameEpoch = before != null && before.epoch() == received.message().epoch();

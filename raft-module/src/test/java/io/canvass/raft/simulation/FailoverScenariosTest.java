@@ -43,6 +43,8 @@ class FailoverScenariosTest {
             Scenario cluster = new Scenario(RunOptions.calm(3).with(weather));
             SimulatedReplica leader = cluster.steadyLeader();
             long epoch = cluster.epoch(leader);
+            // Without streams, a heartbeat could arrive after the greeting, and undo it.
+            cluster.simulation.runFor(T / 20);
             leader.kill();
             leader.start();
             assertReplaced(cluster, leader, epoch, T / 5);

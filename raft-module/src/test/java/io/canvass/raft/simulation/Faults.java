@@ -325,13 +325,16 @@ final class Faults {
         return true;
     }
 
-    /** Requests a leadership transfer through the production API. */
+    /** Requests a leadership transfer through the production API. Sometimes the leader resigns meanwhile. */
     private boolean handOver(SimulatedReplica leader, int target) {
         if (!leader.isRunning()) {
             return false;
         }
         ReplicaKey to = random.nextBoolean() ? ReplicaKey.NONE : simulation.replica(target).key();
         simulation.clients().handOver(leader, to, 1 + random.nextLong(2 * TIMEOUT));
+        if (random.nextInt(4) == 0) {
+            leader.resign();
+        }
         return true;
     }
 

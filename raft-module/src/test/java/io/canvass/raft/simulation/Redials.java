@@ -90,9 +90,13 @@ final class Redials {
 
         /** On a stream, the greeting reveals a restart. */
         private void connected() {
+            if (!simulation.network().isReady(replica, key, Lane.CONTROL)) {
+                dials.failed();
+                again();
+                return;
+            }
             links.remove(peer);
-            boolean ready = simulation.network().isReady(replica, key, Lane.CONTROL);
-            if (ready && heard.getOrDefault(peer, peer.life()) < peer.life()) {
+            if (heard.getOrDefault(peer, peer.life()) < peer.life()) {
                 heard.put(peer, peer.life());
                 replica.peerRestarted(key);
             }
