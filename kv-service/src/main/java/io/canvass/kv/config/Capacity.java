@@ -40,7 +40,7 @@ public record Capacity(
     private static final int LOG_PER_BODY = 4;
 
     /**
-     * The maximum share of the heap for connections and waiting requests. They live long, and the serial collector keeps
+     * The maximum share of the heap for connections and waiting requests. They live long, and the serial and parallel collectors keep
      * such objects in two thirds of the heap. Once that part is full, every collection is a full one.
      */
     private static final int CONNECTIONS_PERCENT = 43;

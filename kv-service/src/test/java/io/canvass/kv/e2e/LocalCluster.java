@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.canvass.raft.transport.Ports;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
@@ -40,6 +41,7 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
     private final Thread lastResort = new Thread(this::close);
     private Surroundings surroundings = (id, own) -> Map.of();
     private Path folder = Path.of("");
+    private boolean ownSessions;
 
     private LocalCluster(
             int size, int oldPeers, List<String> arguments, boolean started, Supplier<List<String>> application) {
@@ -99,6 +101,12 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
         return cluster;
     }
 
+    /** Starts the nodes as {@code bin/cluster} does. Linux then divides the cores among the nodes, not among all their threads. */
+    LocalCluster inOwnSessions() {
+        ownSessions = OS.LINUX.isCurrentOs();
+        return this;
+    }
+
     @Override
     public void beforeEach(ExtensionContext context) throws IOException {
         folder = Files.createTempDirectory("canvass-cluster");
@@ -116,6 +124,9 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
                     own,
                     application.get(),
                     surroundings.prepare(voter.id(), own)));
+        }
+        if (ownSessions) {
+            nodes.forEach(LocalNode::inOwnSession);
         }
         Access access = surroundings.access();
         if (!access.equals(Access.OPEN)) {

@@ -68,6 +68,11 @@ final class LocalNode implements AutoCloseable {
         launcher = List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh");
     }
 
+    /** Applies from the next start. */
+    void inOwnSession() {
+        launcher = List.of("setsid");
+    }
+
     /** Starts the process without waiting for readiness. */
     void start() {
         assertThat(isRunning()).as("%s is already running", id()).isFalse();

@@ -1,6 +1,8 @@
 package io.canvass.kv.e2e;
 
 import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -42,15 +44,16 @@ final class OverloadRun {
     }
 
     static LocalCluster cluster(String... arguments) {
-        return LocalCluster.ofRelease(OverloadRun::asInTheClusterScript, (_, _) -> Map.of(), 3, arguments);
+        return LocalCluster.ofRelease(OverloadRun::asInTheClusterScript, (_, _) -> Map.of(), 3, arguments).inOwnSessions();
     }
 
-    /** Other tests turn the optimizing compiler off. */
+    /** Other tests turn the optimizing compiler off, and use the serial collector. */
     private static List<String> asInTheClusterScript() {
         return Stream.concat(
                         Stream.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8", "-XX:SurvivorRatio=4",
                                 "-XX:+PerfDisableSharedMem"),
                         Repository.application().stream().filter(flag -> !flag.matches("-XX:(TieredStop|C1|ReservedCodeCache).*")))
+                .map(flag -> flag.replace("UseSerialGC", "UseParallelGC"))
                 .toList();
     }
 
@@ -67,6 +70,7 @@ final class OverloadRun {
         CompletableFuture<Probe> probing = repeat(i -> wire(nodes.get(i % nodes.size())).get("/livez"));
         CompletableFuture<Probe> writing =
                 repeat(i -> wire(nodes.get(i % nodes.size())).put("/v1/kv/watched/" + i % Overload.WATCHED_PREFIXES + "/k", "x"));
+        long overflowsBefore = listenOverflows();
         Outcomes outcomes;
         try {
             outcomes = load.run(time);
@@ -75,17 +79,33 @@ final class OverloadRun {
         }
         Probe probes = probing.join();
         Probe writes = writing.join();
-        System.out.printf("Seed %d, %s%nServed: %s%nRefused: %s%nFaults: %s%nProbes: %s%nSmall writes: %s%n",
-                SEED, time, outcomes.served(), outcomes.refused(), outcomes.faults(), probes, writes);
+        System.out.printf("Seed %d, %s%nServed: %s%nRefused: %s%nClosed unread: %d%nFaults: %s%nProbes: %s%nSmall writes: %s%n",
+                SEED, time, outcomes.served(), outcomes.refused(), outcomes.closedUnread(), outcomes.faults(), probes, writes);
 
         assertThat(nodes).allSatisfy(node -> assertThat(node.log()).doesNotContain("OutOfMemoryError"));
         assertThat(nodes).allSatisfy(node -> assertThat(node.health().epoch()).as("the epoch of %s", node).isEqualTo(epoch));
         assertThat(probes.failures()).as("probes that failed").isEmpty();
         assertThat(outcomes.faults()).as("responses that were neither served nor refused with the name of a limit").isEmpty();
+        assertThat((long) outcomes.closedUnread())
+                .as("connections closed as idle, because a full backlog had dropped their request")
+                .isLessThanOrEqualTo((listenOverflows() - overflowsBefore) / 10);
         assertEveryKindRanAndLimitsWereReached(outcomes, metrics(leader));
         assertStoreMatches(wire(leader), outcomes);
         nodes.forEach(OverloadRun::awaitEmptyBudgets);
         return writes;
+    }
+
+    /** How many packets Linux has dropped because a port's backlog was full. Zero on other systems. */
+    private static long listenOverflows() throws IOException {
+        Path counters = Path.of("/proc/net/netstat");
+        if (!Files.exists(counters)) {
+            return 0;
+        }
+        List<List<String>> table = Files.readAllLines(counters).stream()
+                .filter(line -> line.startsWith("TcpExt:"))
+                .map(line -> List.of(line.split(" ", -1)))
+                .toList();
+        return Long.parseLong(table.getLast().get(table.getFirst().indexOf("ListenOverflows")));
     }
 
     private static void assertEveryKindRanAndLimitsWereReached(Outcomes outcomes, Map<String, Double> metrics) {

@@ -31,7 +31,8 @@ final class Repository {
         return List.of(
                 "-Xms64m",
                 "-Xmx256m",
-                "-XX:+UseSerialGC",
+                "-XX:+UseParallelGC",
+                "-XX:ParallelGCThreads=2",
                 "--enable-native-access=ALL-UNNAMED",
                 "--sun-misc-unsafe-memory-access=allow");
     }
@@ -69,6 +70,8 @@ final class Repository {
             assertThat(prepared.exitValue()).as("%s", prepared).isZero();
             String folder = prepared.out().strip().lines().reduce((_, last) -> last).orElseThrow();
             List<String> application = new ArrayList<>(jvmFlags());
+            // Many test nodes share the cores, where a second collector thread would only spin.
+            application.replaceAll(flag -> flag.replace("UseParallelGC", "UseSerialGC"));
             // Most test nodes run for seconds, and would spend over half their CPU time in the optimizing JIT.
             application.addAll(List.of(
                     "-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:C1MaxInlineLevel=2", "-XX:ReservedCodeCacheSize=240m"));

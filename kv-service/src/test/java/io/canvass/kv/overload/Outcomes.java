@@ -15,6 +15,8 @@ import tools.jackson.databind.JsonNode;
 
 /** Judges each response, and keeps the counts. */
 public final class Outcomes {
+    static final String GAVE_UP = "the client gave up";
+
     private static final int STATUS_AT = "HTTP/1.1 ".length();
 
     private final Map<String, Integer> served = new TreeMap<>();
@@ -22,6 +24,7 @@ public final class Outcomes {
     private final Map<String, Integer> faults = new TreeMap<>();
     private final Set<String> appliedKeys = new HashSet<>();
     private final Set<String> refusedKeys = new HashSet<>();
+    private int closedUnread;
 
     /** The number of served requests of each kind. */
     public Map<String, Integer> served() {
@@ -36,6 +39,11 @@ public final class Outcomes {
     /** The number of responses that were neither served nor properly refused, by description. */
     public Map<String, Integer> faults() {
         return faults;
+    }
+
+    /** The number of connections that the server closed without any response. Their writes count as refused. */
+    public int closedUnread() {
+        return closedUnread;
     }
 
     public Set<String> appliedKeys() {
@@ -55,6 +63,9 @@ public final class Outcomes {
         int status = start.length < STATUS_AT + 3 ? 0 : Integer.parseInt(new String(start, STATUS_AT, 3, StandardCharsets.US_ASCII));
         if (kind.isEndless() && (status == kind.servedStatus || (kind == Kind.UNREAD_WATCH && status == 0))) {
             count(served, kind.name());
+        } else if (start.length == 0 && !ending.equals(GAVE_UP)) {
+            closedUnread++;
+            refusedKeys.addAll(attempt.keys());
         } else if (status == 0 || (status == kind.servedStatus && !ending.isEmpty())) {
             count(faults, kind + " got no complete response: " + ending);
         } else if (status == kind.servedStatus && kind != Kind.BATCH) {

@@ -31,8 +31,8 @@ public final class Overload {
 
     private static final int EXCESS = 2;
     private static final int UNREAD_WATCHES = 32;
-    /** Waiting clients arrive over this time. After each attempt, they pause for up to twice as long. */
-    private static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(15);
+    /** Waiting clients pause for up to this long before each attempt. */
+    private static final long ARRIVAL_NANOS = TimeUnit.SECONDS.toNanos(30);
     /** The other clients of one kind and node send at the same moment, so that they exceed their budget. */
     private static final long WAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
@@ -145,7 +145,7 @@ public final class Overload {
 
         void again() {
             long now = now();
-            long at = kind.waits() ? now + random.nextLong(2 * ARRIVAL_NANOS) : now + WAVE_NANOS - Math.floorMod(now - waveNanos, WAVE_NANOS);
+            long at = kind.waits() ? now + random.nextLong(ARRIVAL_NANOS) : now + WAVE_NANOS - Math.floorMod(now - waveNanos, WAVE_NANOS);
             timers.add(new Timer(at, this::begin));
         }
     }
@@ -223,9 +223,9 @@ public final class Overload {
         /** A watch stays only briefly, so it gets more time if its response has not begun. */
         private void leave() {
             if (attempt.kind() == Kind.WATCH && !ended && start.size() == 0) {
-                timers.add(new Timer(now() + Attempts.ANSWER.toNanos(), () -> end("the client gave up")));
+                timers.add(new Timer(now() + Attempts.ANSWER.toNanos(), () -> end(Outcomes.GAVE_UP)));
             } else {
-                end("the client gave up");
+                end(Outcomes.GAVE_UP);
             }
         }
 
