@@ -40,6 +40,8 @@ install_tools() {
     has shellcheck || missing+=(shellcheck)
     has cc || missing+=(gcc libc6-dev)
     has ps || missing+=(procps)
+    has ss || missing+=(iproute2)
+    has nft || has /usr/sbin/nft || missing+=(nftables)
     has prlimit || missing+=(util-linux)
     find_java_home >/dev/null || missing+=("openjdk-$NEEDED_JAVA-jdk-headless")
     if [ ${#missing[@]} -gt 0 ]; then

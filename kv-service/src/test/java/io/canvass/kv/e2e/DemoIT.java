@@ -1,0 +1,36 @@
+package io.canvass.kv.e2e;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs {@code bin/demo} as a user would. */
+@Timeout(600)
+@Tag("promise")
+class DemoIT {
+    @TempDir
+    private Path folder;
+
+    @Test
+    void showsAnElectionWithoutPreVoteNoneWithItAndAFailoverAndThenCleansUp() {
+        // The flags of the other tests' nodes, which share their AOT cache and use less CPU time.
+        String flags = "-XX:TieredStopAtLevel=1 " + String.join(" ", Repository.jvmFlags().stream().filter(flag -> flag.startsWith("-X")).toList());
+        // A long timeout prevents unplanned elections while other tests run.
+        Shell.Result demo = Shell.run(folder, Duration.ofMinutes(8), List.of(
+                "env", "CANVASS_JAR=" + Repository.jar(), "CANVASS_JVM_FLAGS=" + flags, "JAVA_HOME=" + System.getProperty("java.home"),
+                "TMPDIR=" + folder, Repository.root().resolve("bin/demo").toString(), "--election-ms", "2000"));
+
+        assertThat(demo.exitValue()).as("%s", demo).isZero();
+        assertThat(demo.out()).containsSubsequence("=> The epoch rose", "=> The epoch is unchanged", "=> The first write succeeded");
+        assertThat(folder).isEmptyDirectory();
+        assertThat(ProcessHandle.allProcesses().map(process -> process.info().commandLine().orElse("")))
+                .noneMatch(line -> line.contains(folder.toString()));
+    }
+}
