@@ -5,11 +5,13 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.util.List;
 
 import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.raft.core.RoleName;
 import io.canvass.raft.core.RoundSummary;
+import io.canvass.raft.runtime.Election;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.runtime.RoundOutcome;
 import org.junit.jupiter.api.AfterAll;
@@ -82,6 +84,18 @@ class OperationsTest {
         assertThat(get("/actuator/raft/replication").body())
                 .contains("\"nodeId\":\"kv-0\"", "\"status\":\"Leader\"", "\"status\":\"Follower\"");
         assertThat(get("/actuator/raft/anything").statusCode()).isEqualTo(400);
+    }
+
+    @Test
+    void healthTheReportAndMetricsSayWhyAndHowLongThereWasNoLeader() throws Exception {
+        Election crash = new Election(2, "kv-1", 0, 45, Election.Cause.LEADER_GONE, "", "kv-2", 6, 30, List.of(), 0, "kv-0", 7);
+        raft().elections(crash);
+        node.getBean("replicaMeters", RaftListener.class).electionEnded(crash);
+        for (String path : List.of("/actuator/health/cluster/raft", "/actuator/raft/elections")) {
+            assertThat(get(path).body()).contains("\"cause\":\"LEADER_GONE\"", "\"failoverMs\":75");
+        }
+        assertThat(get("/actuator/prometheus").body())
+                .contains("kv_raft_leader_changes_total{cause=\"leader_gone\"} 1.0", "kv_raft_failover_seconds_sum 0.075");
     }
 
     @Test

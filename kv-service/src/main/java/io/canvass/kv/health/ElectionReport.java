@@ -3,12 +3,15 @@ package io.canvass.kv.health;
 import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 
 import io.canvass.raft.runtime.Election;
 
 /** Renders an election for {@code /actuator/raft/elections}, as text and as structured fields. */
 final class ElectionReport {
+    private static final Set<String> SUMMARY = Set.of("number", "begunAt", "over", "cause", "formerLeader", "failoverMs");
+
     private ElectionReport() {}
 
     static Map<String, Object> of(Election election) {
@@ -21,6 +24,7 @@ final class ElectionReport {
             report.put("tookMs", election.tookMillis());
             report.put("leader", election.leader());
         }
+        election.failoverMillis().ifPresent(millis -> report.put("failoverMs", millis));
         report.put("epoch", election.epoch());
         report.put("cause", election.cause().name());
         putKnown(report, "by", election.by());
@@ -31,6 +35,13 @@ final class ElectionReport {
         }
         report.put("steps", election.steps().stream().map(ElectionReport::step).toList());
         report.put("omittedSteps", election.omittedSteps());
+        return report;
+    }
+
+    /** The fields that the health report shows. */
+    static Map<String, Object> summary(Election election) {
+        Map<String, Object> report = of(election);
+        report.keySet().retainAll(SUMMARY);
         return report;
     }
 

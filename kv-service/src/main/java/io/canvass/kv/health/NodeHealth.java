@@ -60,7 +60,12 @@ final class NodeHealth implements NodeAlarms {
         // Read the compact revision first. Both can rise between the reads, and it must not exceed the revision.
         long compactRevision = store.compactRevision();
         List<String> alarms = alarms(nodeStatus).stream().map(AlarmList::text).toList();
-        return RaftReport.of(nodeStatus, urls, store.revision(), compactRevision, alarms);
+        Map<String, Object> report = RaftReport.of(nodeStatus, urls, store.revision(), compactRevision, alarms);
+        List<Election> elections = elections();
+        if (!elections.isEmpty()) {
+            report.put("lastElection", ElectionReport.summary(elections.getLast()));
+        }
+        return report;
     }
 
     @Override

@@ -24,6 +24,7 @@ final class ReplicaMeters implements RaftListener {
     private final DistributionSummary applied;
     private final Timer readIndex;
     private final Timer leaderless;
+    private final Timer failover;
     private final Map<Election.Cause, Counter> elections = new EnumMap<>(Election.Cause.class);
     private final Map<SnapshotEnding, Counter> sent;
     private final Map<SnapshotEnding, Counter> taken;
@@ -39,6 +40,8 @@ final class ReplicaMeters implements RaftListener {
                 registry, "kv.raft.read.index", "Time to obtain the read index for linearizable reads");
         leaderless = Buckets.timer(registry, "kv.raft.leaderless", "Duration of periods without a known leader,"
                 + " recorded when each ends");
+        failover = Buckets.timer(registry, "kv.raft.failover", "Time from the last contact with a leader, or from its"
+                + " resignation, until this node knew a new one");
         batch = summary(registry, "kv.raft.append.batch", "Number of writes to the Raft store that were combined into"
                 + " one synced disk write");
         applied = summary(registry, "kv.raft.apply.batch", "Entries applied in one batch");
@@ -106,6 +109,7 @@ final class ReplicaMeters implements RaftListener {
     @Override
     public void electionEnded(Election election) {
         leaderless.record(election.tookMillis(), TimeUnit.MILLISECONDS);
+        election.failoverMillis().ifPresent(millis -> failover.record(millis, TimeUnit.MILLISECONDS));
         increment(elections.get(election.cause()));
     }
 

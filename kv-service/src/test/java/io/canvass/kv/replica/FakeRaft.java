@@ -39,6 +39,7 @@ public final class FakeRaft implements RaftAccess {
     private volatile RaftStatus status;
     private volatile CompletableFuture<Void> resigned = CompletableFuture.completedFuture(null);
     private final AtomicInteger resignations = new AtomicInteger();
+    private volatile List<Election> elections = List.of();
     private int reads;
     private volatile ReplicaKey otherLeader = ReplicaKey.NONE;
 
@@ -149,7 +150,11 @@ public final class FakeRaft implements RaftAccess {
 
     @Override
     public List<Election> elections() {
-        return List.of();
+        return elections;
+    }
+
+    public void elections(Election... recorded) {
+        elections = List.of(recorded);
     }
 
     @Override

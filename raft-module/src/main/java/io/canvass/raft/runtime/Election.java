@@ -1,6 +1,7 @@
 package io.canvass.raft.runtime;
 
 import java.util.List;
+import java.util.OptionalLong;
 
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.RoundSummary;
@@ -100,6 +101,24 @@ public record Election(
     /** Whether a leader is known again. */
     public boolean isOver() {
         return tookMillis >= 0;
+    }
+
+    /**
+     * How long the cluster had no leader, as this replica saw it: from its last contact with the previous leader, or from
+     * that leader's resignation, until it knew a new one. Empty while the election is in progress, if the previous leader
+     * still leads its epoch, or if this replica never heard from a leader.
+     */
+    public OptionalLong failoverMillis() {
+        if (!isOver() || epoch == formerEpoch) {
+            return OptionalLong.empty();
+        }
+        return switch (cause) {
+            case STARTED -> OptionalLong.empty();
+            case LEADER_RESIGNED, TRANSFER_ORDERED, OTHER_TAKES_OVER, DISK_STALLED, STORAGE_FAILED, RESIGNED, REMOVED ->
+                OptionalLong.of(tookMillis);
+            case LEADER_SILENT, LEADER_GONE, OTHER_CAMPAIGNS, OTHER_LEADS, HIGHER_EPOCH, QUORUM_LOST ->
+                contactAgeMillis < 0 ? OptionalLong.empty() : OptionalLong.of(contactAgeMillis + tookMillis);
+        };
     }
 
     /** A one-line description for operators. */

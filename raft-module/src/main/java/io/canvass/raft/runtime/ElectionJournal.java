@@ -47,6 +47,8 @@ final class ElectionJournal {
     private ReplicaKey vote;
     private String leader = "";
     private long epoch;
+    /** When the leader last sent entries or a heartbeat; -1 if never. The published status may miss the latest one. */
+    private long heardNanos = -1;
     private volatile List<Election> published = List.of();
 
     /** The voters that one round asked, and those that granted their vote. */
@@ -133,7 +135,7 @@ final class ElectionJournal {
         }
         for (Effect effect : effects) {
             if (effect instanceof Effect.RoleChanged changed && open == null && isNews(changed)) {
-                long age = lastContactNanos < 0 ? -1 : (nowNanos - lastContactNanos) / NANOS_PER_MILLI;
+                long age = lastContactNanos < 0 ? -1 : (nowNanos - Math.max(lastContactNanos, heardNanos)) / NANOS_PER_MILLI;
                 begin(cause(input, changed), sender(input), nowNanos, age);
             }
         }
@@ -150,6 +152,9 @@ final class ElectionJournal {
             if (effect instanceof Effect.RoleChanged changed) {
                 settle(changed, nowNanos);
             }
+        }
+        if (input instanceof Input.Received received && isFromLeader(received)) {
+            heardNanos = nowNanos;
         }
         Open left = open;
         if (left != null && !left.told) {
@@ -180,6 +185,12 @@ final class ElectionJournal {
         if (round != null && response.granted()) {
             round.granted.add(from.nodeId());
         }
+    }
+
+    private boolean isFromLeader(Input.Received received) {
+        return received.message() instanceof Message.AppendRequest append
+                && append.epoch() == epoch
+                && received.from().nodeId().equals(leader);
     }
 
     private boolean isNews(Effect.RoleChanged changed) {

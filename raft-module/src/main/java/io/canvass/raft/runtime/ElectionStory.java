@@ -17,7 +17,9 @@ public final class ElectionStory {
         for (Election.Step step : election.steps()) {
             text.append(' ').append(text(election, step));
         }
-        return text.append(' ').append(ending(election)).toString();
+        text.append(' ').append(ending(election));
+        election.failoverMillis().ifPresent(millis -> text.append(" There was no leader for ").append(length(millis)).append('.'));
+        return text.toString();
     }
 
     /** Describes the election's number and cause. */

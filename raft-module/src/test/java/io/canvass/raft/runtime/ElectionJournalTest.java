@@ -73,9 +73,28 @@ class ElectionJournalTest {
                 .isEqualTo("Election 2 as kv-2 saw it: kv-1, leader of epoch 7, was not heard for 1200 ms."
                         + " After 10 ms, pre-vote round 3 won: 2 of 2 needed (granted by kv-2, kv-3; no answer from kv-1)."
                         + " After 30 ms, vote round 4 won: 2 of 2 needed (epoch 8; granted by kv-2, kv-3; no answer from kv-1)."
-                        + " After 30 ms, kv-2 leads epoch 8.");
+                        + " After 30 ms, kv-2 leads epoch 8. There was no leader for 1230 ms.");
         assertThat(ended.getLast().cause()).isEqualTo(Election.Cause.LEADER_SILENT);
         assertThat(ended.getLast().tookMillis()).isEqualTo(30);
+    }
+
+    @Test
+    void aFailoverAfterACrashIsMeasuredFromTheLastHeartbeatEvenIfTheStatusMissedIt() {
+        follow(40, KV_1, 7);
+        follow(140, KV_1, 7);
+        step(160, new Input.PeerGone(ms(160), KV_1, ms(159)), 40, role(RoleName.FOLLOWER, 7));
+        assertThat(journal.elections().getLast().failoverMillis()).isEmpty();
+        follow(200, KV_3, 8);
+        assertThat(ended.getLast().cause()).isEqualTo(Election.Cause.LEADER_GONE);
+        assertThat(ended.getLast().failoverMillis()).hasValue(60);
+    }
+
+    @Test
+    void aFailoverAfterAResignationIsMeasuredFromTheNotice() {
+        follow(40, KV_1, 7);
+        step(120, received(120, KV_1, new Message.ResigningRequest(CLUSTER, KV_2, 7, List.of(KV_3))), 40, role(RoleName.FOLLOWER, 7));
+        follow(125, KV_3, 8);
+        assertThat(ended.getLast().failoverMillis()).hasValue(5);
     }
 
     @Test
@@ -109,7 +128,7 @@ class ElectionJournalTest {
         assertThat(ended.getLast().story())
                 .isEqualTo("Election 2 as kv-2 saw it: kv-3 asked for votes in an epoch above 7, the epoch of kv-1,"
                         + " last heard 700 ms ago. After 0 ms, kv-2 voted for kv-3 in epoch 8."
-                        + " After 50 ms, kv-2 follows kv-3, the leader of epoch 8.");
+                        + " After 50 ms, kv-2 follows kv-3, the leader of epoch 8. There was no leader for 750 ms.");
     }
 
     @Test
@@ -175,7 +194,8 @@ class ElectionJournalTest {
         assertThat(ended.getLast().story())
                 .isEqualTo("Election 2 as kv-2 saw it: a message arrived from the new leader kv-3,"
                         + " which replaced kv-1, leader of epoch 7,"
-                        + " last heard 860 ms ago. After 0 ms, kv-2 follows kv-3, the leader of epoch 9.");
+                        + " last heard 860 ms ago. After 0 ms, kv-2 follows kv-3, the leader of epoch 9."
+                        + " There was no leader for 860 ms.");
     }
 
     @Test
