@@ -7,13 +7,26 @@ import java.util.Map;
 
 /** Defines the model to explore, with a value for each {@link Bound}. */
 final class Bounds {
-    /** Budgets are kept in four bits each. */
     private static final int MAX_SPENT = 15;
 
     private final Map<Bound, Integer> values;
+    /** The position of each budget in the packed number. A budget takes only the bits that its bound needs. */
+    private final int[] shifts = new int[Bound.values().length];
+
+    private final int[] masks = new int[Bound.values().length];
 
     private Bounds(Map<Bound, Integer> values) {
         this.values = values;
+        int used = 0;
+        for (Bound bound : Bound.SPENT) {
+            int bits = Integer.SIZE - Integer.numberOfLeadingZeros(of(bound));
+            shifts[bound.ordinal()] = used;
+            masks[bound.ordinal()] = (1 << bits) - 1;
+            used += bits;
+        }
+        if (used > Integer.SIZE) {
+            throw new IllegalArgumentException("The bounds are too large together. Lower one of them");
+        }
     }
 
     static Bounds usual() {
@@ -77,33 +90,24 @@ final class Bounds {
         return String.join(" ", words);
     }
 
-    // ---- remaining budgets, four bits each
+    // ---- remaining budgets, packed into one number
 
     int budget() {
         int budget = 0;
-        for (int i = 0; i < Bound.SPENT.length; i++) {
-            budget |= of(Bound.SPENT[i]) << (4 * i);
+        for (Bound bound : Bound.SPENT) {
+            budget |= of(bound) << shifts[bound.ordinal()];
         }
         return budget;
     }
 
-    static int left(int budget, Bound bound) {
-        return (budget >>> shift(bound)) & MAX_SPENT;
+    int left(int budget, Bound bound) {
+        return (budget >>> shifts[bound.ordinal()]) & masks[bound.ordinal()];
     }
 
-    static int spend(int budget, Bound bound) {
+    int spend(int budget, Bound bound) {
         if (left(budget, bound) == 0) {
             throw new IllegalStateException("Budget exhausted: " + bound);
         }
-        return budget - (1 << shift(bound));
-    }
-
-    private static int shift(Bound bound) {
-        for (int i = 0; i < Bound.SPENT.length; i++) {
-            if (Bound.SPENT[i] == bound) {
-                return 4 * i;
-            }
-        }
-        throw new IllegalArgumentException(bound + " is not a budget");
+        return budget - (1 << shifts[bound.ordinal()]);
     }
 }

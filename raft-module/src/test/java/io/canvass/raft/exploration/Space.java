@@ -176,24 +176,24 @@ final class Space {
         }
     }
 
-    private static boolean isLeft(int[] state, Bound bound) {
-        return Bounds.left(state[BUDGET], bound) > 0;
+    private boolean isLeft(int[] state, Bound bound) {
+        return bounds.left(state[BUDGET], bound) > 0;
     }
 
     private static Bound timerBudget(Replica replica) {
         return Moves.isHeartbeat(replica) ? Bound.HEARTBEATS : Bound.TIMEOUTS;
     }
 
-    static int budgetAfter(int budget, Choice choice, Replica replica) {
-        int left = choice.slow() ? Bounds.spend(budget, Bound.SLOW_WRITES) : budget;
+    static int budgetAfter(Bounds bounds, int budget, Choice choice, Replica replica) {
+        int left = choice.slow() ? bounds.spend(budget, Bound.SLOW_WRITES) : budget;
         return switch (choice.kind()) {
             case DELIVER, LOSE, SYNC -> left;
-            case REPEAT -> Bounds.spend(left, Bound.DUPLICATES);
-            case TIMER -> Bounds.spend(left, timerBudget(replica));
-            case PAUSE -> Bounds.spend(left, Bound.PAUSES);
-            case RESTART -> Bounds.spend(left, Bound.RESTARTS);
-            case PROPOSE -> Bounds.spend(left, Bound.PROPOSALS);
-            case RESIGN -> Bounds.spend(left, Bound.RESIGNATIONS);
+            case REPEAT -> bounds.spend(left, Bound.DUPLICATES);
+            case TIMER -> bounds.spend(left, timerBudget(replica));
+            case PAUSE -> bounds.spend(left, Bound.PAUSES);
+            case RESTART -> bounds.spend(left, Bound.RESTARTS);
+            case PROPOSE -> bounds.spend(left, Bound.PROPOSALS);
+            case RESIGN -> bounds.spend(left, Bound.RESIGNATIONS);
         };
     }
 
@@ -261,7 +261,7 @@ final class Space {
         int[] next = new int[state.length + move.said().size()];
         System.arraycopy(state, 0, next, 0, FLIGHTS);
         next[choice.replica()] = move.replica();
-        next[BUDGET] = budgetAfter(state[BUDGET], choice, replica(state, choice.replica()));
+        next[BUDGET] = budgetAfter(bounds, state[BUDGET], choice, replica(state, choice.replica()));
         List<Flight> left = new ArrayList<>();
         int count = renameUnderWay(state, choice.replica(), move, consumed, next, left);
         for (int said : move.said()) {

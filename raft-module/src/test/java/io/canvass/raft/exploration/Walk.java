@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 final class Walk {
     private record Letter(int number, Flight flight) {}
 
+    private final Bounds bounds;
     private final Moves moves;
     private final List<Replica> replicas = new ArrayList<>();
     private final List<Letter> letters = new ArrayList<>();
@@ -24,6 +25,7 @@ final class Walk {
     private @Nullable Violation broken;
 
     private Walk(Bounds bounds) {
+        this.bounds = bounds;
         this.moves = new Moves(bounds);
         this.budget = bounds.budget();
         for (int number = 0; number < Cluster.VOTERS; number++) {
@@ -35,15 +37,13 @@ final class Walk {
     static Walk begin(Bounds bounds) {
         Walk walk = new Walk(bounds);
         if (bounds.has(Bound.LED)) {
-            walk.budget = Integer.MAX_VALUE;
             for (int i = 0; i < 2; i++) {
-                walk.take(Choice.of(Choice.Kind.TIMER, 0));
+                walk.perform(Choice.of(Choice.Kind.TIMER, 0));
                 while (!walk.letters.isEmpty()) {
                     Letter first = walk.letters.getFirst();
-                    walk.take(Choice.of(Choice.Kind.DELIVER, first.flight(), first.number()));
+                    walk.perform(Choice.of(Choice.Kind.DELIVER, first.flight(), first.number()));
                 }
             }
-            walk.budget = bounds.budget();
             walk.names.clear();
             walk.lines.add("Here the world begins.");
         }
@@ -121,8 +121,12 @@ final class Walk {
     }
 
     private void take(Choice choice) {
+        budget = Space.budgetAfter(bounds, budget, choice, replicas.get(choice.replica()));
+        perform(choice);
+    }
+
+    private void perform(Choice choice) {
         Replica before = replicas.get(choice.replica());
-        budget = Space.budgetAfter(budget, choice, before);
         names.add(nameOf(choice));
         say(choice, before);
         if (choice.kind().takesMessage() && choice.kind() != Choice.Kind.REPEAT) {
