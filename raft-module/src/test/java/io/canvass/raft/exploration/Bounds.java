@@ -10,18 +10,15 @@ final class Bounds {
     private static final int MAX_SPENT = 15;
 
     private final Map<Bound, Integer> values;
-    /** The position of each budget in the packed number. A budget takes only the bits that its bound needs. */
-    private final int[] shifts = new int[Bound.values().length];
-
-    private final int[] masks = new int[Bound.values().length];
+    /** The bits of each budget in the packed number. A budget takes only as many as its bound needs. */
+    private final Map<Bound, Integer> masks = new EnumMap<>(Bound.class);
 
     private Bounds(Map<Bound, Integer> values) {
         this.values = values;
         int used = 0;
         for (Bound bound : Bound.SPENT) {
             int bits = Integer.SIZE - Integer.numberOfLeadingZeros(of(bound));
-            shifts[bound.ordinal()] = used;
-            masks[bound.ordinal()] = (1 << bits) - 1;
+            masks.put(bound, ((1 << bits) - 1) << used);
             used += bits;
         }
         if (used > Integer.SIZE) {
@@ -95,19 +92,23 @@ final class Bounds {
     int budget() {
         int budget = 0;
         for (Bound bound : Bound.SPENT) {
-            budget |= of(bound) << shifts[bound.ordinal()];
+            budget |= of(bound) * Integer.lowestOneBit(maskOf(bound));
         }
         return budget;
     }
 
-    int left(int budget, Bound bound) {
-        return (budget >>> shifts[bound.ordinal()]) & masks[bound.ordinal()];
+    boolean isLeft(int budget, Bound bound) {
+        return (budget & maskOf(bound)) != 0;
     }
 
     int spend(int budget, Bound bound) {
-        if (left(budget, bound) == 0) {
+        if (!isLeft(budget, bound)) {
             throw new IllegalStateException("Budget exhausted: " + bound);
         }
-        return budget - (1 << shifts[bound.ordinal()]);
+        return budget - Integer.lowestOneBit(maskOf(bound));
+    }
+
+    private int maskOf(Bound bound) {
+        return masks.getOrDefault(bound, 0);
     }
 }

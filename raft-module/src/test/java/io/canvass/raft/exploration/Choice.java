@@ -8,7 +8,8 @@ import org.jspecify.annotations.Nullable;
  * @param replica the number of the affected replica
  * @param flight the message that arrives or is lost, or null
  * @param slow whether the step's writes stay pending
- * @param number the message number, or the number of writes that complete or survive a crash
+ * @param number the message number, the number of writes that complete or survive a crash, or the number of the peer
+ *     that is reported gone, from 1
  */
 record Choice(Kind kind, int replica, @Nullable Flight flight, boolean slow, int number) {
     enum Kind {
@@ -27,7 +28,11 @@ record Choice(Kind kind, int replica, @Nullable Flight flight, boolean slow, int
         /** The replica crashes and restarts from its durable state. */
         RESTART('c'),
         PROPOSE('w'),
-        RESIGN('q');
+        RESIGN('q'),
+        /** The transport reports that a peer is gone. It saw that after the leader's last message. */
+        EVIDENCE('e'),
+        /** The transport reports that a peer is gone. It saw that no later than the leader's last message. */
+        STALE_EVIDENCE('o');
 
         final char letter;
 
@@ -37,6 +42,10 @@ record Choice(Kind kind, int replica, @Nullable Flight flight, boolean slow, int
 
         boolean takesMessage() {
             return this == DELIVER || this == REPEAT || this == LOSE;
+        }
+
+        boolean isEvidence() {
+            return this == EVIDENCE || this == STALE_EVIDENCE;
         }
     }
 

@@ -20,8 +20,11 @@ final class Cluster {
     static final int VOTERS = 3;
     static final int MAJORITY = 2;
 
-    /** The election timeout, T. It can be small because only the order of a replica's deadlines matters. */
-    static final long TIMEOUT = 4;
+    /** The election timeout, T. It is just long enough for a turn and its first repeat to fall on different ticks. */
+    static final long TIMEOUT = 80;
+
+    /** The length of one follower's turn. */
+    static final long SLOT = TIMEOUT / 10;
 
     static final long HEARTBEAT = TIMEOUT / 2;
 
@@ -32,7 +35,7 @@ final class Cluster {
     static final long NOW = 1_000;
 
     private static final UUID CLUSTER_ID = new UUID(0xca, 1);
-    /** Every timer lasts T + 1. Clocks are independent, so a longer timer is equivalent to a slower clock. */
+    /** Every random time is the shortest one. Clocks are independent, so a longer timer is equivalent to a slower clock. */
     private static final RandomGenerator SHORTEST = () -> 0L;
 
     private final Bounds bounds;

@@ -30,24 +30,22 @@ final class CoreCopy {
     static final int RING = 16;
 
     private final @Nullable Naming naming;
-    private final boolean leaseReads;
     private final IdentityHashMap<Object, Object> done = new IdentityHashMap<>();
 
-    private CoreCopy(@Nullable Naming naming, boolean leaseReads) {
+    private CoreCopy(@Nullable Naming naming) {
         this.naming = naming;
-        this.leaseReads = leaseReads;
     }
 
     static RaftCore exact(RaftCore core) {
-        return (RaftCore) new CoreCopy(null, false).instance(core);
+        return (RaftCore) new CoreCopy(null).instance(core);
     }
 
     /**
      * Returns the form used for comparison. Replicas that differ only in what {@link Naming} renumbers become equal.
      */
-    static Replica canonical(Replica replica, boolean leaseReads) {
+    static Replica canonical(Replica replica) {
         Naming naming = Naming.of(replica);
-        RaftCore core = (RaftCore) new CoreCopy(naming, leaseReads).instance(replica.core());
+        RaftCore core = (RaftCore) new CoreCopy(naming).instance(replica.core());
         return new Replica(
                 replica.key(),
                 core,
@@ -67,7 +65,8 @@ final class CoreCopy {
                 replica.contact(),
                 // Messages from an earlier epoch never count as leader contact, so it does not matter whether that
                 // epoch's leader resigned.
-                replica.resignedEpoch() < replica.epoch() ? -1 : replica.resignedEpoch());
+                replica.resignedEpoch() < replica.epoch() ? -1 : replica.resignedEpoch(),
+                replica.failover().renamed(naming));
     }
 
     private @Nullable Object copy(@Nullable Object value) {
@@ -156,6 +155,6 @@ final class CoreCopy {
         if (merge == Merge.SCRATCH) {
             return new ArrayList<>();
         }
-        return naming == null || merge == Merge.KEEP ? copy(value) : merge.apply(value, naming, leaseReads);
+        return naming == null || merge == Merge.KEEP ? copy(value) : merge.apply(value, naming);
     }
 }

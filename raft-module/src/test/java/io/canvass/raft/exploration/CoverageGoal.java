@@ -24,7 +24,24 @@ enum CoverageGoal {
     STALE_GRANT_IN_A_NEWER_ROUND,
     /** A grant is in flight for the open round, whose timer has expired but has not been handled. */
     GRANT_AFTER_THE_TIMER,
-    VOTE_REQUEST_OF_A_DEAD_CANDIDATE;
+    VOTE_REQUEST_OF_A_DEAD_CANDIDATE,
+    CANDIDATE,
+    /** A replica has accepted evidence against a leader that has crashed. */
+    TRUE_EVIDENCE,
+    /** A replica has accepted evidence against a leader that still leads. */
+    FALSE_EVIDENCE,
+
+    // No state shows the following goals. FailoverChecker reports the steps that reach them.
+    /** A follower grants a pre-vote T after its leader's last message, while its own timer still runs. */
+    GRANT_BEFORE_THE_OWN_TURN,
+    /** A replica becomes Candidate less than T after its leader's last message. */
+    CANDIDATE_ON_EVIDENCE,
+    EVIDENCE_UNDONE_BY_CONTACT,
+    STALE_EVIDENCE_IGNORED,
+    EVIDENCE_IGNORED_UNDER_A_LEASE,
+    REPEAT,
+    LAST_REPEAT,
+    REPEAT_AFTER_A_SPLIT_VOTE;
 
     String words() {
         return name().toLowerCase(Locale.ROOT).replace('_', ' ');
@@ -54,6 +71,17 @@ enum CoverageGoal {
             case VOTE_REQUEST_OF_A_DEAD_CANDIDATE -> anyFlight(space, state, flight -> flight.unanswerable()
                     && flight.message() instanceof Message.VoteRequest request
                     && !request.preVote());
+            case CANDIDATE -> count(space, state, Role.Candidate.class) > 0;
+            case TRUE_EVIDENCE -> anyReportedGone(space, state, Replica::isJustStarted);
+            case FALSE_EVIDENCE -> anyReportedGone(space, state, Replica::leads);
+            case GRANT_BEFORE_THE_OWN_TURN,
+                    CANDIDATE_ON_EVIDENCE,
+                    EVIDENCE_UNDONE_BY_CONTACT,
+                    STALE_EVIDENCE_IGNORED,
+                    EVIDENCE_IGNORED_UNDER_A_LEASE,
+                    REPEAT,
+                    LAST_REPEAT,
+                    REPEAT_AFTER_A_SPLIT_VOTE -> false;
         };
     }
 
@@ -86,6 +114,11 @@ enum CoverageGoal {
             }
         }
         return false;
+    }
+
+    private static boolean anyReportedGone(Space space, int[] state, OfReplica what) {
+        return anyReplica(space, state, replica -> replica.failover().hasEvidence()
+                && what.holds(space.replica(state, Cluster.numberOf(replica.failover().leader()))));
     }
 
     private static boolean anyFlight(Space space, int[] state, OfFlight what) {

@@ -65,6 +65,7 @@ final class Exploration {
                 break;
             }
         }
+        sights.putAll(space.reached());
         return new Report(
                 bounds,
                 known.size(),

@@ -19,9 +19,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Removes the safeguards against stale pre-vote grants (see {@code docs/design/elections.md}) and checks that the
- * exploration finds the resulting violations. Each path is compared with a stored transcript;
- * {@code -Dexploration.update=true} regenerates the transcripts.
+ * Removes the safeguards against stale pre-vote grants and those of the failover rules (see
+ * {@code docs/design/elections.md}), and checks that the exploration finds the resulting violations. Each path is compared
+ * with a stored transcript; {@code -Dexploration.update=true} regenerates the transcripts.
  */
 @Tag("promise")
 class ExplorationOfFaultsTest {
@@ -42,10 +42,31 @@ class ExplorationOfFaultsTest {
         "lock-3-no-guard, --timeouts 2 --in-flight 3 --pauses 1, NoCandidateWithoutGrantsOfItsRound",
         "lock-3-timer-not-asked, --timeouts 2 --in-flight 3 --pauses 1, NoCandidateWithoutGrantsOfItsRound",
         "lock-4-next-round-at-once, --led 1 --timeouts 2, RoundsBeginByTimer",
-        "lock-4-short-backoff, --led 1 --timeouts 2, RoundsBeginByTimer"
+        "lock-4-short-backoff, --led 1 --timeouts 2, RepeatsAreBounded"
     })
     void removingALockYieldsTheShortestPathToAViolation(String fault, String world, String invariant)
             throws IOException, TimeoutException {
+        assertCaught(fault, world, invariant);
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "protection-until-the-timer, --led 1 --timeouts 1 --pauses 1, ProtectionEnds",
+        "turns-all-at-once, --timeouts 1 --in-flight 3 --heartbeats 0, FollowersTakeTurns",
+        "evidence-stale, --led 1 --evidence 1, OnlyValidEvidenceCounts",
+        "evidence-under-a-lease, --led 1 --evidence 1 --lease-reads 1, OnlyValidEvidenceCounts",
+        "evidence-outlasts-contact, --led 1 --evidence 1, ContactUndoesEvidence",
+        "evidence-and-an-old-peer, --led 1 --evidence 1 --old-peer 1, EvidenceNeedsAMajority",
+        "evidence-costs-the-turn, --led 1 --timeouts 0 --turns 4 --evidence 1 --in-flight 2 --heartbeats 0, EvidenceDelaysNothing",
+        "repeats-one-more, --led 1 --timeouts 0 --turns 4 --evidence 1 --in-flight 2 --heartbeats 0, RepeatsAreBounded"
+    })
+    @Tag("long")
+    void breakingAFailoverRuleYieldsTheShortestPathToAViolation(String fault, String world, String invariant)
+            throws IOException, TimeoutException {
+        assertCaught(fault, world, invariant);
+    }
+
+    private static void assertCaught(String fault, String world, String invariant) throws IOException, TimeoutException {
         List<String> found = explore(fault, world);
         assertThat(found.getFirst()).isEqualTo("caught");
         assertThat(found.get(1)).startsWith(invariant + " after ");

@@ -49,7 +49,8 @@ class ExplorationTest {
                         CoverageGoal.RESIGNED_LEADER,
                         CoverageGoal.LEADER_OF_THE_SECOND_EPOCH,
                         CoverageGoal.STALE_GRANT_AFTER_CONTACT,
-                        CoverageGoal.GRANT_AFTER_THE_TIMER));
+                        CoverageGoal.GRANT_AFTER_THE_TIMER,
+                        CoverageGoal.GRANT_BEFORE_THE_OWN_TURN));
     }
 
     @Test
@@ -71,8 +72,46 @@ class ExplorationTest {
     @Test
     void votesRespectLeasePromises() {
         assertSeen(
-                explore("--led 1 --timeouts 2 --in-flight 3 --heartbeats 1 --lease-reads 1"),
+                explore("--led 1 --timeouts 2 --in-flight 3 --heartbeats 1 --lease-reads 1 --evidence 1"),
                 10_000,
-                EnumSet.of(CoverageGoal.LEADER_OF_THE_SECOND_EPOCH, CoverageGoal.STALE_GRANT_AFTER_CONTACT));
+                EnumSet.of(
+                        CoverageGoal.LEADER_OF_THE_SECOND_EPOCH,
+                        CoverageGoal.STALE_GRANT_AFTER_CONTACT,
+                        CoverageGoal.EVIDENCE_IGNORED_UNDER_A_LEASE));
+    }
+
+    @Test
+    void oneFollowerWithFalseEvidenceStartsNoElection() {
+        Report report = explore("--led 1 --timeouts 0 --turns 4 --evidence 1 --in-flight 3");
+        assertSeen(
+                report,
+                1_000,
+                EnumSet.of(
+                        CoverageGoal.FALSE_EVIDENCE,
+                        CoverageGoal.STALE_EVIDENCE_IGNORED,
+                        CoverageGoal.EVIDENCE_UNDONE_BY_CONTACT,
+                        CoverageGoal.REPEAT,
+                        CoverageGoal.LAST_REPEAT));
+        assertThat(report.seen(CoverageGoal.CANDIDATE)).isZero();
+    }
+
+    @Test
+    void twoFollowersWithEvidenceReplaceACrashedLeaderWithoutATimeout() {
+        assertSeen(
+                explore("--led 1 --timeouts 0 --turns 2 --evidence 2 --in-flight 2 --heartbeats 0 --restarts 1"),
+                1_000,
+                EnumSet.of(
+                        CoverageGoal.TRUE_EVIDENCE,
+                        CoverageGoal.CANDIDATE,
+                        CoverageGoal.CANDIDATE_ON_EVIDENCE,
+                        CoverageGoal.LEADER_OF_THE_SECOND_EPOCH));
+    }
+
+    @Test
+    void votesSplitAfterTheLossOfALeader() {
+        assertSeen(
+                explore("--led 1 --timeouts 0 --turns 2 --evidence 2 --in-flight 3 --heartbeats 0"),
+                1_000,
+                EnumSet.of(CoverageGoal.REPEAT_AFTER_A_SPLIT_VOTE));
     }
 }

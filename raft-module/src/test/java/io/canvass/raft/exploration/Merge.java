@@ -21,13 +21,14 @@ enum Merge {
     NOW,
     /** A past time. Only its age matters, up to T. */
     PAST,
+    /** A time from which turns are counted, or -1. Only its age matters, up to 2 T, when the last turn is over. */
+    LOSS,
     /** A deadline. All overdue deadlines are equivalent. */
     DUE,
     /** A deadline that is never reached (see {@link Cluster#COMMIT_DELAY}). It only matters whether it is set. */
     FAR,
     /** Used only for health reports, lease reads or transfers. */
     FORGOTTEN,
-    FORGOTTEN_WITHOUT_LEASES,
     /** An ID counter. It only has to be above all IDs that {@link Naming} assigns. */
     COUNTER,
     /** A contact count. It is only compared for equality with the count in the replica's pre-vote round. */
@@ -62,7 +63,8 @@ enum Merge {
         table.put("ReplicaState.afterWrite", SCRATCH);
         table.put("ReplicaState.afterEpoch", SCRATCH);
         table.put("ReplicaState$EpochMemory.contacts", CONTACTS);
-        table.put("ReplicaState$EpochMemory.lastContactNanos", FORGOTTEN_WITHOUT_LEASES);
+        table.put("ReplicaState$EpochMemory.lastContactNanos", LOSS);
+        table.put("ReplicaState$EpochMemory.goneAtNanos", LOSS);
         table.put("ReplicaState$EpochMemory.resignedAtNanos", FORGOTTEN);
         table.put("ElectionTimer$At.deadlineNanos", DUE);
         table.put("ElectionTimer$WhenDurable.tokenSequence", TOKEN);
@@ -115,14 +117,14 @@ enum Merge {
     }
 
     /** The canonical value of a number, a round ID, or a round's correlation IDs. */
-    Object apply(Object value, Naming naming, boolean leaseReads) {
+    Object apply(Object value, Naming naming) {
         return switch (this) {
             case NOW -> Cluster.NOW;
             case PAST -> naming.past((Long) value);
+            case LOSS -> naming.loss((Long) value);
             case DUE -> naming.due((Long) value);
             case FAR -> (Long) value == Outcome.NEVER ? value : Long.valueOf(Cluster.NOW + Cluster.COMMIT_DELAY);
             case FORGOTTEN -> -1L;
-            case FORGOTTEN_WITHOUT_LEASES -> leaseReads && (Long) value >= 0 ? naming.past((Long) value) : -1L;
             case COUNTER -> NEXT;
             case CONTACTS -> naming.contacts() < 0 || (Long) value == naming.contacts() ? CONTACTS_NOW
                     : CONTACTS_NOW - 1;

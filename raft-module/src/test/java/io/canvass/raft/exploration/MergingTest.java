@@ -32,7 +32,9 @@ class MergingTest {
         WIDE + " --pauses 3 --proposals 2 --led 1 --resignations 1 --duplicates 2",
         WIDE + " --pauses 3 --restarts 2 --slow-writes 4 --proposals 1",
         WIDE + " --pauses 3 --restarts 1 --lease-reads 1 --led 1",
-        WIDE + " --pauses 2 --slow-writes 2 --old-peer 1"
+        WIDE + " --pauses 2 --slow-writes 2 --old-peer 1",
+        WIDE + " --led 1 --evidence 4 --turns 7 --pauses 2 --restarts 1",
+        WIDE + " --led 1 --evidence 3 --turns 4 --pauses 2 --old-peer 1"
     })
     @Tag("long")
     void pathThroughMergedStatesMatchesRealCores(String options) {
@@ -95,6 +97,6 @@ class MergingTest {
         Report report = new Exploration(bounds, line -> {}).run();
 
         assertThat(unnamed).hasSize(report.states());
-        assertThat(named.size()).isGreaterThan(report.states() * 4);
+        assertThat(named.size()).isGreaterThan(report.states() * 2);
     }
 }

@@ -1,6 +1,7 @@
 package io.canvass.raft.exploration;
 
 import java.util.List;
+import java.util.Set;
 
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +12,7 @@ import org.jspecify.annotations.Nullable;
  * @param lost whether it crashed, losing its held messages and incoming responses
  * @param elected the epoch that it won, or -1
  * @param writesLeft whether it has pending writes
+ * @param reached the goals that only a step can show
  * @param broken the violation, or null; if set, the other fields are meaningless
  */
 record MoveResult(
@@ -19,4 +21,10 @@ record MoveResult(
         boolean lost,
         long elected,
         boolean writesLeft,
-        @Nullable Violation broken) {}
+        Set<CoverageGoal> reached,
+        @Nullable Violation broken) {
+
+    static MoveResult violating(Replica replica, Violation broken) {
+        return new MoveResult(replica, List.of(), false, -1, false, Set.of(), broken);
+    }
+}

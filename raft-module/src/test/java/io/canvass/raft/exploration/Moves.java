@@ -1,6 +1,7 @@
 package io.canvass.raft.exploration;
 
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 
 import io.canvass.raft.core.Bytes;
@@ -44,41 +45,54 @@ final class Moves {
                 List.of(),
                 new TreeSet<>(),
                 false,
-                -1);
+                -1,
+                FailoverChecker.Memory.NONE);
     }
 
     MoveResult make(Choice choice, Replica replica) {
         if (choice.kind() == Choice.Kind.PAUSE) {
-            return stay(later(replica, nextMoment(replica)));
+            return stay(later(replica, nextMoment(replica)), Set.of());
         }
         if (choice.kind() == Choice.Kind.RESTART) {
             return restart(replica, choice.number());
         }
-        boolean wakes = choice.kind() == Choice.Kind.TIMER;
-        long clock = wakes ? Math.max(replica.clock(), replica.deadline()) : replica.clock();
+        long clock = clockOf(choice, replica);
         Run run = new Run(later(replica, clock), bounds, isCapped(replica), choice.flight());
         try {
             if (choice.kind() == Choice.Kind.SYNC) {
                 run.sync(choice.number());
             } else {
                 boolean busy = run.hasWrites();
-                run.step(inputOf(choice, clock));
+                run.step(inputOf(choice, replica, clock));
                 while (!busy && !choice.slow() && run.hasWrites()) {
                     run.syncAll();
                 }
             }
             run.readLog();
-            return run.end(false);
+            MoveResult moved = run.end(false);
+            // The checker has seen that ignored evidence changes nothing, so it leads to no new state.
+            boolean ignored = choice.kind().isEvidence()
+                    && moved.replica().failover().equals(replica.failover())
+                    && moved.replica().leads() == replica.leads();
+            return ignored ? stay(replica, moved.reached()) : moved;
         } catch (Violation broken) {
-            return new MoveResult(replica, List.of(), false, -1, false, broken);
+            return MoveResult.violating(replica, broken);
         }
+    }
+
+    private static long clockOf(Choice choice, Replica replica) {
+        if (choice.kind() == Choice.Kind.TIMER) {
+            return Math.max(replica.clock(), replica.deadline());
+        }
+        // Fresh evidence is at least one tick younger than the leader's last message.
+        return choice.kind().isEvidence() ? Math.max(replica.clock(), replica.failover().heardAt() + 1) : replica.clock();
     }
 
     private boolean isCapped(Replica replica) {
         return cluster.isCapped(Cluster.numberOf(replica.key()));
     }
 
-    private static Input inputOf(Choice choice, long clock) {
+    private static Input inputOf(Choice choice, Replica replica, long clock) {
         return switch (choice.kind()) {
             case DELIVER, REPEAT -> {
                 Flight flight = choice.requireFlight();
@@ -87,20 +101,22 @@ final class Moves {
             case TIMER -> new Input.TimeReached(clock);
             case PROPOSE -> new Input.Propose(clock, 0, List.of(new Input.Proposal(1, Bytes.ofUtf8("command"))));
             case RESIGN -> new Input.Resign(clock, ResignReason.REQUESTED);
+            case EVIDENCE -> new Input.PeerGone(clock, Cluster.keyOf(choice.number() - 1), clock);
+            case STALE_EVIDENCE ->
+                new Input.PeerGone(clock, Cluster.keyOf(choice.number() - 1), replica.failover().heardAt());
             case LOSE, PAUSE, SYNC, RESTART -> throw new IllegalStateException(choice.kind() + " is not an input");
         };
     }
 
-    private static MoveResult stay(Replica replica) {
-        return new MoveResult(replica, List.of(), false, -1, !replica.writes().isEmpty(), null);
+    private static MoveResult stay(Replica replica, Set<CoverageGoal> reached) {
+        return new MoveResult(replica, List.of(), false, -1, !replica.writes().isEmpty(), reached, null);
     }
 
     // ---- time
 
     /**
      * The next time at which the replica's behaviour can change. This is either its deadline, or one election timeout
-     * after one of these events: its start, its last contact with a quorum, or (with lease reads) its last contact with
-     * a leader.
+     * after one of these events: its start, its last contact with a quorum, or its last contact with a leader.
      */
     long nextMoment(Replica replica) {
         long next = sooner(replica, Outcome.NEVER, replica.deadline());
@@ -108,9 +124,7 @@ final class Moves {
         if (replica.role().electionTimer() instanceof ElectionTimer.At at) {
             next = sooner(replica, next, at.deadlineNanos());
         }
-        boolean contactCounts = replica.leads() || (bounds.has(Bound.LEASE_READS)
-                && replica.role() instanceof Role.Follower);
-        long contact = contactCounts ? replica.core().status().leaderContactNanos() : -1;
+        long contact = replica.core().status().leaderContactNanos();
         return contact < 0 ? next : sooner(replica, next, contact + Cluster.TIMEOUT);
     }
 
@@ -133,7 +147,8 @@ final class Moves {
                 replica.writes(),
                 replica.granted(),
                 replica.contact(),
-                replica.resignedEpoch());
+                replica.resignedEpoch(),
+                replica.failover());
     }
 
     // ---- crashes
@@ -149,7 +164,7 @@ final class Moves {
             run.start();
             return run.end(true);
         } catch (Violation broken) {
-            return new MoveResult(replica, List.of(), false, -1, false, broken);
+            return MoveResult.violating(replica, broken);
         }
     }
 
@@ -171,7 +186,8 @@ final class Moves {
                 List.of(),
                 new TreeSet<>(),
                 false,
-                -1);
+                -1,
+                FailoverChecker.Memory.NONE);
     }
 
     /** Whether the next deadline is for a heartbeat or a repeated resignation notice. */

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Renumbers one replica's times and IDs for a canonical state, both in its core and in messages in flight.
  *
- * <p>Times become relative to the replica's clock. Past times are capped at T ago, and overdue deadlines become due
- * now. Round, session and correlation IDs are never reused, and the core only checks whether they are current. Each
+ * <p>Times become relative to the replica's clock. Past times are capped at T or 2 T ago, and overdue deadlines become
+ * due now. Round, session and correlation IDs are never reused, and the core only checks whether they are current. Each
  * therefore becomes either "current" or "stale". Tokens become relative to the last durable one.
  *
  * @param round the current round, if any
@@ -79,6 +79,11 @@ record Naming(
     /** Normalizes a past time. Only its age matters, up to T. */
     long past(long nanos) {
         return Cluster.NOW + Math.max(nanos - clock, -Cluster.TIMEOUT);
+    }
+
+    /** Normalizes a time from which turns are counted. -1 stands for never. */
+    long loss(long nanos) {
+        return nanos < 0 ? nanos : Cluster.NOW + Math.max(nanos - clock, -2 * Cluster.TIMEOUT);
     }
 
     /** Normalizes a deadline. */

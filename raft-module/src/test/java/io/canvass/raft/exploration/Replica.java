@@ -24,6 +24,7 @@ import io.canvass.raft.core.Role;
  * @param granted the voters whose pre-vote grants for the open round have arrived
  * @param contact whether a leader was heard since that round began
  * @param resignedEpoch the epoch of the last resignation notice that this process received, or -1
+ * @param failover what the inputs of this epoch say about the leader
  */
 record Replica(
         ReplicaKey key,
@@ -39,7 +40,8 @@ record Replica(
         List<Effect.Persist> writes,
         SortedSet<String> granted,
         boolean contact,
-        long resignedEpoch) {
+        long resignedEpoch,
+        FailoverChecker.Memory failover) {
 
     /** The state that survives a crash. */
     record Disk(HardState state, List<Entry> log) {

@@ -43,7 +43,7 @@ record Report(
         lines.add("| distinct states of one replica | " + replicaStates + " |");
         lines.add("| different steps of the core | " + steps + " |");
         cuts.forEach((bound, count) -> lines.add("| not followed, for " + bound.option() + " | " + count + " |"));
-        lines.add("\n| states with | |\n|---|--:|");
+        lines.add("\n| states or steps with | |\n|---|--:|");
         for (CoverageGoal sight : CoverageGoal.values()) {
             lines.add("| " + sight.words() + " | " + seen(sight) + " |");
         }

@@ -3,7 +3,9 @@ package io.canvass.raft.exploration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Effect;
@@ -37,6 +39,8 @@ final class Run {
     private long deadline;
     private long elected = -1;
     private StepChecker.Memory memory;
+    private FailoverChecker.Memory failover;
+    private final Set<CoverageGoal> reached = EnumSet.noneOf(CoverageGoal.class);
 
     /** @param asked the incoming message, or null */
     Run(Replica replica, Bounds bounds, boolean capped, @Nullable Flight asked) {
@@ -52,6 +56,7 @@ final class Run {
         applied = replica.applied();
         deadline = replica.deadline();
         memory = new StepChecker.Memory(replica.granted(), replica.contact(), replica.resignedEpoch());
+        failover = replica.failover();
     }
 
     boolean hasWrites() {
@@ -76,22 +81,24 @@ final class Run {
         } catch (IllegalStateException e) {
             throw new Violation("CoreHolds", node() + " throws: " + e.getMessage());
         }
-        memory = StepChecker.judge(
-                new StepChecker.Step(
-                        node(),
-                        capped,
-                        before.isJustStarted(),
-                        before.clock(),
-                        input,
-                        was,
-                        stateBefore,
-                        logBefore,
-                        commitBefore,
-                        core.role(),
-                        core.hardState(),
-                        core.status().commitIndex(),
-                        outcome.effects()),
-                memory);
+        StepChecker.Step step = new StepChecker.Step(
+                node(),
+                capped,
+                leaseReads,
+                before.isJustStarted(),
+                before.clock(),
+                input,
+                was,
+                stateBefore,
+                logBefore,
+                commitBefore,
+                core.role(),
+                core.hardState(),
+                core.status().commitIndex(),
+                core.status().leader(),
+                outcome.effects());
+        memory = StepChecker.judge(step, memory);
+        failover = new FailoverChecker(step, failover, reached).judge();
         boolean leftOffice = was instanceof Role.Leader && !(core.role() instanceof Role.Leader);
         if (isPreVote(input) && !leftOffice && !print().equals(printBefore)) {
             throw new Violation("PreVoteIsPure", "a pre-vote changed " + node());
@@ -118,7 +125,7 @@ final class Run {
 
     /** A fingerprint of the whole core. */
     private Bytes print() {
-        return Fingerprint.of(CoreCopy.canonical(replica(), leaseReads).core(), OWN_NAMES);
+        return Fingerprint.of(CoreCopy.canonical(replica()).core(), OWN_NAMES);
     }
 
     // ---- effects
@@ -250,7 +257,7 @@ final class Run {
         }
         List<Flight> all = new ArrayList<>(said);
         all.addAll(held);
-        return new MoveResult(replica(), all, lost, elected, hasWrites(), null);
+        return new MoveResult(replica(), all, lost, elected, hasWrites(), reached, null);
     }
 
     private Replica replica() {
@@ -268,6 +275,7 @@ final class Run {
                 List.copyOf(writes),
                 memory.granted(),
                 memory.contact(),
-                memory.resignedEpoch());
+                memory.resignedEpoch(),
+                failover);
     }
 }

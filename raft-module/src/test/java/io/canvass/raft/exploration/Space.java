@@ -2,6 +2,7 @@ package io.canvass.raft.exploration;
 
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,6 +64,7 @@ final class Space {
     private final Map<Naming, Integer> namingNumbers = new HashMap<>();
     private final Map<Long, Move> known = new HashMap<>();
     private final Map<Renamed, Integer> renamed = new HashMap<>();
+    private final Map<CoverageGoal, Integer> reached = new EnumMap<>(CoverageGoal.class);
 
     Space(Bounds bounds) {
         this.bounds = bounds;
@@ -79,6 +81,11 @@ final class Space {
 
     int moves() {
         return known.size();
+    }
+
+    /** For each goal that only a step can show, the number of different steps that reached it. */
+    Map<CoverageGoal, Integer> reached() {
+        return reached;
     }
 
     Replica replica(int[] state, int number) {
@@ -103,7 +110,7 @@ final class Space {
         int[] state = new int[FLIGHTS + underWay.size()];
         List<Naming> names = all.stream().map(Naming::of).toList();
         for (int i = 0; i < Cluster.VOTERS; i++) {
-            state[i] = replicas.numberOf(CoreCopy.canonical(all.get(i), bounds.has(Bound.LEASE_READS)));
+            state[i] = replicas.numberOf(CoreCopy.canonical(all.get(i)));
         }
         state[HISTORY] = histories.numberOf(history);
         state[BUDGET] = budget;
@@ -143,7 +150,7 @@ final class Space {
 
     private void addOf(List<Choice> choices, int[] state, int number) {
         Replica replica = replica(state, number);
-        if (replica.deadline() != Long.MAX_VALUE && isLeft(state, timerBudget(replica))) {
+        if (replica.deadline() != Long.MAX_VALUE && isLeft(state, timerBudget(bounds, state[BUDGET], replica))) {
             addWithSlowDisk(choices, state, Choice.of(Choice.Kind.TIMER, number));
         }
         if (isLeft(state, Bound.PAUSES) && moves.nextMoment(replica) != Long.MAX_VALUE) {
@@ -154,6 +161,12 @@ final class Space {
         }
         if (replica.leads() && isLeft(state, Bound.RESIGNATIONS)) {
             choices.add(Choice.of(Choice.Kind.RESIGN, number));
+        }
+        for (int peer = 0; peer < Cluster.VOTERS; peer++) {
+            if (peer != number && isLeft(state, Bound.EVIDENCE)) {
+                choices.add(Choice.of(Choice.Kind.EVIDENCE, number, peer + 1));
+                choices.add(Choice.of(Choice.Kind.STALE_EVIDENCE, number, peer + 1));
+            }
         }
         for (int count = 0; count <= replica.writes().size(); count++) {
             if (count > 0) {
@@ -177,11 +190,15 @@ final class Space {
     }
 
     private boolean isLeft(int[] state, Bound bound) {
-        return bounds.left(state[BUDGET], bound) > 0;
+        return bounds.isLeft(state[BUDGET], bound);
     }
 
-    private static Bound timerBudget(Replica replica) {
-        return Moves.isHeartbeat(replica) ? Bound.HEARTBEATS : Bound.TIMEOUTS;
+    private static Bound timerBudget(Bounds bounds, int budget, Replica replica) {
+        if (Moves.isHeartbeat(replica)) {
+            return Bound.HEARTBEATS;
+        }
+        boolean early = replica.deadline() - replica.clock() < Cluster.TIMEOUT;
+        return early && bounds.isLeft(budget, Bound.TURNS) ? Bound.TURNS : Bound.TIMEOUTS;
     }
 
     static int budgetAfter(Bounds bounds, int budget, Choice choice, Replica replica) {
@@ -189,11 +206,12 @@ final class Space {
         return switch (choice.kind()) {
             case DELIVER, LOSE, SYNC -> left;
             case REPEAT -> bounds.spend(left, Bound.DUPLICATES);
-            case TIMER -> bounds.spend(left, timerBudget(replica));
+            case TIMER -> bounds.spend(left, timerBudget(bounds, budget, replica));
             case PAUSE -> bounds.spend(left, Bound.PAUSES);
             case RESTART -> bounds.spend(left, Bound.RESTARTS);
             case PROPOSE -> bounds.spend(left, Bound.PROPOSALS);
             case RESIGN -> bounds.spend(left, Bound.RESIGNATIONS);
+            case EVIDENCE, STALE_EVIDENCE -> bounds.spend(left, Bound.EVIDENCE);
         };
     }
 
@@ -207,7 +225,8 @@ final class Space {
         if (move.moved().broken() != null) {
             return new Next(null, move.moved().broken(), null);
         }
-        if (choice.slow() && !move.moved().writesLeft()) {
+        boolean ignored = choice.kind().isEvidence() && move.replica() == state[choice.replica()];
+        if (ignored || (choice.slow() && !move.moved().writesLeft())) {
             return Next.VOID;
         }
         int consumed = choice.kind() == Choice.Kind.DELIVER ? choice.number() : -1;
@@ -243,13 +262,14 @@ final class Space {
         if (moved.broken() != null) {
             return new Move(moved, -1, -1, List.of(), false);
         }
+        moved.reached().forEach(goal -> reached.merge(goal, 1, Integer::sum));
         Naming naming = Naming.of(moved.replica());
         Integer number = namingNumbers.putIfAbsent(naming, namings.size());
         if (number == null) {
             namings.add(naming);
         }
         List<Integer> said = moved.said().stream().map(flight -> flights.numberOf(naming.rename(flight))).toList();
-        Replica after = CoreCopy.canonical(moved.replica(), bounds.has(Bound.LEASE_READS));
+        Replica after = CoreCopy.canonical(moved.replica());
         boolean watched = moved.elected() >= 0
                 || !after.log().equals(before.log())
                 || after.core().status().commitIndex() > before.core().status().commitIndex()

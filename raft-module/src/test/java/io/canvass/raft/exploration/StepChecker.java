@@ -5,11 +5,11 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 
 import io.canvass.raft.core.Effect;
-import io.canvass.raft.core.ElectionTimer;
 import io.canvass.raft.core.HardState;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.LogPosition;
 import io.canvass.raft.core.Message;
+import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
 import io.canvass.raft.core.Round;
 import io.canvass.raft.core.RoundId;
@@ -23,10 +23,12 @@ final class StepChecker {
      * A step of the core.
      *
      * @param logBefore the log as the core knew it
+     * @param leaderAfter the leader to which the replica now sends clients
      */
     record Step(
             String node,
             boolean capped,
+            boolean leaseReads,
             boolean justStarted,
             long clock,
             Input input,
@@ -37,6 +39,7 @@ final class StepChecker {
             Role after,
             HardState stateAfter,
             long commitAfter,
+            ReplicaKey leaderAfter,
             List<Effect> effects) {}
 
     /** The state that the checker keeps for a replica between steps. See {@link Replica}. */
@@ -64,29 +67,21 @@ final class StepChecker {
         }
         if (step.input() instanceof Input.Received received
                 && received.message() instanceof Message.VoteRequest request) {
-            judgeAnswer(step, received, request);
+            judgeAnswer(step, request);
         }
         judgeTimers(step);
         boolean sameRound = roundOf(step.after()) != null && roundIdOf(step.before()).equals(roundIdOf(step.after()));
         return sameRound ? now : new Memory(new TreeSet<>(), false, now.resignedEpoch());
     }
 
-    /** A round may begin only when a timer expires, and its timer must never be shortened. */
+    /** A round may begin only when a timer expires. {@link FailoverChecker} limits the shortening of that timer. */
     private static void judgeTimers(Step step) {
         Round round = roundOf(step.after());
-        if (round == null) {
-            return;
-        }
-        if (!round.id().equals(roundIdOf(step.before()))) {
-            if (!(step.input() instanceof Input.TimeReached)
-                    || !step.before().electionTimer().hasRunOut(step.clock())) {
-                throw new Violation("RoundsBeginByTimer", step.node() + " begins round " + round.id()
-                        + " before its timer ran out");
-            }
-        } else if (step.before().electionTimer() instanceof ElectionTimer.At before
-                && !(step.after().electionTimer() instanceof ElectionTimer.At after
-                        && after.deadlineNanos() >= before.deadlineNanos())) {
-            throw new Violation("RoundsBeginByTimer", step.node() + " shortens the timer of round " + round.id());
+        boolean begins = round != null && !round.id().equals(roundIdOf(step.before()));
+        boolean expired = step.input() instanceof Input.TimeReached && step.before().electionTimer().hasRunOut(step.clock());
+        if (begins && !expired) {
+            throw new Violation("RoundsBeginByTimer", step.node() + " begins round " + roundIdOf(step.after())
+                    + " before its timer ran out");
         }
     }
 
@@ -160,7 +155,7 @@ final class StepChecker {
 
     // ---- vote responses
 
-    private static void judgeAnswer(Step step, Input.Received received, Message.VoteRequest request) {
+    private static void judgeAnswer(Step step, Message.VoteRequest request) {
         for (Effect effect : step.effects()) {
             if (request.preVote() && effect instanceof Effect.Persist) {
                 throw new Violation("PreVoteIsPure", "a pre-vote makes " + step.node() + " write " + effect);
@@ -168,12 +163,12 @@ final class StepChecker {
             if (effect instanceof Effect.Send send
                     && send.message() instanceof Message.VoteResponse answer
                     && answer.granted()) {
-                judgeGrant(step, received, request);
+                judgeGrant(step, request);
             }
         }
     }
 
-    private static void judgeGrant(Step step, Input.Received received, Message.VoteRequest request) {
+    private static void judgeGrant(Step step, Message.VoteRequest request) {
         // A replica repeats an earlier vote even if its log has grown since.
         boolean again = !request.preVote() && step.stateBefore().vote().isKnown();
         if (!request.lastLog().isUpToDateWith(step.logBefore()) && !again) {
@@ -183,11 +178,8 @@ final class StepChecker {
         if (!request.preVote()) {
             return;
         }
-        boolean hears = step.before() instanceof Role.Follower follower
-                && follower.heardFromLeader()
-                && !follower.leader().equals(received.from());
         // A paused leader may resign in this same step, and can then grant the pre-vote.
-        if (hears || step.after() instanceof Role.Leader || step.justStarted()) {
+        if (step.after() instanceof Role.Leader || step.justStarted()) {
             throw new Violation("NoGrantWhileALeaderIsHeard", step.node() + " grants " + TraceText.of(request));
         }
     }

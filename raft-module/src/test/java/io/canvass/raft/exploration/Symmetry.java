@@ -1,20 +1,18 @@
 package io.canvass.raft.exploration;
 
 /**
- * Merges states that differ only in the replicas' names, by taking the smallest hash over all renamings. Replicas are
- * interchangeable, with one exception described in {@code docs/exploration.md}.
+ * Merges states that differ only in the replicas' names, by taking the smallest hash over all rotations. A follower's
+ * turn depends on its distance from the leader in the list of voters, which only a rotation preserves. One inexact case is
+ * described in {@code docs/exploration.md}.
  */
 final class Symmetry {
-    private static final int[][] ALL = {{0, 1, 2}, {1, 0, 2}, {0, 2, 1}, {2, 1, 0}, {1, 2, 0}, {2, 0, 1}};
-    /** The renamings to use when the last replica differs from the others. */
-    private static final int[][] OF_TWO = {{0, 1, 2}, {1, 0, 2}};
-
+    private static final int[][] ROTATIONS = {{0, 1, 2}, {1, 2, 0}, {2, 0, 1}};
     private static final int[][] NONE = {{0, 1, 2}};
 
     private final int[][] renamings;
 
     Symmetry(Bounds bounds) {
-        renamings = !bounds.has(Bound.SYMMETRY) ? NONE : bounds.has(Bound.OLD_PEER) ? OF_TWO : ALL;
+        renamings = bounds.has(Bound.SYMMETRY) && !bounds.has(Bound.OLD_PEER) ? ROTATIONS : NONE;
     }
 
     int[][] renamings() {

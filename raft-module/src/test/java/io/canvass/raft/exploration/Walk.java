@@ -116,7 +116,9 @@ final class Walk {
     private static String nameOf(Choice choice) {
         String name = "" + choice.kind().letter + (choice.kind().takesMessage() ? choice.number() : choice.replica()
                 + 1);
-        boolean counted = choice.kind() == Choice.Kind.SYNC || choice.kind() == Choice.Kind.RESTART;
+        boolean counted = choice.kind() == Choice.Kind.SYNC
+                || choice.kind() == Choice.Kind.RESTART
+                || choice.kind().isEvidence();
         return name + (counted ? ":" + choice.number() : "") + (choice.slow() ? "!" : "");
     }
 
@@ -198,6 +200,8 @@ final class Walk {
                             + (before.writes().isEmpty() ? "" : ", " + choice.number() + " of its writes were done");
                     case PROPOSE -> node + " is given a command";
                     case RESIGN -> node + " is told to resign";
+                    case EVIDENCE -> node + " gets evidence that n" + choice.number() + " is gone";
+                    case STALE_EVIDENCE -> node + " gets stale evidence that n" + choice.number() + " is gone";
                 };
         lines.add(String.format(java.util.Locale.ROOT, "%-4s %-4s %s%s", names.size() + ".", nameOf(choice), what,
                 choice.slow() ? "; its disk is slow" : ""));
