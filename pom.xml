@@ -206,6 +206,14 @@
             <trimStackTrace>false</trimStackTrace>
             <!-- More processes than cores: most of these tests wait for nodes, elections and leases. -->
             <forkCount>${forks.integration}</forkCount>
+            <!-- The longest classes start early in this order, so that no core is idle while the last one runs. The
+                 empty parameter keeps JUnit's order of the methods. -->
+            <runOrder>reversealphabetical</runOrder>
+            <properties>
+              <configurationParameters>
+                junit.jupiter.testmethod.order.default =
+              </configurationParameters>
+            </properties>
             <skipITs>${skipITs}</skipITs>
             <environmentVariables>
               <CANVASS_TRAIN_SECONDS>0</CANVASS_TRAIN_SECONDS>

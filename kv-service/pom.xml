@@ -266,6 +266,36 @@
       </build>
     </profile>
     <profile>
+      <!-- Adds the overload tests of the selected tiers. They need the machine's cores to themselves, so they run one at
+           a time, while the modules with other integration tests still wait for this one. -->
+      <id>overload</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>overload</id>
+                <goals>
+                  <goal>integration-test</goal>
+                  <goal>verify</goal>
+                </goals>
+                <configuration>
+                  <includes>
+                    <include>**/e2e/*Overload.java</include>
+                  </includes>
+                  <forkCount>1</forkCount>
+                  <failIfNoTests>true</failIfNoTests>
+                  <summaryFile>${project.build.directory}/failsafe-reports/overload-summary.xml</summaryFile>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
       <!-- Generates the settings metadata, with a second annotation processor next to Error Prone. -->
       <id>configuration-metadata</id>
       <activation>

@@ -107,10 +107,11 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <forkCount>1</forkCount>
+          <!-- No other module runs by now, and NewProjectIT leaves a core idle. -->
+          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <canvass.test.cache>${project.build.directory}/canvass-test</canvass.test.cache>
-            <!-- All tests share one node: making the cache would take longer than it saves. -->
+            <!-- The tests of a fork share one node: making the cache would take longer than it saves. -->
             <canvass.test.aot>false</canvass.test.aot>
           </systemPropertyVariables>
         </configuration>
