@@ -5,58 +5,66 @@ import java.util.Collections;
 import java.util.List;
 
 import io.canvass.client.CanvassClient;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A write with an Idempotency-Key is applied once and keeps its first result, despite node failures. */
+/**
+ * A write with an Idempotency-Key is applied once and keeps its first result, despite node failures. The test of snapshots runs
+ * first, because it needs a log that was never compacted. The test that leaves a node down runs last.
+ */
 @Timeout(600)
 @Tag("promise")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class IdempotentWritesIT {
-    private static final String[] KEY = {"Idempotency-Key", "\"4f1c9b\""};
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.of(
+    private static final LocalCluster cluster = LocalCluster.of(
             3, "--kv.raft.log.compact-entries=200", "--kv.raft.log.keep-entries=50", "--kv.request.timeout=3s");
 
     @Test
+    @Order(3)
     void anIncrementRetriedAfterAnUnknownOutcomeIsAppliedOnce() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         List<LocalNode> others = cluster.others(leader).toList();
         try (Http http = new Http(PATIENCE)) {
             others.forEach(LocalNode::pause);
-            Http.Reply unknown = http.post(leader.url() + "/v1/counters/sold?add=1", KEY);
+            Http.Reply unknown = http.post(leader.url() + "/v1/counters/sold?add=1", key("sold"));
             assertThat(unknown.status()).as(unknown.body()).isEqualTo(504);
             assertThat(unknown.json().path("outcome").asString()).isEqualTo("unknown");
             assertThat(unknown.json().path("retryable").asBoolean()).isTrue();
             others.forEach(LocalNode::resume);
 
-            String first = added(http, others.getFirst());
+            String first = added(http, others.getFirst(), "sold");
             assertThat(first).contains("\"value\":1,");
             for (LocalNode node : cluster.nodes()) {
-                assertThat(added(http, node)).isEqualTo(first);
+                assertThat(added(http, node, "sold")).isEqualTo(first);
             }
             LocalNode now = cluster.awaitLeader();
             now.kill();
             LocalNode another = cluster.others(now).findFirst().orElseThrow();
-            assertThat(added(http, another)).isEqualTo(first);
+            assertThat(added(http, another, "sold")).isEqualTo(first);
             assertThat(http.get(another.url() + "/v1/counters/sold").json().path("value").asInt()).isEqualTo(1);
         }
     }
 
     @Test
+    @Order(1)
     void theStoredResultSurvivesSnapshotsAndRestarts() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         LocalNode away = cluster.others(leader).findFirst().orElseThrow();
         LocalNode third = cluster.others(leader).filter(node -> node != away).findFirst().orElseThrow();
         try (Http http = new Http(PATIENCE)) {
             away.kill();
-            String first = added(http, third);
+            String first = added(http, third, "restored");
             long written = log(leader, "lastIndex");
             // After compaction, only a snapshot can bring the stored result to the stopped node.
             await("compacted logs")
@@ -75,19 +83,19 @@ class IdempotentWritesIT {
                 http.send("POST", leader.url() + "/v1/cluster/leader", "{\"to\":\"" + away.id() + "\"}");
                 return cluster.awaitLeader() == away;
             });
-            assertThat(added(http, away)).isEqualTo(first);
+            assertThat(added(http, away, "restored")).isEqualTo(first);
 
             cluster.nodes().parallelStream().forEach(LocalNode::kill);
             cluster.nodes().forEach(LocalNode::start);
             cluster.nodes().forEach(LocalNode::awaitReady);
             for (LocalNode node : cluster.nodes()) {
-                assertThat(added(http, node)).isEqualTo(first);
+                assertThat(added(http, node, "restored")).isEqualTo(first);
             }
         }
     }
 
-    /** The three checks share one cluster, to save the time of starting two more. */
     @Test
+    @Order(2)
     void noRetryChangesAResult() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         LocalNode follower = cluster.others(leader).findFirst().orElseThrow();
@@ -110,7 +118,7 @@ class IdempotentWritesIT {
 
     private static void largeReadsEvictNoResult(Http http, LocalNode node) {
         assertThat(http.put(node.url() + "/v1/kv/large", "v".repeat(1_000_000)).isSuccess()).isTrue();
-        String first = added(http, node);
+        String first = added(http, node, "kept");
         String read = "{\"then\":[" + String.join(",", Collections.nCopies(4, "{\"get\":{\"key\":\"large\"}}")) + "]}";
         for (int i = 0; i < 18; i++) {
             String[] headers = {"Content-Type", "application/json", "Idempotency-Key", "read-" + i};
@@ -119,7 +127,7 @@ class IdempotentWritesIT {
                     .pollDelay(Duration.ZERO)
                     .until(() -> http.postBody(node.url() + "/v1/txn", read, headers).isSuccess());
         }
-        assertThat(added(http, node)).isEqualTo(first);
+        assertThat(added(http, node, "kept")).isEqualTo(first);
     }
 
     private void aRetriedBatchEndsInTheOrderOfItsLines(Http http) {
@@ -157,16 +165,20 @@ class IdempotentWritesIT {
                         .isSuccess());
     }
 
+    private static String[] key(String counter) {
+        return new String[] {"Idempotency-Key", "\"" + counter + "\""};
+    }
+
     private static long log(LocalNode node, String what) {
         return node.http().get(node.url() + Health.PATH).json().path("details").path("log").path(what).asLong();
     }
 
     /** Retries with the same idempotency key until it gets a result. */
-    private static String added(Http http, LocalNode node) {
+    private static String added(Http http, LocalNode node, String counter) {
         return await("an answer of " + node.id())
                 .atMost(LocalNode.START_LIMIT)
                 .pollInterval(Duration.ofMillis(100))
-                .until(() -> http.post(node.url() + "/v1/counters/sold?add=1", KEY), Http.Reply::isSuccess)
+                .until(() -> http.post(node.url() + "/v1/counters/" + counter + "?add=1", key(counter)), Http.Reply::isSuccess)
                 .body();
     }
 }

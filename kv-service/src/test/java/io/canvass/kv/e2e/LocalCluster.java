@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 
 import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
+import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.springframework.util.FileSystemUtils;
@@ -22,10 +24,10 @@ import org.springframework.util.FileSystemUtils;
 import static org.awaitility.Awaitility.await;
 
 /**
- * A JUnit extension that starts a fresh cluster of local processes for each test, and stops it afterwards. If a test
- * fails, it prints the end of each node's log.
+ * A JUnit extension that starts a fresh cluster of local processes for each test, and stops it afterwards. In a static
+ * field, one cluster serves all tests of the class. If a test fails, it prints the end of each node's log.
  */
-final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoCloseable {
+final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {
     /** The first node's port in {@code bin/cluster} and in the documentation. */
     private static final int SHOWN_PORT = 8081;
     private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
@@ -42,6 +44,7 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
     private Surroundings surroundings = (id, own) -> Map.of();
     private Path folder = Path.of("");
     private boolean ownSessions;
+    private boolean shared;
 
     private LocalCluster(
             int size, int oldPeers, List<String> arguments, boolean started, Supplier<List<String>> application) {
@@ -107,8 +110,21 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
         return this;
     }
 
+    /** JUnit calls this only for an extension in a static field. */
+    @Override
+    public void beforeAll(ExtensionContext context) throws IOException {
+        create();
+        shared = true;
+    }
+
     @Override
     public void beforeEach(ExtensionContext context) throws IOException {
+        if (!shared) {
+            create();
+        }
+    }
+
+    private void create() throws IOException {
         folder = Files.createTempDirectory("canvass-cluster");
         Runtime.getRuntime().addShutdownHook(lastResort);
         List<NodeSettings.Voter> voters = IntStream.rangeClosed(1, size)
@@ -151,7 +167,16 @@ final class LocalCluster implements BeforeEachCallback, AfterEachCallback, AutoC
         if (context.getExecutionException().isPresent()) {
             printLogs();
         }
-        discard();
+        if (!shared) {
+            discard();
+        }
+    }
+
+    @Override
+    public void afterAll(ExtensionContext context) {
+        if (shared) {
+            discard();
+        }
     }
 
     /** Ends every process that this cluster started. */

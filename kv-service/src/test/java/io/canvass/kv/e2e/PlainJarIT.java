@@ -20,7 +20,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Runs {@code java -jar} in an empty folder. The other tests run the unpacked jar. */
+/** Runs {@code java -jar} in an empty folder. Most other tests run the unpacked jar. */
 @Timeout(180)
 class PlainJarIT {
     /** Major version of the class file format. */

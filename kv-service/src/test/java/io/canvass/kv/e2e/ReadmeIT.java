@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Map;
 import java.util.function.UnaryOperator;
 
 import org.junit.jupiter.api.Test;
@@ -13,12 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the examples of the README and the quick start in a shell. */
+/** Runs the examples of the README and the quick start in a shell. No other cluster starts in the first tier. */
 @Timeout(300)
 class ReadmeIT {
     /** A long timeout prevents unplanned elections, which would change the documented output. */
     @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.election-timeout=3s");
+    private final LocalCluster cluster =
+            LocalCluster.ofRelease(Repository::applicationWithoutCache, (_, _) -> Map.of(), 3, "--kv.raft.election-timeout=3s");
 
     @TempDir
     private Path folder;

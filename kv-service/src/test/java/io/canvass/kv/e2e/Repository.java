@@ -37,6 +37,15 @@ final class Repository {
                 "--sun-misc-unsafe-memory-access=allow");
     }
 
+    private static List<String> quickFlags() {
+        List<String> flags = new ArrayList<>(jvmFlags());
+        // Many test nodes share the cores, where a second collector thread would only spin.
+        flags.replaceAll(flag -> flag.replace("UseParallelGC", "UseSerialGC"));
+        // Most test nodes run for seconds, and would spend over half their CPU time in the optimizing JIT.
+        flags.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:C1MaxInlineLevel=2", "-XX:ReservedCodeCacheSize=240m"));
+        return flags;
+    }
+
     static String java() {
         return Path.of(System.getProperty("java.home"), "bin", "java").toString();
     }
@@ -48,6 +57,13 @@ final class Repository {
 
     static List<String> application(Path jar) {
         return Prepared.prepare(jar);
+    }
+
+    /** The flags and jar for a start without an AOT cache, whose training takes longer than it saves one cluster. */
+    static List<String> applicationWithoutCache() {
+        List<String> application = new ArrayList<>(quickFlags());
+        application.addAll(List.of("-jar", jar().toString()));
+        return List.copyOf(application);
     }
 
     /** The jar of an earlier release, built from the repository's history unless an earlier run has built it. */
@@ -69,12 +85,7 @@ final class Repository {
             Shell.Result prepared = Shell.run(root(), Duration.ofMinutes(5), command);
             assertThat(prepared.exitValue()).as("%s", prepared).isZero();
             String folder = prepared.out().strip().lines().reduce((_, last) -> last).orElseThrow();
-            List<String> application = new ArrayList<>(jvmFlags());
-            // Many test nodes share the cores, where a second collector thread would only spin.
-            application.replaceAll(flag -> flag.replace("UseParallelGC", "UseSerialGC"));
-            // Most test nodes run for seconds, and would spend over half their CPU time in the optimizing JIT.
-            application.addAll(List.of(
-                    "-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:C1MaxInlineLevel=2", "-XX:ReservedCodeCacheSize=240m"));
+            List<String> application = new ArrayList<>(quickFlags());
             application.addAll(List.of(
                     "-Xlog:aot=off", "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));
             return List.copyOf(application);

@@ -25,31 +25,36 @@ import io.canvass.raft.transport.TestAuthority;
 import io.canvass.raft.transport.TestAuthority.Issued;
 import io.canvass.raft.transport.Transport;
 import io.canvass.raft.transport.TransportConfig;
+import org.junit.jupiter.api.MethodOrderer;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Peer authentication and certificate rotation on three nodes that require TLS. */
+/** Peer authentication and certificate rotation on three nodes that require TLS. The rotation runs last. */
 @Timeout(900)
 @Tag("promise")
+@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class TlsIT {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String RELOADED = "New connections between nodes use the reloaded certificate";
 
-    private final TestAuthority first = new TestAuthority("first");
-    private final TestAuthority second = new TestAuthority("second");
-    private final NodeCertificates certificates = new NodeCertificates(first);
+    private static final TestAuthority first = new TestAuthority("first");
+    private static final TestAuthority second = new TestAuthority("second");
+    private static final NodeCertificates certificates = new NodeCertificates(first);
 
     /** The test asserts that no election happens, so a busy machine must not cause one. */
     @RegisterExtension
-    private final LocalCluster cluster =
+    private static final LocalCluster cluster =
             LocalCluster.in(certificates, 3, "--kv.peer.tls.bundle=peers", "--kv.raft.election-timeout=5s");
 
     @Test
+    @Order(2)
     void rotatingTheCaUnderLoadCausesNoFailedRequestOrElection() throws Exception {
         long epoch = cluster.awaitLeader().health().epoch();
         LocalNode node = cluster.nodes().getFirst();
@@ -121,6 +126,7 @@ class TlsIT {
     }
 
     @Test
+    @Order(1)
     void thePeerPortRequiresATrustedCertificateWithTheNodesName() {
         LocalNode node = cluster.awaitLeader();
         assertRefused(node, PeerSecurity.plain(), "plain_connection", "This node requires TLS from its peers");
