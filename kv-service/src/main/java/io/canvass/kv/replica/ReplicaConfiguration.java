@@ -14,6 +14,7 @@ import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.LeaseReuse;
 import io.canvass.kv.store.ResultSizes;
 import io.canvass.kv.store.StoreLimits;
+import io.canvass.raft.runtime.ElectionWarmUp;
 import io.canvass.raft.runtime.RaftListener;
 import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.transport.PeerSecurity;
@@ -52,6 +53,7 @@ public class ReplicaConfiguration {
         versions.knowAtMostOnce(replica.store()::guaranteesResults);
         forwards.limitResults(new ResultSizes(replica.store())::of, results);
         forwards.attach(replica);
+        Thread.ofPlatform().daemon().name("kv-warm-up").start(ElectionWarmUp::run);
         return replica;
     }
 

@@ -36,8 +36,7 @@ final class ElectionJournal {
     /** When to warn about an unfinished election. The last interval repeats. */
     private static final long[] REMINDERS_MILLIS = {10_000, 60_000, 300_000};
 
-    private static final Logger LOG = LoggerFactory.getLogger(ElectionJournal.class);
-
+    private final Logger log;
     private final String self;
     private final RaftListener listener;
     private final Deque<Election> over = new ArrayDeque<>();
@@ -110,6 +109,11 @@ final class ElectionJournal {
 
     /** @param state the hard state at startup, when no leader is known yet */
     ElectionJournal(String self, HardState state, long nowNanos, RaftListener listener) {
+        this(self, state, nowNanos, listener, LoggerFactory.getLogger(ElectionJournal.class));
+    }
+
+    ElectionJournal(String self, HardState state, long nowNanos, RaftListener listener, Logger log) {
+        this.log = log;
         this.self = self;
         this.listener = listener;
         this.vote = state.vote();
@@ -159,7 +163,7 @@ final class ElectionJournal {
         Open left = open;
         if (left != null && !left.told) {
             left.told = true;
-            LOG.info("{}", ElectionStory.beginning(left.beginning));
+            log.info("{}", ElectionStory.beginning(left.beginning));
         }
     }
 
@@ -176,7 +180,7 @@ final class ElectionJournal {
         long age = current.ageMillis(nowNanos);
         if (age >= due) {
             current.reminders++;
-            LOG.warn("No leader for {} s. {}", age / 1000, current.so(-1, "", epoch).story());
+            log.warn("No leader for {} s. {}", age / 1000, current.so(-1, "", epoch).story());
         }
     }
 
@@ -343,7 +347,7 @@ final class ElectionJournal {
         if (over.size() > MAX_ELECTIONS) {
             over.removeFirst();
         }
-        LOG.info("{}", ended.story());
+        log.info("{}", ended.story());
         listener.electionEnded(ended);
     }
 
