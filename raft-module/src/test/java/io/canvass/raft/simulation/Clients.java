@@ -199,19 +199,28 @@ final class Clients {
         workload.requireKept();
     }
 
-    /** Call this after all requests have had time to finish. A removed replica may never learn an outcome. */
-    void requireNoneForgotten() {
+    /**
+     * Gives all requests so far time to finish. Later ones are not judged, because a leader never stops proposing its own
+     * commands. A removed replica may never learn an outcome.
+     */
+    void requireNoneForgotten(long withinNanos) {
+        long upTo = lastRequest;
+        simulation.runFor(withinNanos);
         List<SimulatedReplica> up = simulation.replicas().stream().filter(SimulatedReplica::isUp).toList();
         up.stream()
                 .max(Comparator.comparing(replica -> replica.positionOf(replica.memory().size())))
                 .map(SimulatedReplica::latestConfiguration)
-                .ifPresent(newest -> up.stream().filter(one -> one.isMemberOf(newest)).forEach(this::requireAnswered));
+                .ifPresent(newest -> up.stream().filter(one -> one.isMemberOf(newest)).forEach(one -> requireAnswered(one, upTo)));
     }
 
     /** A node must answer every request that it accepted, even if it halts or is closed. */
     void requireAnswered(SimulatedReplica replica) {
+        requireAnswered(replica, lastRequest);
+    }
+
+    private void requireAnswered(SimulatedReplica replica, long upTo) {
         for (Map.Entry<Long, Request> left : open.entrySet()) {
-            if (left.getValue().replica() == replica && left.getValue().life() == replica.life()) {
+            if (left.getKey() <= upTo && left.getValue().replica() == replica && left.getValue().life() == replica.life()) {
                 throw new InvariantViolation(
                         "NoLeakedWaiters", left.getValue().what() + " (request " + left.getKey() + ") was never answered by " + replica.key()
                                 + ", " + replica.role());

@@ -204,7 +204,7 @@ class LateMessagesTest {
         script.simulation.clients().read(former, 1);
         script.network.letGo();
         script.simulation.runFor(5 * T);
-        script.simulation.clients().requireNoneForgotten();
+        script.simulation.clients().requireNoneForgotten(0);
     }
 
     @Test

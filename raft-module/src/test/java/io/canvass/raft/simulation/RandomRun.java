@@ -135,8 +135,7 @@ final class RandomRun {
             simulation.trace().add("", "! the faults end");
         }
         heal();
-        simulation.runFor(2 * RunOptions.TIMEOUT_NANOS);
-        simulation.clients().requireNoneForgotten();
+        simulation.clients().requireNoneForgotten(2 * RunOptions.TIMEOUT_NANOS);
         simulation.clients().requireKept();
         epilogue.play();
     }
