@@ -14,10 +14,16 @@ final class Nodes {
     static final Duration PATIENCE = Duration.ofSeconds(1);
 
     private final List<URI> urls;
+    private final Duration longestPatience;
     private final AtomicInteger preferred;
 
     /** @throws IllegalArgumentException if a URL is not a valid HTTP or HTTPS URL */
     Nodes(List<String> urls) {
+        this(urls, PATIENCE);
+    }
+
+    Nodes(List<String> urls, Duration longestPatience) {
+        this.longestPatience = longestPatience;
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("CanvassClient needs the URL of at least one node." + Hints.NODES);
         }
@@ -68,7 +74,7 @@ final class Nodes {
     /** How long to wait for one node, so that every node can be tried within the timeout. */
     Duration patience(Duration timeout) {
         Duration share = timeout.dividedBy(urls.size());
-        return share.compareTo(PATIENCE) < 0 ? share : PATIENCE;
+        return share.compareTo(longestPatience) < 0 ? share : longestPatience;
     }
 
     /** Later requests begin with the next node. */

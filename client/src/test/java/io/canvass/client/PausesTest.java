@@ -34,8 +34,13 @@ class PausesTest {
         }
     }
 
-    /** @param script how any of three nodes answers the request with this number, starting at 1 */
+    /** A client that never asks a second node because the first is slow. */
     private CanvassClient client(IntFunction<FakeNode.Behaviour> script) {
+        return client(Duration.ofHours(1), script);
+    }
+
+    /** @param script how any of three nodes answers the request with this number, starting at 1 */
+    private CanvassClient client(Duration patience, IntFunction<FakeNode.Behaviour> script) {
         List<String> urls = new ArrayList<>();
         for (int i = 0; i < 3; i++) {
             FakeNode node = new FakeNode(exchange -> script.apply(requests.incrementAndGet()).answer(exchange));
@@ -43,7 +48,8 @@ class PausesTest {
             urls.add(node.url());
         }
         HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
-        CanvassClient client = new CanvassClient(new Calls(http, new Nodes(urls), () -> "", Duration.ofHours(1), CallObserver.NONE, millis -> {
+        Nodes nodes = new Nodes(urls, patience);
+        CanvassClient client = new CanvassClient(new Calls(http, nodes, () -> "", Duration.ofHours(1), CallObserver.NONE, millis -> {
             pausedAfter.add(requests.get());
             return 0;
         }));
@@ -99,7 +105,7 @@ class PausesTest {
     void theNextCallBeginsWithTheNodeThatAnswered() {
         Semaphore elected = new Semaphore(0);
         List<Integer> answering = new CopyOnWriteArrayList<>();
-        CanvassClient client = client(number -> exchange -> {
+        CanvassClient client = client(Nodes.PATIENCE, number -> exchange -> {
             if (number == 2) {
                 elected.release();
             } else if (number == 1 || !answering.isEmpty()) {
