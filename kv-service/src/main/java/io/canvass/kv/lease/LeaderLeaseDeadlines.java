@@ -26,11 +26,17 @@ final class LeaderLeaseDeadlines implements LeaseDeadlines {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderLeaseDeadlines.class);
 
     private final LeaseTimes times;
+    private final Duration timeout;
     private final RaftAccess raft;
     private final PeerAccess peers;
     private final ByteString clusterId;
 
     LeaderLeaseDeadlines(LeaseTimes times, RaftAccess raft, PeerAccess peers, UUID clusterId) {
+        this(times, raft, peers, clusterId, TIMEOUT);
+    }
+
+    LeaderLeaseDeadlines(LeaseTimes times, RaftAccess raft, PeerAccess peers, UUID clusterId, Duration timeout) {
+        this.timeout = timeout;
         this.times = times;
         this.raft = raft;
         this.peers = peers;
@@ -65,7 +71,7 @@ final class LeaderLeaseDeadlines implements LeaseDeadlines {
                 .addAllLease(leases)
                 .build();
         Map<Long, Long> remaining = new HashMap<>();
-        switch (peers.ask(leader, LeasesGrpc.getRemainingMethod(), request, TIMEOUT).reply().join()) {
+        switch (peers.ask(leader, LeasesGrpc.getRemainingMethod(), request, timeout).reply().join()) {
             case PeerReply.Answered<RemainingResponse> answered ->
                 answered.response().getLeasesList().forEach(lease -> remaining.put(lease.getLease(), lease.getMillis()));
             case PeerReply.Failed<RemainingResponse> failed -> LOG.debug("Cannot get lease deadlines from {}: {}", leader, failed.why());

@@ -1,5 +1,6 @@
 package io.canvass.kv.lease;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
@@ -28,7 +29,7 @@ class LeaseDeadlinesTest {
     private final LeaseTimes leaders = new LeaseTimes(() -> 0);
     private final LeaseTimes own = new LeaseTimes(() -> 0);
     private final FakeRaft raft = new FakeRaft(Statuses.follower().get());
-    private final LeaseDeadlines deadlines = new LeaderLeaseDeadlines(own, raft, peers, Statuses.CLUSTER);
+    private final LeaseDeadlines deadlines = new LeaderLeaseDeadlines(own, raft, peers, Statuses.CLUSTER, Duration.ofMinutes(1));
 
     @AfterEach
     void close() {
