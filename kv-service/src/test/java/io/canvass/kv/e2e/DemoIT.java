@@ -13,7 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@code bin/demo} as a user would. */
 @Timeout(600)
-@Tag("long")
+@Tag("promise")
 class DemoIT {
     @TempDir
     private Path folder;
