@@ -17,6 +17,7 @@ import org.rocksdb.DBOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
+import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Snapshot;
@@ -326,11 +327,26 @@ final class Database implements AutoCloseable {
         rocks.write(withoutWal, batch);
     }
 
-    /** Returns when everything written so far is durable. */
+    /**
+     * Returns when the state and the {@link Reclaimer}'s steps so far are durable.
+     *
+     * <p>RocksDB's atomic flush may return as soon as an earlier flush ends, because it mixes up the column families' memtable
+     * numbers while it waits ({@code DBImpl::AtomicFlushMemTables}). So this method checks what the files hold.
+     */
     void flush() throws RocksDBException {
-        try (FlushOptions options = new FlushOptions().setWaitForFlush(true)) {
-            rocks.flush(options, handles);
+        long applied = appliedIndex(latest);
+        long reclaimed = reclaimed(latest);
+        try (FlushOptions options = new FlushOptions().setWaitForFlush(true);
+                ReadOptions files = new ReadOptions().setReadTier(ReadTier.PERSISTED_TIER)) {
+            do {
+                rocks.flush(options, handles);
+            } while (appliedIndex(files) < applied || reclaimed(files) < reclaimed);
         }
+    }
+
+    /** Negative before the store is initialised. */
+    private long appliedIndex(ReadOptions options) {
+        return get(meta(), options, KeyLayout.STATE_KEY).map(row -> StoreState.decode(row).appliedIndex()).orElse(-1L);
     }
 
     /**
