@@ -96,6 +96,7 @@ probes:
     failureThreshold: 3
 
 updateStrategy:
+  type: RollingUpdate
   partition: 0
 minReadySeconds: 10
 terminationGracePeriodSeconds: 60
@@ -172,6 +173,9 @@ securityContext:
 
 podLabels: {}
 podAnnotations: {}
+jobs:
+  podLabels: {}
+  podAnnotations: {}
 extraEnv: []
 extraEnvFrom: []
 extraVolumes: []

@@ -90,52 +90,31 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- join "," $voters -}}
 {{- end -}}
 
-{{/* Helm reads 1000000 as a float, and prints it as 1e+06. */}}
-{{- define "canvass.scalar" -}}
-{{- if and (kindIs "float64" .) (eq (float64 .) (floor .)) -}}
-{{- printf "%d" (int64 .) -}}
-{{- else -}}
-{{- toString . -}}
-{{- end -}}
+{{/* Not empty if Kubernetes replaces no pod by itself. */}}
+{{- define "canvass.onDelete" -}}
+{{- if or (.Values.maintenance).enabled (eq (toString .Values.updateStrategy.type) "OnDelete") }}true{{ end -}}
 {{- end -}}
 
-{{/* The settings that the chart manages. */}}
-{{- define "canvass.ownSettings" -}}
-server.address: "0.0.0.0"
-{{- if .Values.tls.enabled }}
-{{- $bundle := "spring.ssl.bundle.pem.canvass" }}
-{{ $bundle }}.keystore.certificate: "file:/etc/canvass/tls/tls.crt"
-{{ $bundle }}.keystore.private-key: "file:/etc/canvass/tls/tls.key"
-{{ $bundle }}.truststore.certificate: "file:/etc/canvass/tls/ca.crt"
-{{ $bundle }}.reload-on-update: "true"
-{{- if .Values.tls.client }}
-server.ssl.bundle: "canvass"
-server.ssl.client-auth: {{ .Values.tls.clientAuth | quote }}
-{{- end }}
-{{- if .Values.tls.peer }}
-kv.peer.tls.bundle: "canvass"
-kv.peer.tls.mode: {{ .Values.tls.peerMode | quote }}
-kv.peer.tls.identity: {{ printf "dns:{id}.%s" (include "canvass.podDomain" .) | quote }}
-{{- end }}
-{{- end }}
-{{- if .Values.auth.insecure }}
-kv.security.insecure: "true"
-{{- else }}
-kv.security.authentication: "true"
-{{- if .Values.auth.adminToken.existingSecret }}
-kv.security.admin-token-file: "/etc/canvass/admin/token"
-{{- end }}
-{{- end }}
+{{/* A Kubernetes quantity such as 1.5Gi, in bytes. */}}
+{{- define "canvass.bytes" -}}
+{{- $text := include "canvass.scalar" . -}}
+{{- $number := regexFind "^[0-9.]+([eE][0-9]+)?" $text -}}
+{{- $units := dict "" 1 "m" 0.001 "k" 1e3 "M" 1e6 "G" 1e9 "T" 1e12 "P" 1e15 "Ki" 1024 "Mi" 1048576 "Gi" 1073741824 "Ti" 1099511627776 "Pi" 1125899906842624 -}}
+{{- mulf $number (get $units (trimPrefix $number $text)) | ceil | int64 -}}
 {{- end -}}
 
-{{- define "canvass.config" -}}
-{{- range $name, $value := .Values.config }}
-{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "server.port" "server.ssl." "server.address" "spring.ssl." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
-{{- if hasPrefix $own $name }}
-{{- fail (printf "config: %s is set by the chart itself. Remove it from config and use the matching value ('helm show readme' lists them). Nothing was changed." $name) }}
-{{- end }}
-{{- end }}
-{{ $name | quote }}: {{ include "canvass.scalar" $value | quote }}
+{{/* The labels and annotations of a Job's pod or the test pod. Takes the root context, the component, and more labels and annotations. */}}
+{{- define "canvass.toolMetadata" -}}
+{{- $values := .root.Values -}}
+labels:
+  {{- include "canvass.selectorLabels" .root | nindent 2 }}
+  app.kubernetes.io/component: {{ .component }}
+  {{- with merge (dict) (default dict ($values.jobs).podLabels) (default dict $values.podLabels) (default dict $values.commonLabels) (default dict .labels) }}
+  {{- toYaml . | nindent 2 }}
+  {{- end }}
+{{- with merge (dict) (default dict .annotations) (default dict ($values.jobs).podAnnotations) (default dict $values.podAnnotations) }}
+annotations:
+  {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end -}}
 
@@ -160,30 +139,5 @@ tolerations:
 {{- end }}
 {{- with .Values.priorityClassName }}
 priorityClassName: {{ . }}
-{{- end }}
-{{- end -}}
-
-{{/* Checks on the values that the schema cannot express. */}}
-{{- define "canvass.check" -}}
-{{- $secret := or .Values.auth.adminToken.existingSecret (.Values.auth.kvctlToken).existingSecret }}
-{{- if and (not $secret) (not .Values.auth.insecure) }}
-{{- fail (printf "auth: no credentials are configured. Create a Secret with the initial admin token and pass its name:\n\n  kubectl create secret generic canvass-admin -n %s --from-literal=token=\"$(openssl rand -hex 32)\"\n  ... --set auth.adminToken.existingSecret=canvass-admin\n\nOr set auth.insecure=true, which gives full access to anyone who can reach the service. Nothing was installed." .Release.Namespace) }}
-{{- end }}
-{{- if and $secret .Values.auth.insecure }}
-{{- fail "auth: insecure=true disables authentication, but a token Secret is also set. Set one of the two. Nothing was changed." }}
-{{- end }}
-{{- if .Values.tls.enabled }}
-{{- if and (eq .Values.tls.source "secret") (not .Values.tls.existingSecret) }}
-{{- fail "tls: source is secret, but tls.existingSecret is empty. Set it to a Secret with tls.crt, tls.key and ca.crt, or set tls.source to certManager or certManagerCsi. Nothing was changed." }}
-{{- end }}
-{{- if and (ne .Values.tls.source "secret") (not .Values.tls.certManager.issuerRef.name) }}
-{{- fail (printf "tls: source is %s, but tls.certManager.issuerRef.name is empty. Set it to an issuer. Nothing was changed." .Values.tls.source) }}
-{{- end }}
-{{- if not (or .Values.tls.client .Values.tls.peer) }}
-{{- fail "tls: enabled, but both tls.client and tls.peer are off. Turn on at least one, or set tls.enabled=false. Nothing was changed." }}
-{{- end }}
-{{- end }}
-{{- if eq (int .Values.ports.http) (int .Values.ports.peer) }}
-{{- fail (printf "ports: http and peer are both %d. Use different ports. Nothing was changed." (int .Values.ports.http)) }}
 {{- end }}
 {{- end -}}

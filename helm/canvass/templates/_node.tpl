@@ -1,26 +1,10 @@
-{{/* A node's environment. The pod name is the permanent node ID. */}}
+{{/* The environment that a node shares with the preflight. It follows KV_NODE_ID, which is the pod's name. */}}
 {{- define "canvass.nodeEnv" -}}
 {{- $host := printf "$(KV_NODE_ID).%s" (include "canvass.podDomain" .) -}}
-- name: KV_NODE_ID
-  valueFrom:
-    fieldRef:
-      fieldPath: metadata.name
 - name: KV_NODE_URL
   value: {{ printf "%s://%s:%d" (include "canvass.scheme" .) $host (int .Values.ports.http) | quote }}
 - name: KV_PEER_ADVERTISE
   value: {{ printf "%s:%d" $host (int .Values.ports.peer) | quote }}
-- name: KV_CLUSTER_VOTERS
-  valueFrom:
-    configMapKeyRef:
-      name: {{ include "canvass.fullname" . }}
-      key: voters
-# Set only if no earlier cluster can exist. Like the voters, it is used only with an empty data directory.
-- name: KV_CLUSTER_CONFIRMNEW
-  valueFrom:
-    configMapKeyRef:
-      name: {{ include "canvass.fullname" . }}
-      key: new
-      optional: true
 # A subdirectory, because the volume may contain lost+found and a restore needs an empty directory.
 - name: KV_DATADIR
   value: /data/node
@@ -35,11 +19,6 @@
 {{- with .Values.memory.total }}
 - name: KV_MEMORY_TOTAL
   value: {{ . | quote }}
-{{- end }}
-{{- with .Values.memory.heapPercent }}
-# Overrides the image's default. KV_MEMORY_TOTAL takes the actual heap size into account.
-- name: JAVA_TOOL_OPTIONS
-  value: -XX:MaxRAMPercentage={{ . }}
 {{- end }}
 {{- end -}}
 
@@ -222,8 +201,6 @@ topologySpreadConstraints:
 {{- if and .Values.tls.enabled .Values.tls.client }}
 {{ include "canvass.tlsVolume" . }}
 {{- if ne .Values.tls.source "certManagerCsi" }}
-    # The Secret may be created by the upgrade that follows the preflight Job. See KVCTL_URL_BEFORE_TLS in that Job.
-    optional: true
     # Mount only the CA certificate, not the nodes' private key.
     items:
       - key: ca.crt

@@ -22,6 +22,22 @@ spec:
     requests:
       storage: {{ .size }}
 ---
+{{- $pod := include "canvass.claimPod" $ }}
+# Mounts the claim once. Many storage classes bind a claim at its first use, and helm --wait waits for that.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # A Job's pod cannot change, so a changed pod needs a new name.
+  name: {{ $name }}-{{ sha256sum $pod | trunc 8 }}
+  namespace: {{ $.Release.Namespace }}
+  labels:
+    {{- include "canvass.labels" $ | nindent 4 }}
+    app.kubernetes.io/component: backup-claim
+spec:
+  backoffLimit: 2
+  template:
+    {{- $pod | nindent 4 }}
+---
 {{- end }}
 # Saves and verifies a snapshot, then deletes the oldest snapshots.
 apiVersion: batch/v1
@@ -44,9 +60,7 @@ spec:
       activeDeadlineSeconds: {{ int64 .deadlineSeconds }}
       template:
         metadata:
-          labels:
-            {{- include "canvass.selectorLabels" $ | nindent 12 }}
-            app.kubernetes.io/component: backup
+          {{- include "canvass.toolMetadata" (dict "root" $ "component" "backup") | nindent 10 }}
         spec:
           {{- include "canvass.toolPod" $ | nindent 10 }}
           containers:
@@ -85,4 +99,27 @@ spec:
                 claimName: {{ default $name .existingClaim }}
             {{- include "canvass.toolVolumes" $ | nindent 12 }}
 {{- end }}
+{{- end }}
+
+{{- define "canvass.claimPod" -}}
+metadata:
+  {{- include "canvass.toolMetadata" (dict "root" . "component" "backup-claim") | nindent 2 }}
+spec:
+  {{- include "canvass.toolPod" . | nindent 2 }}
+  containers:
+    - name: claim
+      image: {{ include "canvass.image" . }}
+      imagePullPolicy: {{ .Values.image.pullPolicy }}
+      command: [sh, -c, "test -w /backup"]
+      securityContext:
+        {{- toYaml .Values.securityContext | nindent 8 }}
+      resources:
+        {{- toYaml .Values.backup.resources | nindent 8 }}
+      volumeMounts:
+        - name: backup
+          mountPath: /backup
+  volumes:
+    - name: backup
+      persistentVolumeClaim:
+        claimName: {{ include "canvass.fullname" . }}-backup
 {{- end }}

@@ -1,24 +1,32 @@
 {{- include "canvass.check" . }}
+{{- include "canvass.checkChange" . }}
+{{- $name := include "canvass.fullname" . }}
+{{- $nodes := lookup "apps/v1" "StatefulSet" $.Release.Namespace $name }}
 apiVersion: v1
 kind: ConfigMap
 metadata:
-  name: {{ include "canvass.fullname" . }}
+  name: {{ $name }}
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "canvass.labels" . | nindent 4 }}
 data:
-  # Used only with an empty data directory. Changing it does not restart any pod.
+  # The initial voters. Changing them does not restart any pod.
   voters: {{ include "canvass.voters" . | quote }}
-  {{- if or .Values.confirmNew (eq (int .Values.replicas) 1) }}
+  {{- if or (and .Values.confirmNew (not ($nodes.status).readyReplicas)) (eq (int .Values.replicas) 1) }}
   # Lets the first pod form a cluster alone (kv.cluster.confirm-new). With several pods the operator must confirm this,
   # because `helm template` (and so Argo CD) cannot distinguish an installation from an upgrade.
   new: "true"
   {{- end }}
-  application.yaml: |
-    # Settings shared by all pods. Per-pod settings are in the environment.
-    {{- with include "canvass.ownSettings" . | trim }}
-    {{- . | nindent 4 }}
-    {{- end }}
-    {{- with include "canvass.config" . | trim }}
-    {{- . | nindent 4 }}
-    {{- end }}
+  # Read by the preflight of the next upgrade or rollback.
+  replicas: {{ .Values.replicas | toString | quote }}
+  port: {{ .Values.service.port | toString | quote }}
+  {{- /* Pods of earlier charts mount this key. It stays as it is until the last of them is replaced. */}}
+  {{- $mounted := get (default dict (lookup "v1" "ConfigMap" $.Release.Namespace $name).data) "application.yaml" }}
+  {{- if not $nodes }}
+  {{- $mounted = default (printf "# Not read by this chart's pods. Their settings are in the annotation canvass.io/application.yaml.\n%s\n" (include "canvass.settings" .)) $mounted }}
+  {{- else if and (dig "spec" "template" "metadata" "annotations" "canvass.io/revision" "" $nodes) (eq ($nodes.status).currentRevision ($nodes.status).updateRevision) }}
+  {{- $mounted = "" }}
+  {{- end }}
+  {{- with $mounted }}
+  {{- toYaml (dict "application.yaml" .) | nindent 2 }}
+  {{- end }}

@@ -9,6 +9,8 @@ metadata:
     {{- include "canvass.labels" . | nindent 4 }}
 spec:
   maxUnavailable: {{ .Values.podDisruptionBudget.maxUnavailable }}
+  # Otherwise a crashing pod blocks the drain of its host whenever the cluster is down.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       {{- include "canvass.nodeLabels" . | nindent 6 }}

@@ -1,18 +1,20 @@
-{{- /* In maintenance mode, pods are not replaced automatically and a node is expected to be down. */}}
-{{- if and .Values.preflight.enabled (not (.Values.maintenance).enabled) }}
-# Checks that the cluster is ready for an upgrade and that every member keeps its pod. A failure stops Helm before any
-# change.
-# For the reason, run: kubectl logs job/{{ include "canvass.fullname" . }}-preflight
+{{- $name := include "canvass.fullname" . }}
+{{- $tls := .Values.tls }}
+{{- $extras := include "canvass.preflightExtras" . | fromYaml }}
+{{- $nodes := lookup "apps/v1" "StatefulSet" $.Release.Namespace $name }}
+# Checks the new settings with the new image, then checks that the cluster can take the change. A failure stops Helm
+# before any change. For the reason, run: kubectl logs job/{{ $name }}-preflight
 apiVersion: batch/v1
 kind: Job
 metadata:
-  name: {{ include "canvass.fullname" . }}-preflight
+  name: {{ $name }}-preflight
   namespace: {{ .Release.Namespace }}
   labels:
     {{- include "canvass.labels" . | nindent 4 }}
     app.kubernetes.io/component: preflight
   annotations:
-    helm.sh/hook: pre-upgrade
+    {{- /* A rollback runs the hook of the revision that it returns to, however that revision was installed. */}}
+    helm.sh/hook: {{ if .Values.preflight.enabled }}pre-install,pre-upgrade,{{ end }}pre-rollback
     helm.sh/hook-weight: "-5"
     # Keep a failed Job until the next upgrade, so that its log can be read.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -23,32 +25,84 @@ spec:
   activeDeadlineSeconds: {{ .Values.preflight.deadlineSeconds }}
   template:
     metadata:
-      labels:
-        {{- include "canvass.selectorLabels" . | nindent 8 }}
-        app.kubernetes.io/component: preflight
+      {{- include "canvass.toolMetadata" (dict "root" . "component" "preflight" "annotations" (include "canvass.settingsAnnotation" . | fromYaml)) | nindent 6 }}
     spec:
       {{- include "canvass.toolPod" . | nindent 6 }}
       containers:
         - name: preflight
           image: {{ include "canvass.image" . }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
-          command: [kvctl]
+          command:
+            - sh
+            - -c
+            - |
+              {{- .Files.Get "files/preflight.sh" | trim | nindent 14 }}
+            - kvctl
           args:
             - preflight
             - --url={{ default (include "canvass.url" .) .Values.preflight.url }}
             - --replicas={{ .Values.replicas }}
-            - --pods={{ include "canvass.fullname" . }}
+            - --pods={{ $name }}
             - --version={{ include "canvass.version" . }}
             - --max-lag={{ int64 .Values.preflight.maxLag }}
-          {{- $firstTls := and (eq (include "canvass.scheme" .) "https") (eq .Values.tls.source "certManager") }}
-          {{- with include "canvass.toolEnv" . | trim }}
           env:
-            {{- . | nindent 12 }}
-            {{- if $firstTls }}
+            # The environment of the first pod.
+            - name: KV_NODE_ID
+              value: {{ $name }}-0
+            - name: KV_CLUSTER_VOTERS
+              value: {{ include "canvass.voters" . | quote }}
+            {{- include "canvass.nodeEnv" . | nindent 12 }}
+            {{- with $extras.env }}
+            {{- toYaml . | nindent 12 }}
+            {{- end }}
+            # Options of kvctl are variables, because the image of an earlier release would refuse unknown arguments.
+            - name: KVCTL_REVISION
+              value: {{ include "canvass.revision" . | quote }}
+            - name: KVCTL_PARTITION
+              value: {{ ternary .Values.replicas .Values.updateStrategy.partition (ne (include "canvass.onDelete" .) "") | toString | quote }}
+            {{- if and (.Values.resources.limits).memory (not $extras.mayChangeHeap) }}
+            - name: KVCTL_MEMORY
+              value: {{ include "canvass.bytes" .Values.resources.limits.memory | quote }}
+            - name: KVCTL_HEAP_PERCENT
+              value: {{ default 40 .Values.memory.heapPercent | toString | quote }}
+            {{- end }}
+            {{- if and $tls.enabled (eq $tls.source "secret") }}
+            - name: TLS_SECRET
+              value: {{ $tls.existingSecret | quote }}
+            - name: KVCTL_NODE_IDS
+              value: {{ range $i := until (int .Values.replicas) }}{{ if $i }},{{ end }}{{ $name }}-{{ $i }}{{ end }}
+            {{- end }}
+            {{- if and (eq (include "canvass.scheme" .) "https") (eq $tls.source "certManager") }}
             # Used while the certificate does not exist, during the upgrade that enables TLS.
             - name: KVCTL_URL_BEFORE_TLS
-              value: {{ default (include "canvass.url" $) $.Values.preflight.url | replace "https://" "http://" }}
+              value: {{ default (include "canvass.url" .) .Values.preflight.url | replace "https://" "http://" }}
             {{- end }}
+            - name: SERVICE_HOST
+              value: {{ $name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+            - name: SERVICE_PORT
+              value: {{ .Values.service.port | toString | quote }}
+            {{- if or (eq (include "canvass.scheme" .) "http") (ne (toString ($nodes.status).currentRevision) (toString ($nodes.status).updateRevision)) }}
+            # The pods may serve plain HTTP, whatever the installed voters say.
+            - name: PLAIN
+              value: "true"
+            {{- end }}
+            {{- with $nodes }}
+            # For a release of an earlier chart, whose ConfigMap has no replicas.
+            - name: RENDERED_REPLICAS
+              value: {{ .spec.replicas | toString | quote }}
+            {{- end }}
+            # What is installed when the Job runs. A rollback does not render the chart again.
+            {{- range $variable, $key := dict "INSTALLED_VOTERS" "voters" "INSTALLED_PORT" "port" "INSTALLED_REPLICAS" "replicas" }}
+            - name: {{ $variable }}
+              valueFrom:
+                configMapKeyRef:
+                  name: {{ $name }}
+                  key: {{ $key }}
+                  optional: true
+            {{- end }}
+          {{- with $extras.envFrom }}
+          envFrom:
+            {{- toYaml . | nindent 12 }}
           {{- end }}
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
@@ -56,7 +110,6 @@ spec:
           resources:
             {{- toYaml .Values.preflight.resources | nindent 12 }}
           volumeMounts:
-            {{- include "canvass.toolMounts" . | nindent 12 }}
+            {{- toYaml $extras.volumeMounts | nindent 12 }}
       volumes:
-        {{- include "canvass.toolVolumes" . | nindent 8 }}
-{{- end }}
+        {{- toYaml $extras.volumes | nindent 8 }}

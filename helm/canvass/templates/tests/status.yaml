@@ -1,16 +1,14 @@
 {{- if .Values.tests.enabled }}
-# helm test: checks that the cluster is reachable and has a leader.
+# helm test: checks that the cluster has a leader and a member for each pod, and that every voter is reachable.
 apiVersion: v1
 kind: Pod
 metadata:
   name: {{ include "canvass.fullname" . }}-test
   namespace: {{ .Release.Namespace }}
-  labels:
-    {{- include "canvass.labels" . | nindent 4 }}
-    app.kubernetes.io/component: test
-  annotations:
-    helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+  {{- /* The pod stays until the next test, because Helm 3 would delete it before it reads the log. */}}
+  {{- $hook := dict "helm.sh/hook" "test" "helm.sh/hook-delete-policy" "before-hook-creation" }}
+  {{- $labels := omit (include "canvass.labels" . | fromYaml) "app.kubernetes.io/name" "app.kubernetes.io/instance" }}
+  {{- include "canvass.toolMetadata" (dict "root" . "component" "test" "labels" $labels "annotations" $hook) | nindent 2 }}
 spec:
   {{- include "canvass.toolPod" . | nindent 2 }}
   containers:
@@ -21,8 +19,10 @@ spec:
       args:
         - status
         - --url={{ include "canvass.url" . }}
-      {{- with include "canvass.toolEnv" . | trim }}
       env:
+        - name: KVCTL_MEMBERS
+          value: {{ .Values.replicas | toString | quote }}
+      {{- with include "canvass.toolEnv" . | trim }}
         {{- . | nindent 8 }}
       {{- end }}
       securityContext:

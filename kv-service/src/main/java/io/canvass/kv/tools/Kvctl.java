@@ -22,6 +22,7 @@ import picocli.CommandLine.Model.CommandSpec;
         synopsisSubcommandLabel = "COMMAND",
         subcommands = {
             AlarmsCommand.class,
+            CheckSettingsCommand.class,
             DelCommand.class,
             GetCommand.class,
             HealCommand.class,

@@ -36,6 +36,7 @@ final class Preflight {
 
     private final NodeStates nodes;
     private final Limits limits;
+    private final Release target;
     private final Clock clock;
     private final List<Check> checks = new ArrayList<>();
 
@@ -44,7 +45,13 @@ final class Preflight {
      * @param snapshot the latest snapshot, or null if none was given
      */
     record Limits(
-            int replicas, String pods, String version, long maxLag, @Nullable Path snapshot, Duration maxSnapshotAge) {}
+            int replicas, String pods, String version, long maxLag, @Nullable Path snapshot, Duration maxSnapshotAge) {
+        /** The number of a member's pod, or -1 if it has none. */
+        int ordinal(String id) {
+            Matcher matcher = Pattern.compile(Pattern.quote(pods) + "-(\\d{1,9})").matcher(id);
+            return !pods.isEmpty() && matcher.matches() ? Integer.parseInt(matcher.group(1)) : -1;
+        }
+    }
 
     enum Verdict {
         OK,
@@ -52,33 +59,45 @@ final class Preflight {
         FAILED
     }
 
-    record Check(Verdict verdict, String name, String detail) {}
+    enum Subject {
+        /** The number of replicas or the version to roll out. */
+        PLAN,
+        HEALTH,
+        DISK_SPACE
+    }
 
+    record Check(Verdict verdict, String name, String detail, Subject subject) {}
+
+    /** @throws ToolException if the version is invalid */
     Preflight(NodeStates nodes, Limits limits, Clock clock) {
+        Release release = Release.parse(limits.version());
+        if (release == null) {
+            throw new ToolException(ExitStatus.USAGE, "--version " + limits.version() + " is invalid. Use a version"
+                    + " such as 1.4.0.");
+        }
+        this.target = release;
         this.nodes = nodes;
         this.limits = limits;
         this.clock = clock;
     }
 
-    /** @throws ToolException if the node does not return the members, or the version is invalid */
+    /** @throws ToolException if the node does not return the members */
     List<Check> run(URI url) throws InterruptedException {
-        Release target = Release.parse(limits.version());
-        if (target == null) {
-            throw new ToolException(ExitStatus.USAGE, "--version " + limits.version() + " is invalid. Use a version"
-                    + " such as 1.4.0.");
-        }
-        JsonNode cluster = ofLeader(asked(url));
+        return check(ofLeader(asked(url)));
+    }
+
+    List<Check> check(JsonNode cluster) throws InterruptedException {
         leader(cluster);
         replicas(cluster);
         for (JsonNode member : cluster.path("members")) {
-            member(member, target);
+            member(member);
         }
         snapshot(cluster.path("clusterId").asString());
         return List.copyOf(checks);
     }
 
     /** @throws IOException if the node does not return the members; the message is part of a sentence */
-    private JsonNode cluster(String url) throws IOException, InterruptedException {
+    JsonNode cluster(String url) throws IOException, InterruptedException {
         JsonNode cluster = nodes.get(url, CLUSTER);
         if (!cluster.path("members").isArray() || cluster.path("members").isEmpty()) {
             String detail = cluster.path("detail").asString("");
@@ -96,7 +115,7 @@ final class Preflight {
     }
 
     /** Only the leader knows each member's lag. If it does not respond, the remaining checks still run. */
-    private JsonNode ofLeader(JsonNode cluster) throws InterruptedException {
+    JsonNode ofLeader(JsonNode cluster) throws InterruptedException {
         String url = cluster.path("leader").path("url").asString("");
         if (cluster.path("source").path("leads").asBoolean(false) || url.isEmpty()) {
             return cluster;
@@ -125,10 +144,10 @@ final class Preflight {
         List<String> leaving = membersWithDeletedPods(cluster.path("members"));
         String counts = limits.replicas() + " planned for " + members + " members";
         if (!leaving.isEmpty()) {
-            add(Verdict.FAILED, "replicas", counts + "; a pod that would be deleted is still a member. First run:"
+            refusePlan("replicas", counts + "; a pod that would be deleted is still a member. First run:"
                     + " kvctl member remove " + String.join(", then kvctl member remove ", leaving));
         } else if (limits.replicas() < members) {
-            add(Verdict.FAILED, "replicas", counts + "; remove members first (kvctl member remove), then scale down");
+            refusePlan("replicas", counts + "; remove members first (kvctl member remove), then scale down");
         } else {
             add(Verdict.OK, "replicas", counts);
         }
@@ -139,21 +158,17 @@ final class Preflight {
      * three replicas and the members kv-2, kv-3 and kv-4, only kv-2 would remain.
      */
     private List<String> membersWithDeletedPods(JsonNode members) {
-        if (limits.pods().isEmpty()) {
-            return List.of();
-        }
-        Pattern pod = Pattern.compile(Pattern.quote(limits.pods()) + "-(?<ordinal>\\d{1,9})");
         SortedMap<Integer, String> leaving = new TreeMap<>(Comparator.reverseOrder());
         for (JsonNode member : members) {
-            Matcher matcher = pod.matcher(member.path("id").asString(""));
-            if (matcher.matches() && Integer.parseInt(matcher.group("ordinal")) >= limits.replicas()) {
-                leaving.put(Integer.parseInt(matcher.group("ordinal")), matcher.group());
+            String id = member.path("id").asString("");
+            if (limits.ordinal(id) >= limits.replicas()) {
+                leaving.put(limits.ordinal(id), id);
             }
         }
         return List.copyOf(leaving.values());
     }
 
-    private void member(JsonNode member, Release target) throws InterruptedException {
+    private void member(JsonNode member) throws InterruptedException {
         String name = member.path("id").asString();
         String url = member.path("url").asString("");
         if (url.isEmpty()) {
@@ -170,7 +185,7 @@ final class Preflight {
             lag(name, member);
             service(name, member, health);
             alarms(name, details.path("alarms"));
-            version(name, nodes.get(url, VERSION).path("version").asString(""), target);
+            version(name, nodes.get(url, VERSION).path("version").asString(""));
         } catch (IOException e) {
             add(Verdict.FAILED, name, "missing: " + e.getMessage());
         }
@@ -228,18 +243,20 @@ final class Preflight {
         if (!alarms.isEmpty()) {
             List<String> sentences = new ArrayList<>();
             alarms.forEach(alarm -> sentences.add(alarm.asString("")));
-            add(Verdict.FAILED, name, (sentences.size() == 1 ? "alarm: " : "alarms: ") + String.join("; ", sentences));
+            String detail = (sentences.size() == 1 ? "alarm: " : "alarms: ") + String.join("; ", sentences);
+            boolean onlySpace = sentences.stream().allMatch(alarm -> alarm.startsWith("DISK_LOW"));
+            checks.add(new Check(Verdict.FAILED, name, detail, onlySpace ? Subject.DISK_SPACE : Subject.HEALTH));
         }
     }
 
-    private void version(String name, String running, Release target) {
+    private void version(String name, String running) {
         Release release = Release.parse(running);
         if (release == null) {
-            add(Verdict.FAILED, name, "runs the version \"" + running + "\", which cannot be compared");
+            refusePlan(name, "runs the version \"" + running + "\", which cannot be compared");
         } else if (release.major() != target.major()) {
-            add(Verdict.FAILED, name, "runs " + running + ", a different major version from " + limits.version());
+            refusePlan(name, "runs " + running + ", a different major version from " + limits.version());
         } else if (Math.abs(release.minor() - target.minor()) > 1) {
-            add(Verdict.FAILED, name, "runs " + running + ", more than one minor version from " + limits.version());
+            refusePlan(name, "runs " + running + ", more than one minor version from " + limits.version());
         } else {
             add(Verdict.OK, name, "runs " + running);
         }
@@ -293,7 +310,11 @@ final class Preflight {
     }
 
     private void add(Verdict verdict, String name, String detail) {
-        checks.add(new Check(verdict, name, detail));
+        checks.add(new Check(verdict, name, detail, Subject.HEALTH));
+    }
+
+    private void refusePlan(String name, String detail) {
+        checks.add(new Check(Verdict.FAILED, name, detail, Subject.PLAN));
     }
 
     private record Release(int major, int minor) {

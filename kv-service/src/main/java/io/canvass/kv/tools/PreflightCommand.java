@@ -1,9 +1,11 @@
 package io.canvass.kv.tools;
 
 import java.net.URI;
+import java.net.URISyntaxException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Callable;
 
@@ -78,6 +80,37 @@ final class PreflightCommand implements Callable<Integer> {
             description = "Warn if the snapshot is older than this. Default: ${DEFAULT-VALUE}.")
     private long maxSnapshotAgeHours;
 
+    @Option(
+            names = "--revision",
+            paramLabel = "HASH",
+            defaultValue = "${env:KVCTL_REVISION:-}",
+            description = "The Helm chart's hash of the new pods, which run this kvctl's version. With it, poor health"
+                    + " fails the check only if a running pod would restart first. Default: KVCTL_REVISION, or none.")
+    private String revision = "";
+
+    @Option(
+            names = "--partition",
+            paramLabel = "N",
+            defaultValue = "${env:KVCTL_PARTITION:-0}",
+            description = "With --revision: the lowest pod number that restarts. Default: KVCTL_PARTITION, or ${DEFAULT-VALUE}.")
+    private int partition;
+
+    @Option(
+            names = "--current-replicas",
+            paramLabel = "N",
+            defaultValue = "${env:KVCTL_CURRENT_REPLICAS:-0}",
+            description = "With --revision: the number of pods now. While no pod is ready, --replicas must not be lower."
+                    + " Default: KVCTL_CURRENT_REPLICAS, or 0 for unknown.")
+    private int currentReplicas;
+
+    @Option(
+            names = "--service-urls",
+            paramLabel = "URL,URL",
+            defaultValue = "${env:KVCTL_SERVICE_URLS:-}",
+            description = "With --revision: the Service of the ready pods, asked if --url fails. If it refuses all"
+                    + " connections, no pod is ready. Default: KVCTL_SERVICE_URLS, or none.")
+    private String serviceUrls = "";
+
     @Mixin
     private AccessOptions access = new AccessOptions();
 
@@ -91,14 +124,39 @@ final class PreflightCommand implements Callable<Integer> {
                     + " and --max-snapshot-age must be from 1 to " + MAX_SNAPSHOT_AGE_HOURS + ".");
         }
         Preflight.Limits limits = new Preflight.Limits(
-                replicas, pods, version, maxLag, snapshot, Duration.ofHours(maxSnapshotAgeHours));
+                replicas, pods, targetVersion(), maxLag, snapshot, Duration.ofHours(maxSnapshotAgeHours));
         try (NodeStates nodes = new NodeStates(beforeTls ? access.withoutTls() : access.access())) {
-            List<Preflight.Check> checks = new Preflight(nodes, limits, Clock.systemUTC()).run(node);
+            Preflight preflight = new Preflight(nodes, limits, Clock.systemUTC());
+            List<Preflight.Check> checks =
+                    revision.isEmpty() ? preflight.run(node) : new PodRollout(nodes, preflight, limits, plan()).run(node);
             checks.forEach(check -> Kvctl.out(spec)
                     .printf("%-9s %-10s %s%n", check.verdict(), check.name(), check.detail()));
             boolean failed = checks.stream().anyMatch(check -> check.verdict() == Preflight.Verdict.FAILED);
             Kvctl.out(spec).println(failed ? "Do not begin the rollout." : "The rollout may begin.");
             return failed ? ExitStatus.REFUSED : ExitStatus.DONE;
         }
+    }
+
+    /** The chart's Job runs the new image, so a version that was set for an earlier upgrade cannot mislead it. */
+    private String targetVersion() {
+        String own = Kvctl.class.getPackage().getImplementationVersion();
+        return revision.isEmpty() || own == null ? version : own;
+    }
+
+    private PodRollout.Plan plan() {
+        if (pods.isEmpty() || partition < 0 || currentReplicas < 0) {
+            throw new ToolException(ExitStatus.USAGE, "--revision needs --pods, and --partition and --current-replicas"
+                    + " must not be negative.");
+        }
+        List<URI> service = new ArrayList<>();
+        for (String text : serviceUrls.isEmpty() ? List.<String>of() : List.of(serviceUrls.split(","))) {
+            try {
+                service.add(new URI(text));
+            } catch (URISyntaxException _) {
+                throw new ToolException(ExitStatus.USAGE, "--service-urls contains '" + text + "', which is not a URL.");
+            }
+        }
+        service.forEach(NodeUrls::require);
+        return new PodRollout.Plan(revision, partition, currentReplicas, service);
     }
 }

@@ -7,6 +7,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 import tools.jackson.databind.JsonNode;
 
@@ -21,6 +22,14 @@ final class StatusCommand implements Callable<Integer> {
     @Mixin
     private ClusterOptions cluster = new ClusterOptions();
 
+    @Option(
+            names = "--members",
+            paramLabel = "N",
+            defaultValue = "${env:KVCTL_MEMBERS:-0}",
+            description = "Exit status 1 unless there are at least N members and every voter is reachable. Default:"
+                    + " KVCTL_MEMBERS, or 0 for no check.")
+    private int members;
+
     @Override
     public Integer call() {
         PrintWriter out = Kvctl.out(spec);
@@ -32,7 +41,23 @@ final class StatusCommand implements Callable<Integer> {
             } else {
                 print(out, answer.json());
             }
-            return answer.json().path("leader").isNull() ? ExitStatus.UNAVAILABLE : ExitStatus.DONE;
+            if (answer.json().path("leader").isNull()) {
+                return ExitStatus.UNAVAILABLE;
+            }
+            if (members > 0) {
+                requireComplete(answer.json());
+            }
+            return ExitStatus.DONE;
+        }
+    }
+
+    private void requireComplete(JsonNode json) {
+        int found = json.path("members").size();
+        int voters = json.path("quorum").path("voters").asInt(0);
+        int reachable = json.path("quorum").path("reachable").asInt(0);
+        if (found < members || reachable < voters) {
+            throw new ToolException(ExitStatus.REFUSED, "The cluster is not complete: it has " + found + " of " + members
+                    + " members, and " + reachable + " of " + voters + " voters are reachable. Read the logs of the missing nodes.");
         }
     }
 

@@ -1,0 +1,38 @@
+#!/bin/sh
+# The preflight Job. The arguments are those of kvctl.
+set -u
+tls=${TLS_DIRECTORY:-/etc/canvass/tls}
+
+refuse() {
+  echo "Nothing was changed. $1 To skip the preflight once, add --no-hooks."
+  echo "If this was a rollback, now roll back to the revision that 'helm history' shows as deployed."
+  exit 1
+}
+
+if [ -n "${TLS_SECRET:-}" ]; then
+  if [ -e "$tls/tls.crt" ] && [ -e "$tls/ca.crt" ]; then
+    export KVCTL_NODE_CERTIFICATE="$tls/tls.crt"
+  elif [ -n "${INSTALLED_VOTERS:-}" ]; then
+    refuse "tls.existingSecret is $TLS_SECRET, but no such Secret has tls.crt and ca.crt. Create it first."
+  fi
+fi
+
+# Status 2 means that the image is of an earlier release, which lacks this command.
+kvctl check-settings || [ $? = 2 ] ||
+  refuse "Correct config, extraEnv, resources.limits.memory or the certificate, as the message above says."
+
+# An installation has no cluster to check.
+[ -n "${INSTALLED_VOTERS:-}" ] || exit 0
+
+# The pods still use the installed port and scheme. If all of them use TLS, the token is never sent without it.
+service=$SERVICE_HOST:${INSTALLED_PORT:-$SERVICE_PORT}
+urls=
+if [ -e "$tls/ca.crt" ]; then
+  export KVCTL_CA="$tls/ca.crt"
+  urls=https://$service
+fi
+case $INSTALLED_VOTERS in *=http://*) PLAIN=true ;; esac
+[ -z "${PLAIN:-}" ] || urls=${urls:+$urls,}http://$service
+export KVCTL_SERVICE_URLS="$urls" KVCTL_CURRENT_REPLICAS="${INSTALLED_REPLICAS:-${RENDERED_REPLICAS:-0}}"
+kvctl "$@" ||
+  refuse "If this change repairs a pod that is down, add --set updateStrategy.type=OnDelete, then delete that pod."

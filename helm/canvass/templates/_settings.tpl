@@ -1,0 +1,90 @@
+{{/* Helm reads 1000000 as a float, and prints it as 1e+06. */}}
+{{- define "canvass.scalar" -}}
+{{- if and (kindIs "float64" .) (eq (float64 .) (floor .)) -}}
+{{- printf "%d" (int64 .) -}}
+{{- else -}}
+{{- toString . -}}
+{{- end -}}
+{{- end -}}
+
+{{/* The settings that the chart manages. */}}
+{{- define "canvass.ownSettings" -}}
+server.address: "0.0.0.0"
+{{- if .Values.tls.enabled }}
+{{- $bundle := "spring.ssl.bundle.pem.canvass" }}
+{{ $bundle }}.keystore.certificate: "file:/etc/canvass/tls/tls.crt"
+{{ $bundle }}.keystore.private-key: "file:/etc/canvass/tls/tls.key"
+{{ $bundle }}.truststore.certificate: "file:/etc/canvass/tls/ca.crt"
+{{ $bundle }}.reload-on-update: "true"
+{{- if .Values.tls.client }}
+server.ssl.bundle: "canvass"
+server.ssl.client-auth: {{ .Values.tls.clientAuth | quote }}
+{{- end }}
+{{- if .Values.tls.peer }}
+kv.peer.tls.bundle: "canvass"
+kv.peer.tls.mode: {{ .Values.tls.peerMode | quote }}
+kv.peer.tls.identity: {{ printf "dns:{id}.%s" (include "canvass.podDomain" .) | quote }}
+{{- end }}
+{{- end }}
+{{- if .Values.auth.insecure }}
+kv.security.insecure: "true"
+{{- else }}
+kv.security.authentication: "true"
+{{- if .Values.auth.adminToken.existingSecret }}
+kv.security.admin-token-file: "/etc/canvass/admin/token"
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{/* Copies .from into .into under full names, because --set config.kv.raft.x=1 makes nested maps. */}}
+{{- define "canvass.flatten" -}}
+{{- range $key, $value := .from }}
+{{- $name := print $.prefix $key }}
+{{- if kindIs "map" $value }}
+{{- include "canvass.flatten" (dict "from" $value "into" $.into "prefix" (print $name ".")) }}
+{{- else if not (kindIs "invalid" $value) }}
+{{- $text := include "canvass.scalar" $value }}
+{{- if and (hasKey $.into $name) (ne (get $.into $name) $text) }}
+{{- fail (printf "config: %s is set twice, as nested keys and as one key. Set only the one key: --set 'config.%s=VALUE'. Nothing was changed." $name (replace "." "\\." $name)) }}
+{{- end }}
+{{- $_ := set $.into $name $text }}
+{{- end }}
+{{- end }}
+{{- end -}}
+
+{{- define "canvass.config" -}}
+{{- $settings := dict }}
+{{- include "canvass.flatten" (dict "from" .Values.config "into" $settings "prefix" "") }}
+{{- range $name, $value := $settings }}
+{{- if not (regexMatch "^[a-z][a-z0-9-]*(\\.[A-Za-z0-9_\\[\\]-]+)+$" $name) }}
+{{- fail (printf "config: %s is not the full name of a setting. Use a name such as kv.raft.election-timeout. Nothing was changed." $name) }}
+{{- end }}
+{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "server.port" "server.ssl." "server.address" "spring.ssl." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
+{{- if hasPrefix $own $name }}
+{{- fail (printf "config: %s is set by the chart itself. Remove it from config and use the matching value ('helm show readme' lists them). Nothing was changed." $name) }}
+{{- end }}
+{{- end }}
+{{ $name | quote }}: {{ $value | quote }}
+{{- end }}
+{{- end -}}
+
+{{/* A node's application.yaml. Settings that differ between pods are in the environment. */}}
+{{- define "canvass.settings" -}}
+{{ include "canvass.ownSettings" . }}
+{{- include "canvass.config" . }}
+{{- end -}}
+
+{{/* The settings are part of the pod, so a pod of an earlier revision restarts with the settings of that revision. */}}
+{{- define "canvass.settingsAnnotation" -}}
+canvass.io/application.yaml: |
+  {{- include "canvass.settings" . | nindent 2 }}
+{{- end -}}
+
+{{- define "canvass.settingsVolume" -}}
+- name: config
+  downwardAPI:
+    items:
+      - path: application.yaml
+        fieldRef:
+          fieldPath: metadata.annotations['canvass.io/application.yaml']
+{{- end -}}

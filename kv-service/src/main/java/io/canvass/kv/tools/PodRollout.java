@@ -1,0 +1,143 @@
+package io.canvass.kv.tools;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.nio.channels.UnresolvedAddressException;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+import io.canvass.kv.tools.Preflight.Check;
+import io.canvass.kv.tools.Preflight.Subject;
+import io.canvass.kv.tools.Preflight.Verdict;
+import org.springframework.core.NestedExceptionUtils;
+import tools.jackson.databind.JsonNode;
+
+/**
+ * The preflight of a change to a StatefulSet. It refuses for poor health only if the change would make things worse, so
+ * that a correction is not refused because of the mistake that it corrects.
+ *
+ * <p>Kubernetes replaces pods from the highest ordinal down, and waits while a higher pod is not ready. A member that is
+ * down is therefore harmless if no running pod above it is replaced. Single-use and not thread-safe.
+ */
+final class PodRollout {
+    /** A Service picks a pod for each connection, and keeps a dead pod for some seconds. One refusal proves nothing. */
+    private static final int MAX_ATTEMPTS = 32;
+    /** A failure other than a refused connection may take a whole timeout. */
+    private static final int MAX_OTHER_FAILURES = 12;
+
+    private final NodeStates nodes;
+    private final Preflight preflight;
+    private final Preflight.Limits limits;
+    private final Plan plan;
+
+    /**
+     * @param revision identifies the new pod template; a pod reports its own in {@code /actuator/info}
+     * @param partition the lowest ordinal that Kubernetes replaces
+     * @param currentReplicas the number of pods before the change, or 0 if it is unknown
+     * @param service the URLs of the Service that routes to the ready pods
+     */
+    record Plan(String revision, int partition, int currentReplicas, List<URI> service) {}
+
+    /** @param ordinal -1 if the member is not one of the pods */
+    private record Pod(String id, int ordinal, boolean ready, boolean restarts) {}
+
+    PodRollout(NodeStates nodes, Preflight preflight, Preflight.Limits limits, Plan plan) {
+        this.nodes = nodes;
+        this.preflight = preflight;
+        this.limits = limits;
+        this.plan = plan;
+    }
+
+    /**
+     * @param first asked once, before the Service
+     * @throws ToolException if pods may be serving, but none returns the members
+     */
+    List<Check> run(URI first) throws InterruptedException {
+        Set<String> failures = new LinkedHashSet<>();
+        int otherFailures = 0;
+        int attempts = plan.service().isEmpty() ? 0 : MAX_ATTEMPTS;
+        for (int attempt = 0; attempt <= attempts && otherFailures < MAX_OTHER_FAILURES; attempt++) {
+            URI url = attempt == 0 ? first : plan.service().get((attempt - 1) % plan.service().size());
+            try {
+                return check(preflight.ofLeader(preflight.cluster(url.toString())));
+            } catch (IOException e) {
+                failures.add(String.valueOf(e.getMessage()));
+                otherFailures += attempt > 0 && !isRefusal(e) ? 1 : 0;
+            }
+        }
+        if (attempts > 0 && otherFailures == 0) {
+            return withoutMembers("no pod is ready, so the change cannot interrupt the service");
+        }
+        if (plan.partition() >= limits.replicas()) {
+            return withoutMembers("not checked, but the change restarts no pod: " + String.join("; ", failures));
+        }
+        throw new ToolException(ExitStatus.UNAVAILABLE, "Nothing was checked: " + String.join("; ", failures)
+                + ". Check that the running nodes accept the token and that the CA is theirs.");
+    }
+
+    /** A Service without ready pods refuses connections. A name that cannot be resolved says nothing about the pods. */
+    private static boolean isRefusal(IOException failure) {
+        return failure.getCause() instanceof ConnectException
+                && !(NestedExceptionUtils.getMostSpecificCause(failure) instanceof UnresolvedAddressException);
+    }
+
+    private List<Check> withoutMembers(String why) {
+        boolean keepsAll = plan.currentReplicas() > 0 && limits.replicas() >= plan.currentReplicas();
+        Check replicas = keepsAll
+                ? new Check(Verdict.OK, "replicas", limits.replicas() + " planned; no pod is deleted", Subject.PLAN)
+                : new Check(Verdict.FAILED, "replicas", limits.replicas() + " planned, but the members are unknown, so a"
+                        + " member's pod could be deleted. Keep the number of replicas until the cluster works", Subject.PLAN);
+        return List.of(new Check(Verdict.WARNING, "cluster", why, Subject.HEALTH), replicas);
+    }
+
+    private List<Check> check(JsonNode cluster) throws InterruptedException {
+        List<Pod> pods = new ArrayList<>();
+        for (JsonNode member : cluster.path("members")) {
+            pods.add(pod(member, cluster.path("source").path("id").asString("")));
+        }
+        List<Pod> restarting = pods.stream()
+                .filter(Pod::restarts)
+                .sorted(Comparator.comparingInt(Pod::ordinal).reversed())
+                .toList();
+        List<Check> checks = new ArrayList<>();
+        for (Check check : preflight.check(cluster)) {
+            boolean excused = check.verdict() == Verdict.FAILED && isHarmless(check, pods, restarting);
+            checks.add(excused ? new Check(Verdict.WARNING, check.name(), check.detail(), check.subject()) : check);
+        }
+        String which = restarting.isEmpty() ? "no running member" : String.join(", ", restarting.stream().map(Pod::id).toList());
+        checks.add(new Check(Verdict.OK, "restarts", which, Subject.PLAN));
+        return checks;
+    }
+
+    private static boolean isHarmless(Check check, List<Pod> pods, List<Pod> restarting) {
+        return switch (check.subject()) {
+            case PLAN -> false;
+            // A restart does not make it worse, and the change may be the one that corrects the limit.
+            case DISK_SPACE -> true;
+            case HEALTH -> restarting.stream().allMatch(other -> other.id().equals(check.name())
+                    || pods.stream().anyMatch(pod -> pod.id().equals(check.name()) && !pod.ready() && pod.ordinal() > other.ordinal()));
+        };
+    }
+
+    /** A member that the cluster can reach is running, even if this process cannot reach it. */
+    private Pod pod(JsonNode member, String source) throws InterruptedException {
+        String id = member.path("id").asString("");
+        String url = member.path("url").asString("");
+        boolean running = id.equals(source) || member.path("connected").asBoolean(false);
+        boolean ready = false;
+        String revision = "";
+        try {
+            ready = nodes.get(url, "/readyz").path("status").asString("").equals("UP");
+            running = true;
+            revision = nodes.get(url, "/actuator/info").path("pod").path("revision").asString("");
+        } catch (IOException _) {
+            // The checks of the member report why. An unknown revision counts as a different one.
+        }
+        int ordinal = limits.ordinal(id);
+        return new Pod(id, ordinal, ready, running && ordinal >= plan.partition() && !revision.equals(plan.revision()));
+    }
+}
