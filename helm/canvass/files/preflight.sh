@@ -5,7 +5,11 @@ tls=${TLS_DIRECTORY:-/etc/canvass/tls}
 
 refuse() {
   echo "Nothing was changed. $1 To skip the preflight once, add --no-hooks."
-  echo "If this was a rollback, now roll back to the revision that 'helm history' shows as deployed."
+  if [ -n "${INSTALLED_VOTERS:-}" ]; then
+    echo "If this was a rollback, now roll back to the revision that 'helm history' shows as deployed."
+  else
+    echo "Repeat the installation with 'helm upgrade --install'."
+  fi
   exit 1
 }
 

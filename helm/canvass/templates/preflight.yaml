@@ -60,7 +60,7 @@ spec:
               value: {{ include "canvass.revision" . | quote }}
             - name: KVCTL_PARTITION
               value: {{ ternary .Values.replicas .Values.updateStrategy.partition (ne (include "canvass.onDelete" .) "") | toString | quote }}
-            {{- if and (.Values.resources.limits).memory (not $extras.mayChangeHeap) }}
+            {{- if and ((.Values.resources).limits).memory (not $extras.mayChangeHeap) }}
             - name: KVCTL_MEMORY
               value: {{ include "canvass.bytes" .Values.resources.limits.memory | quote }}
             - name: KVCTL_HEAP_PERCENT

@@ -6,7 +6,6 @@ import java.util.Map;
 import io.fabric8.kubernetes.api.model.EnvVar;
 import io.fabric8.kubernetes.api.model.PodSpec;
 import io.fabric8.kubernetes.api.model.Volume;
-import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -58,7 +57,7 @@ class AvailabilityTest {
     /** The preflight runs before the upgrade that creates the Certificate and its Secret. */
     @Test
     void thePreflightNeedsNoCertificateWhenTheUpgradeEnablesTls() {
-        PodSpec pod = Manifests.of("cert-manager").one(Job.class).getSpec().getTemplate().getSpec();
+        PodSpec pod = Manifests.of("cert-manager").preflight().getSpec().getTemplate().getSpec();
         Volume tls = pod.getVolumes().stream().filter(volume -> volume.getName().equals("tls")).findFirst().orElseThrow();
         assertThat(tls.getSecret().getOptional()).isTrue();
         assertThat(pod.getContainers().getFirst().getEnv())

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 import com.marcnuri.helm.Helm;
@@ -16,7 +17,7 @@ import org.yaml.snakeyaml.Yaml;
 /**
  * Renders the chart with the Helm engine. The library omits hooks, so this class renders a copy with the hook
  * annotation renamed, then restores the name. The copy also gets the test's values, because the linter reads only a
- * chart's own values.
+ * chart's own values. It has no cluster, so its {@code lookup} reads a file instead.
  */
 final class Chart {
     static final String RELEASE = "kv";
@@ -25,8 +26,11 @@ final class Chart {
     /** The base name of the release's resources. */
     static final String NAME = "kv-canvass";
 
-    private static final String HOOK = "helm.sh/hook:";
-    private static final String HOOK_IN_COPY = "hook.in.copy/hook:";
+    private static final String HOOK = "helm.sh/hook";
+    private static final String HOOK_IN_COPY = "helm.sh.in.copy/hook";
+    private static final Pattern LOOKUP =
+            Pattern.compile("lookup \"[^\"]+\" \"(\\w+)\" (\\$\\w*)\\.Release\\.Namespace (\"\"|\\([^)]*\\)|[$.\\w]+)");
+    private static final String LOOKUP_IN_COPY = "(get ($2.Files.Get \"installed.json\" | fromJson) (print \"$1/\" $3) | default dict)";
     private static final Path TEMPLATES = Path.of("templates");
     private static final Map<String, String> RENDERED = new ConcurrentHashMap<>();
 
@@ -75,7 +79,14 @@ final class Chart {
      * @throws IllegalStateException with Helm's message, if rendering fails
      */
     static String manifests(String set, String kubernetes, Map<String, String> more) {
-        var command = new Helm(copy("rendered"))
+        return manifests(set, kubernetes, more, "{}");
+    }
+
+    /** @param installed a JSON object with what {@code lookup} finds, by {@code KIND/NAME} */
+    static String manifests(String set, String kubernetes, Map<String, String> more, String installed) {
+        Path copy = copy("rendered");
+        write(copy.resolve("installed.json"), installed);
+        var command = new Helm(copy)
                 .template()
                 .withName(RELEASE)
                 .withNamespace(NAMESPACE)
@@ -131,12 +142,16 @@ final class Chart {
                 Path relative = source().relativize(file);
                 boolean template = relative.startsWith(TEMPLATES) || relative.getFileName().toString().endsWith(".tpl");
                 String text = text(file);
-                write(target.resolve(relative.toString()), template ? text.replace(HOOK, HOOK_IN_COPY) : text);
+                write(target.resolve(relative.toString()), template ? forTests(text) : text);
             }
             return target;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private static String forTests(String template) {
+        return LOOKUP.matcher(template.replace(HOOK, HOOK_IN_COPY)).replaceAll(LOOKUP_IN_COPY);
     }
 
     private static void write(Path file, String text) {

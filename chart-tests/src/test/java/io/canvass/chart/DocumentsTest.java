@@ -14,6 +14,7 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
@@ -67,6 +68,15 @@ class DocumentsTest {
         assertThat(Chart.manifests(set, Chart.KUBERNETES, Map.of(path, value))).isNotEmpty();
     }
 
+    /** Helm reuses values, and a rollback without a revision may return to one that failed. */
+    @ParameterizedTest
+    @ValueSource(strings = {"docs/helm.md", "helm/canvass/templates/NOTES.txt"})
+    void noCommandLeavesACheckOffOrRollsBackBlindly(String page) {
+        assertThat(Chart.text(Chart.repository().resolve(page)))
+                .doesNotContain("--set preflight.enabled=false", "--set preflight.url", "--set preflight.version")
+                .doesNotContainPattern("helm rollback (kv|\\{\\{[^}]*}}) -n");
+    }
+
     @Test
     void everyLinkHasATarget() {
         for (Path page : pages()) {
@@ -91,6 +101,8 @@ class DocumentsTest {
         String image = Chart.text(Chart.repository().resolve("Dockerfile"));
         var security = Manifests.of("three-nodes").nodePod().getSecurityContext();
         assertThat(image).contains("USER " + security.getRunAsUser() + ":" + security.getRunAsGroup(), "VOLUME /data", "/kvctl");
+        assertThat(Chart.text(Chart.repository().resolve("docker/heap.flags")).lines()).as("the heap that the preflight assumes")
+                .contains("MaxRAMPercentage=" + Manifests.of("three-nodes").preflightEnvironment(Map.of()).get("KVCTL_HEAP_PERCENT"));
         assertThat(image).containsPattern("KV_MEMORY_TOTAL=[1-9][0-9]%");
     }
 }

@@ -25,7 +25,8 @@ class MaintenanceTest {
         assertThat(node.getLivenessProbe()).as("no probe restarts the pod during maintenance").isNull();
         assertThat(node.getStartupProbe()).isNull();
         assertThat(node.getReadinessProbe().getHttpGet().getPath()).as("no client is sent to it").isEqualTo("/readyz");
-        assertThat(manifests.every(Job.class)).as("a node is expected to be missing").isEmpty();
+        assertThat(manifests.nodeLabels()).containsEntry("canvass.io/maintenance", "true");
+        assertThat(manifests.preflightEnvironment(Map.of())).as("still checked, but no pod restarts").containsEntry("KVCTL_PARTITION", "3");
     }
 
     /** kvctl needs the node's ID, voters and data. */
@@ -34,7 +35,7 @@ class MaintenanceTest {
         Manifests usual = Manifests.of("three-nodes");
         Manifests manifests = Manifests.of("three-nodes", ON);
         assertThat(manifests.node().getVolumeMounts()).isEqualTo(usual.node().getVolumeMounts());
-        assertThat(manifests.environmentOf("kv-canvass-1")).isEqualTo(usual.environmentOf("kv-canvass-1"));
+        assertThat(manifests.node().getEnv()).isEqualTo(usual.node().getEnv());
         assertThat(manifests.nodes().getSpec().getVolumeClaimTemplates()).isEqualTo(usual.nodes().getSpec().getVolumeClaimTemplates());
     }
 
@@ -52,5 +53,22 @@ class MaintenanceTest {
         assertThat(Manifests.of("backup").every(PersistentVolumeClaim.class)).isEmpty();
         PersistentVolumeClaim own = Manifests.of("everything").one(PersistentVolumeClaim.class);
         assertThat(own.getMetadata().getAnnotations()).as("helm uninstall leaves backups").containsEntry("helm.sh/resource-policy", "keep");
+    }
+
+    /** Many storage classes bind a claim at its first use, and Helm runs hooks only after it has waited. */
+    @Test
+    void anOrdinaryJobMountsTheBackupClaimAtOnce() {
+        Job job = claimJob(Map.of());
+        assertThat(job.getMetadata().getAnnotations()).isEmpty();
+        assertThat(job.getSpec().getTemplate().getSpec().getVolumes().getFirst().getPersistentVolumeClaim().getClaimName())
+                .isEqualTo(Manifests.of("everything").one(PersistentVolumeClaim.class).getMetadata().getName());
+        assertThat(claimJob(Map.of("image.tag", "2.0.0")).getMetadata().getName()).as("a Job's pod is immutable")
+                .isNotEqualTo(job.getMetadata().getName());
+        assertThat(claimJob(Map.of("fullnameOverride", "n".repeat(45))).getMetadata().getName()).hasSizeLessThanOrEqualTo(63);
+    }
+
+    private static Job claimJob(Map<String, String> more) {
+        return Manifests.of("everything", more).every(Job.class).stream()
+                .filter(job -> job.getMetadata().getName().contains("-backup-")).findFirst().orElseThrow();
     }
 }

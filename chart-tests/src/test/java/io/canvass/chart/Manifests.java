@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -23,8 +24,10 @@ import io.fabric8.kubernetes.api.model.HasMetadata;
 import io.fabric8.kubernetes.api.model.PersistentVolumeClaim;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodSpec;
+import io.fabric8.kubernetes.api.model.PodTemplateSpec;
 import io.fabric8.kubernetes.api.model.Service;
 import io.fabric8.kubernetes.api.model.ServiceAccount;
+import io.fabric8.kubernetes.api.model.Volume;
 import io.fabric8.kubernetes.api.model.apps.StatefulSet;
 import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
@@ -163,13 +166,39 @@ record Manifests(List<HasMetadata> all) {
                 .orElseThrow();
     }
 
-    /** The settings in the ConfigMap's application.yaml. */
-    Map<String, Object> settingsFile() {
-        Map<String, Object> settings = Chart.yaml(settings().getData().getOrDefault("application.yaml", ""));
-        return settings == null ? Map.of() : settings;
+    Job preflight() {
+        return every(Job.class).stream().filter(job -> job.getMetadata().getName().endsWith("-preflight")).findFirst().orElseThrow();
     }
 
-    /** The pod specs of the nodes, the preflight job, the backup job and the Helm test. */
+    /** The application.yaml that a node mounts. */
+    Map<String, Object> settingsFile() {
+        return settingsFile(nodes().getSpec().getTemplate());
+    }
+
+    static Map<String, Object> settingsFile(PodTemplateSpec pod) {
+        Volume volume = pod.getSpec().getVolumes().stream().filter(one -> one.getName().equals("config")).findFirst().orElseThrow();
+        return Chart.yaml(annotation(pod, volume.getDownwardAPI().getItems().getFirst().getFieldRef().getFieldPath()));
+    }
+
+    private static String annotation(PodTemplateSpec pod, String fieldPath) {
+        return Objects.requireNonNull(pod.getMetadata().getAnnotations().get(fieldPath.replaceAll("metadata.annotations\\['(.+)']", "$1")), fieldPath);
+    }
+
+    /** The preflight's environment, when it runs beside the given ConfigMap data. */
+    Map<String, String> preflightEnvironment(Map<String, String> installed) {
+        Map<String, String> environment = new LinkedHashMap<>();
+        for (EnvVar variable : preflight().getSpec().getTemplate().getSpec().getContainers().getFirst().getEnv()) {
+            String value = variable.getValue() != null
+                    ? value(variable, "", environment)
+                    : installed.get(variable.getValueFrom().getConfigMapKeyRef().getKey());
+            if (value != null) {
+                environment.put(variable.getName(), value);
+            }
+        }
+        return environment;
+    }
+
+    /** The pod specs of the nodes, the Jobs, the CronJob and the Helm test. */
     List<PodSpec> pods() {
         return Stream.of(
                         Stream.of(nodePod()),
@@ -199,10 +228,7 @@ record Manifests(List<HasMetadata> all) {
         }
         if (variable.getValueFrom().getFieldRef() != null) {
             String path = variable.getValueFrom().getFieldRef().getFieldPath();
-            if (!path.equals("metadata.name")) {
-                throw new AssertionError(path + " is not known here");
-            }
-            return pod;
+            return path.equals("metadata.name") ? pod : annotation(nodes().getSpec().getTemplate(), path);
         }
         return settings().getData().getOrDefault(variable.getValueFrom().getConfigMapKeyRef().getKey(), "");
     }

@@ -228,7 +228,7 @@ class ManifestsTest {
                 .flatMap(container -> Stream.concat(container.getCommand().stream(), container.getArgs().stream()))
                 .filter(argument -> argument.startsWith("--url="))
                 .toList();
-        assertThat(urls).hasSize(manifests.pods().size() - 1)
+        assertThat(urls).hasSize(1 + manifests.every(CronJob.class).size() + manifests.every(Pod.class).size())
                 .allMatch(url -> url.startsWith("--url=" + scheme + "://" + service) && url.endsWith(":" + port));
         assertThat(manifests.environmentOf("x").get("KV_NODE_URL")).startsWith(scheme + "://");
         assertThat(manifests.settings().getData().get("voters")).contains("=" + scheme + "://");

@@ -1,11 +1,16 @@
 package io.canvass.chart;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
 import io.fabric8.kubernetes.api.model.Container;
+import io.fabric8.kubernetes.api.model.EnvVar;
+import io.fabric8.kubernetes.api.model.ObjectMeta;
+import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.Probe;
 import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import io.fabric8.kubernetes.api.model.batch.v1.CronJob;
 import io.fabric8.kubernetes.api.model.batch.v1.Job;
 import io.fabric8.kubernetes.api.model.policy.v1.PodDisruptionBudget;
 import org.junit.jupiter.api.Test;
@@ -53,6 +58,7 @@ class OperationsTest {
     @Test
     void atMostOneNodeIsEvictedAtATime() {
         assertThat(manifests.one(PodDisruptionBudget.class).getSpec().getMaxUnavailable().getIntVal()).isEqualTo(1);
+        assertThat(manifests.one(PodDisruptionBudget.class).getSpec().getUnhealthyPodEvictionPolicy()).isEqualTo("AlwaysAllow");
         assertThat(Manifests.of("bare").every(PodDisruptionBudget.class)).isEmpty();
     }
 
@@ -113,21 +119,21 @@ class OperationsTest {
 
     @Test
     void thePreflightRunsOnceWithTheTargetVersionAndReplicas() {
-        Job job = manifests.one(Job.class);
+        Job job = manifests.preflight();
         assertThat(job.getMetadata().getAnnotations())
-                .containsEntry("helm.sh/hook", "pre-upgrade")
+                .containsEntry("helm.sh/hook", "pre-install,pre-upgrade,pre-rollback")
                 .containsEntry("helm.sh/hook-delete-policy", "before-hook-creation,hook-succeeded");
         assertThat(job.getSpec().getBackoffLimit()).isZero();
         assertThat(job.getSpec().getActiveDeadlineSeconds()).isPositive();
         Container container = job.getSpec().getTemplate().getSpec().getContainers().getFirst();
-        assertThat(container.getCommand()).containsExactly("kvctl");
         assertThat(container.getArgs()).startsWith("preflight").contains("--replicas=3", "--version=" + System.getProperty("canvass.version"));
         assertThat(container.getImage()).isEqualTo(node.getImage());
         assertThat(preflight("canary")).as("the version from the tag").contains("--version=1.4.2");
         assertThat(preflight("three-nodes", Map.of("image.tag", "latest"))).as("a tag that is not a version")
                 .contains("--version=" + System.getProperty("canvass.version"));
         assertThat(preflight("three-nodes", Map.of("image.tag", "latest", "preflight.version", "2.0.1"))).contains("--version=2.0.1");
-        assertThat(Manifests.of("bare").every(Job.class)).isEmpty();
+        assertThat(Manifests.of("bare").preflight().getMetadata().getAnnotations()).as("a later rollback to this revision is checked")
+                .containsEntry("helm.sh/hook", "pre-rollback");
     }
 
     static List<String> preflight(String set) {
@@ -135,12 +141,12 @@ class OperationsTest {
     }
 
     static List<String> preflight(String set, Map<String, String> more) {
-        return Manifests.of(set, more).one(Job.class).getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs();
+        return Manifests.of(set, more).preflight().getSpec().getTemplate().getSpec().getContainers().getFirst().getArgs();
     }
 
     @Test
     void scalingRestartsNoPodAndAChangedSettingRestartsAll() {
-        String settings = "canvass.io/settings";
+        String settings = "canvass.io/revision";
         Map<String, String> three = annotations(Map.of());
         assertThat(annotations(Map.of("replicas", "5"))).containsEntry(settings, three.get(settings));
         assertThat(Manifests.of("three-nodes", Map.of("replicas", "5")).nodes().getSpec().getTemplate())
@@ -150,6 +156,29 @@ class OperationsTest {
 
     private static Map<String, String> annotations(Map<String, String> more) {
         return Manifests.of("three-nodes", more).nodes().getSpec().getTemplate().getMetadata().getAnnotations();
+    }
+
+    /** Helm 3 deletes a pod with the policy hook-succeeded before it reads the log. */
+    @Test
+    void theTestPodOutlivesTheTestAndExpectsEveryMember() {
+        Pod test = Manifests.of("five-nodes").one(Pod.class);
+        assertThat(test.getMetadata().getAnnotations())
+                .containsEntry("helm.sh/hook", "test").containsEntry("helm.sh/hook-delete-policy", "before-hook-creation");
+        assertThat(test.getSpec().getContainers().getFirst().getEnv()).contains(new EnvVar("KVCTL_MEMBERS", "5", null));
+    }
+
+    @Test
+    void labelsAndAnnotationsReachEveryPod() {
+        Manifests all = Manifests.of("extras", Map.of("backup.enabled", "true", "jobs.podLabels.team", "jobs", "jobs.podAnnotations.mesh", "none"));
+        List<ObjectMeta> tools = new ArrayList<>(all.every(Job.class).stream().map(job -> job.getSpec().getTemplate().getMetadata()).toList());
+        tools.add(all.one(CronJob.class).getSpec().getJobTemplate().getSpec().getTemplate().getMetadata());
+        tools.add(all.one(Pod.class).getMetadata());
+        assertThat(tools).hasSize(4).allSatisfy(pod -> {
+            assertThat(pod.getLabels()).containsEntry("team", "jobs").containsEntry("example.net/cost", "42");
+            assertThat(pod.getAnnotations()).containsEntry("mesh", "none").containsEntry("example.net/scan", "true");
+        });
+        assertThat(all.nodeLabels()).containsEntry("team", "stores");
+        assertThat(Manifests.of("extras").preflight().getSpec().getTemplate().getMetadata().getLabels()).containsEntry("team", "stores");
     }
 
     @Test

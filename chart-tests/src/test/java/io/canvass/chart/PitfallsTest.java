@@ -55,7 +55,7 @@ class PitfallsTest {
     void rolloutsAreCheckedSeparatelyFromTheDisruptionBudget() {
         Manifests manifests = Manifests.of("three-nodes");
         assertThat(manifests.every(PodDisruptionBudget.class)).hasSize(1);
-        assertThat(manifests.one(Job.class).getMetadata().getAnnotations()).containsEntry("helm.sh/hook", "pre-upgrade");
+        assertThat(manifests.preflight().getMetadata().getAnnotations().get("helm.sh/hook")).contains("pre-upgrade");
         assertThat(Chart.notes("bare", Chart.KUBERNETES, Map.of())).contains("preflight.enabled=false: upgrades do not check");
     }
 
@@ -82,7 +82,7 @@ class PitfallsTest {
         List<String> arguments = OperationsTest.preflight("five-nodes", Map.of("replicas", "3"));
         assertThat(arguments).contains("--replicas=3", "--pods=kv-canvass");
         assertThat(Manifests.of("five-nodes").nodes().getMetadata().getName()).isEqualTo("kv-canvass");
-        assertThat(Chart.notes("five-nodes", Chart.KUBERNETES, Map.of())).contains("kvctl member remove kv-canvass-4");
+        assertThat(Chart.notes("five-nodes", Chart.KUBERNETES, Map.of())).contains("kvctl member demote kv-canvass-4");
     }
 
     @Test

@@ -33,7 +33,6 @@ class ValuesTest {
                 Arguments.of("podSecurityContext.runAsNonRoot", "false", "at '/podSecurityContext/runAsNonRoot': value must be true"),
                 Arguments.of("preStopSleepSeconds", "60", "at '/preStopSleepSeconds': maximum: got 60, want 15"),
                 Arguments.of("fullnameOverride", "My_Store", "at '/fullnameOverride': 'My_Store' does not match pattern"),
-                Arguments.of("config.colour", "red", "invalid propertyName 'colour'"),
                 Arguments.of("service.type", "ExternalName", "at '/service/type': value must be one of"));
     }
 
@@ -55,6 +54,12 @@ class ValuesTest {
                 Arguments.of("three-nodes", Map.of("ports.peer", "8080"), "ports: http and peer are both 8080."),
                 Arguments.of("three-nodes", Map.of("config.server\\.port", "9999"), "config: server.port is set by the chart itself"),
                 Arguments.of("three-nodes", Map.of("config.kv\\.cluster\\.voters", "a@b:1"), "config: kv.cluster.voters is set by the chart"),
+                Arguments.of("three-nodes", Map.of("config.server.port", "9999"), "config: server.port is set by the chart itself"),
+                Arguments.of("three-nodes", Map.of("config.colour", "red"), "config: colour is not the full name of a setting"),
+                Arguments.of("extras", Map.of("config.kv.raft.election-timeout", "3s"), "--set 'config.kv\\.raft\\.election-timeout=VALUE'"),
+                Arguments.of("three-nodes", Map.of("fullnameOverride", "1kv"), "Set fullnameOverride to a name that begins with a letter"),
+                Arguments.of("three-nodes", Map.of("podLabels.app\\.kubernetes\\.io/component", "x"), "podLabels: the chart selects its pods by"),
+                Arguments.of("three-nodes", Map.of("resources.limits.memory", "1.5Gi"), "resources.requests.memory is 2Gi, which is above"),
                 Arguments.of("cert-manager-csi", Map.of("monitoring.serviceMonitor.caSecret.name", ""), "name it in monitoring"));
     }
 
@@ -84,6 +89,14 @@ class ValuesTest {
         assertThat(Chart.manifests("single-node")).contains(confirmed);
     }
 
+    @Test
+    void aSettingCanBeNestedAndNullRemovesIt() {
+        assertThat(Manifests.of("three-nodes", Map.of("config.kv.raft.election-timeout", "2s")).nodes())
+                .isEqualTo(Manifests.of("three-nodes", Map.of("config.kv\\.raft\\.election-timeout", "2s")).nodes());
+        assertThat(Manifests.of("three-nodes", Map.of("config.kv.raft.election-timeout", "null")).nodes())
+                .isEqualTo(Manifests.of("three-nodes").nodes());
+    }
+
     /** Helm parses numbers in files as floats and prints large ones as 2e+06, which the service rejects. */
     @Test
     void largeNumbersStayNumbers() {
@@ -98,7 +111,7 @@ class ValuesTest {
     @Test
     void valuesOfAnOlderChartStillRender() {
         Map<String, String> older = Map.of("maintenance", "null", "backup", "null", "auth.kvctlToken", "null",
-                "service.localReads", "null", "monitoring.prometheusRule.runbookUrl", "null");
+                "service.localReads", "null", "monitoring.prometheusRule.runbookUrl", "null", "jobs", "null", "updateStrategy.type", "null");
         Manifests manifests = Manifests.of("monitoring", older);
         assertThat(manifests.nodes()).isEqualTo(Manifests.of("monitoring").nodes());
         assertThat(Manifests.of("three-nodes", older).nodes()).isEqualTo(Manifests.of("three-nodes").nodes());
@@ -123,7 +136,10 @@ class ValuesTest {
         assertThat(Chart.notes("single-node", Chart.KUBERNETES, Map.of())).contains("1 node,", "WARNING: auth.insecure=true");
         assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, Map.of())).doesNotContain("WARNING");
         assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, Map.of("maintenance.enabled", "true")))
-                .contains("WARNING: maintenance.enabled=true", "helm rollback kv -n stores");
+                .contains("WARNING: maintenance.enabled=true", "--set maintenance.enabled=false");
+        assertThat(Chart.notes("canary", Chart.KUBERNETES, Map.of())).contains("WARNING: updateStrategy.partition=2");
+        assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, Map.of("updateStrategy.type", "OnDelete", "confirmNew", "true")))
+                .contains("WARNING: updateStrategy.type=OnDelete", "WARNING: confirmNew=true");
         assertThat(Chart.notes("backup", Chart.KUBERNETES, Map.of())).contains("TOKEN=…", "Bearer $TOKEN").doesNotContain("canvass-admin");
         assertThat(Chart.notes("three-nodes", Chart.KUBERNETES, Map.of("replicas", "4"))).contains("4 nodes survive no more failures than 3");
         assertThat(Chart.notes("tls-by-secret", Chart.KUBERNETES, Map.of()))

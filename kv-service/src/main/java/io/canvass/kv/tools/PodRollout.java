@@ -138,6 +138,7 @@ final class PodRollout {
             // The checks of the member report why. An unknown revision counts as a different one.
         }
         int ordinal = limits.ordinal(id);
-        return new Pod(id, ordinal, ready, running && ordinal >= plan.partition() && !revision.equals(plan.revision()));
+        boolean replaced = ordinal >= plan.partition() && ordinal < limits.replicas() && !revision.equals(plan.revision());
+        return new Pod(id, ordinal, ready, running && replaced);
     }
 }

@@ -90,7 +90,12 @@ final class Preflight {
         leader(cluster);
         replicas(cluster);
         for (JsonNode member : cluster.path("members")) {
-            member(member);
+            if (isRetiring(member)) {
+                String id = member.path("id").asString();
+                add(Verdict.WARNING, id, "is demoted and will have no pod. When the pod is deleted, run: kvctl member remove " + id);
+            } else {
+                member(member);
+            }
         }
         snapshot(cluster.path("clusterId").asString());
         return List.copyOf(checks);
@@ -140,12 +145,13 @@ final class Preflight {
     }
 
     private void replicas(JsonNode cluster) {
-        int members = cluster.path("members").size();
-        List<String> leaving = membersWithDeletedPods(cluster.path("members"));
+        List<JsonNode> staying = cluster.path("members").valueStream().filter(member -> !isRetiring(member)).toList();
+        int members = staying.size();
+        List<String> leaving = stepsBeforeScaling(staying);
         String counts = limits.replicas() + " planned for " + members + " members";
         if (!leaving.isEmpty()) {
-            refusePlan("replicas", counts + "; a pod that would be deleted is still a member. First run:"
-                    + " kvctl member remove " + String.join(", then kvctl member remove ", leaving));
+            refusePlan("replicas", counts + "; a pod that would be deleted is still a member. First run: "
+                    + String.join(", then ", leaving));
         } else if (limits.replicas() < members) {
             refusePlan("replicas", counts + "; remove members first (kvctl member remove), then scale down");
         } else {
@@ -153,16 +159,23 @@ final class Preflight {
         }
     }
 
+    /** A demoted member does not count towards the majority, and the leader does not promote it again. */
+    private boolean isRetiring(JsonNode member) {
+        return limits.ordinal(member.path("id").asString("")) >= limits.replicas()
+                && !member.path("voter").asBoolean(true)
+                && member.path("promote").asString("").equals("manual");
+    }
+
     /**
-     * Returns the members that scaling would delete, highest ordinal first. A StatefulSet ignores membership: with
-     * three replicas and the members kv-2, kv-3 and kv-4, only kv-2 would remain.
+     * Returns a command for each member whose pod scaling would delete, highest ordinal first. A StatefulSet ignores
+     * membership: with three replicas and the members kv-2, kv-3 and kv-4, only kv-2 would remain.
      */
-    private List<String> membersWithDeletedPods(JsonNode members) {
+    private List<String> stepsBeforeScaling(List<JsonNode> members) {
         SortedMap<Integer, String> leaving = new TreeMap<>(Comparator.reverseOrder());
         for (JsonNode member : members) {
             String id = member.path("id").asString("");
             if (limits.ordinal(id) >= limits.replicas()) {
-                leaving.put(limits.ordinal(id), id);
+                leaving.put(limits.ordinal(id), "kvctl member " + (member.path("voter").asBoolean(true) ? "demote " : "remove ") + id);
             }
         }
         return List.copyOf(leaving.values());

@@ -57,7 +57,8 @@ final class PreflightCommand implements Callable<Integer> {
     private int replicas;
 
     @Option(names = "--pods", paramLabel = "NAME", defaultValue = "", description = "Name of the Kubernetes"
-            + " StatefulSet. The check fails if a member's pod is outside NAME-0 to NAME-(N-1) and would be deleted.")
+            + " StatefulSet. The check fails if a member's pod is outside NAME-0 to NAME-(N-1) and would be deleted,"
+            + " unless the member is demoted.")
     private String pods = "";
 
     @Option(names = "--version", required = true, paramLabel = "X.Y.Z", description = "The version to roll out.")

@@ -31,8 +31,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** The service accepts the settings in the Helm chart's golden files. */
 class ChartSettingsTest {
     private static final Path RENDERED = Path.of("..", "chart-tests", "src", "test", "resources", "golden");
-    /** Environment variables that configure kvctl and the JVM, and are not settings of the service. */
-    private static final Set<String> NO_SETTINGS = Set.of("KVCTL_URL", "KVCTL_CA", "KVCTL_TOKEN_FILE", "JAVA_TOOL_OPTIONS");
+    /** Environment variables that configure kvctl and the JVM or label the pod, and are not settings of the service. */
+    private static final Set<String> NO_SETTINGS = Set.of("INFO_POD_REVISION", "KVCTL_URL", "KVCTL_CA", "KVCTL_TOKEN_FILE", "JAVA_TOOL_OPTIONS");
 
     @ParameterizedTest
     @ValueSource(strings = {"three-nodes", "everything"})
@@ -139,7 +139,8 @@ class ChartSettingsTest {
             List<Map<String, Object>> variables = new ArrayList<>();
             Map<String, Object> container = map(((List<?>) pod.getOrDefault("containers", List.of())).getFirst());
             ((List<?>) container.getOrDefault("env", List.of())).forEach(variable -> variables.add(map(variable)));
-            return new Rendered(map(new Yaml().load(text(data, "application.yaml"))), data, variables);
+            Map<String, Object> annotations = child(child(child(set, "template"), "metadata"), "annotations");
+            return new Rendered(map(new Yaml().load(text(annotations, "canvass.io/application.yaml"))), data, variables);
         }
 
         private static Map<String, Object> child(Map<String, Object> parent, String key) {

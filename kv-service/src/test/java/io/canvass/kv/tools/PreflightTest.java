@@ -225,7 +225,7 @@ class PreflightTest {
         assertThat(preflight("--pods", "other")).as("others' pods").isEqualTo(ExitStatus.DONE);
         assertThat(preflight("--pods", "n")).isEqualTo(ExitStatus.REFUSED);
         assertThat(out.toString()).contains("FAILED    replicas   3 planned for 3 members; a pod that would be deleted"
-                + " is still a member. First run: kvctl member remove n-14, then kvctl member remove n-3");
+                + " is still a member. First run: kvctl member demote n-14, then kvctl member demote n-3");
     }
 
     /** cert-manager creates the certificate during the upgrade, after the preflight has run. */

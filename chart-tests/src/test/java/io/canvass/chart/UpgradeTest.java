@@ -1,0 +1,140 @@
+package io.canvass.chart;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Stream;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import io.fabric8.kubernetes.api.model.HasMetadata;
+import io.fabric8.kubernetes.api.model.apps.StatefulSet;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetBuilder;
+import io.fabric8.kubernetes.api.model.apps.StatefulSetSpec;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** The chart, rendered as an upgrade of an installed release. */
+class UpgradeTest {
+    private static final Map<String, String> SETTING = Map.of("config.kv\\.raft\\.election-timeout", "2s");
+    private static final Manifests RELEASED = Manifests.decode(Chart.text(Chart.resources().resolve("released/three-nodes.yaml")));
+
+    private enum State {
+        RUNNING(3, "a"),
+        STALLED(2, "b"),
+        DOWN(0, "a");
+
+        private final int ready;
+        private final String updateRevision;
+
+        State(int ready, String updateRevision) {
+            this.ready = ready;
+            this.updateRevision = updateRevision;
+        }
+    }
+
+    private static Manifests upgrade(Manifests installed, State state, String set, Map<String, String> more) {
+        Map<String, Object> found = new HashMap<>();
+        for (HasMetadata resource : installed.all()) {
+            found.put(resource.getKind() + "/" + resource.getMetadata().getName(), resource);
+        }
+        StatefulSet nodes = new StatefulSetBuilder(installed.nodes())
+                .withNewStatus().withReadyReplicas(state.ready).withCurrentRevision("a").withUpdateRevision(state.updateRevision).endStatus()
+                .build();
+        found.put("StatefulSet/" + nodes.getMetadata().getName(), nodes);
+        found.put("StatefulSet/", Map.of("items", List.of(nodes)));
+        return Manifests.decode(Chart.manifests(set, Chart.KUBERNETES, more, new ObjectMapper().valueToTree(found).toString()));
+    }
+
+    @Test
+    void aPodReadsItsSettingsFromNothingThatALaterRevisionChanges() {
+        Manifests installed = Manifests.of("three-nodes");
+        Manifests changed = upgrade(installed, State.RUNNING, "three-nodes", SETTING);
+        assertThat(installed.nodePod().getVolumes()).allMatch(volume -> volume.getConfigMap() == null);
+        assertThat(installed.settingsFile()).doesNotContainKey("kv.raft.election-timeout");
+        assertThat(changed.settingsFile()).containsEntry("kv.raft.election-timeout", "2s");
+        assertThat(changed.settings().getData()).doesNotContainKey("application.yaml");
+    }
+
+    @Test
+    void podsOfTheReleasedChartKeepTheirSettingsUntilTheLastIsReplaced() {
+        String mounted = RELEASED.settings().getData().get("application.yaml");
+        Manifests first = upgrade(RELEASED, State.RUNNING, "three-nodes", SETTING);
+        assertThat(first.settings().getMetadata().getName()).isEqualTo(RELEASED.settings().getMetadata().getName());
+        assertThat(first.settings().getData()).containsAllEntriesOf(RELEASED.settings().getData());
+        assertThat(upgrade(first, State.STALLED, "three-nodes", SETTING).settings().getData()).containsEntry("application.yaml", mounted);
+        assertThat(Manifests.of("three-nodes").settings().getData()).as("rendered without a cluster").containsKey("application.yaml");
+    }
+
+    @Test
+    void theImmutableFieldsAreThoseOfTheReleasedChart() {
+        Manifests upgraded = upgrade(RELEASED, State.RUNNING, "three-nodes", Map.of());
+        assertThat(immutable(upgraded.nodes().getSpec())).isEqualTo(immutable(RELEASED.nodes().getSpec()));
+        assertThat(upgraded.preflightEnvironment(RELEASED.settings().getData())).containsEntry("RENDERED_REPLICAS", "3");
+    }
+
+    private static List<Object> immutable(StatefulSetSpec spec) {
+        return List.of(spec.getServiceName(), spec.getSelector(), spec.getPodManagementPolicy(), spec.getVolumeClaimTemplates());
+    }
+
+    static Stream<Arguments> refused() {
+        return Stream.of(
+                Arguments.of("persistence.size", "20Gi", "kubectl delete statefulset kv-canvass -n stores --cascade=orphan"),
+                Arguments.of("persistence.size", "10G", "persistence.size is 10G, but disks cannot shrink. Set it to 10Gi"),
+                Arguments.of("persistence.storageClass", "fast", "persistence.storageClass cannot change for existing disks"),
+                Arguments.of("persistence.accessModes[0]", "ReadWriteOncePod", "persistence.accessModes cannot change"),
+                Arguments.of("persistence.annotations.a", "b", "persistence.annotations cannot change"),
+                Arguments.of("backup.size", "1Gi", "backup.size is 1Gi, but a volume cannot shrink"),
+                Arguments.of("backup.storageClass", "slow", "backup.storageClass cannot change"),
+                Arguments.of("fullnameOverride", "other", "nameOverride and fullnameOverride cannot change"),
+                Arguments.of("nameOverride", "other", "nameOverride and fullnameOverride cannot change"),
+                Arguments.of("ports.peer", "9090", "ports.peer and clusterDomain cannot change"),
+                Arguments.of("clusterDomain", "example.net", "ports.peer and clusterDomain cannot change"),
+                Arguments.of("tls.enabled", "false", "cannot go from require to off in one rollout. Roll out tls.peerMode=dial first"));
+    }
+
+    @ParameterizedTest
+    @MethodSource("refused")
+    void aChangeThatCannotWorkIsRefusedBeforeHelmRecordsIt(String value, String changed, String words) {
+        assertThatThrownBy(() -> upgrade(Manifests.of("everything"), State.RUNNING, "everything", Map.of(value, changed)))
+                .hasMessageContaining(words).hasMessageContaining("Nothing was changed.");
+    }
+
+    @Test
+    void unchangedDisksPassInAnyUnit() {
+        Manifests installed = Manifests.of("extras");
+        assertThat(upgrade(installed, State.RUNNING, "extras", Map.of("persistence.size", "102400Mi")).nodePod()).isEqualTo(installed.nodePod());
+    }
+
+    @Test
+    void tlsBetweenNodesGoesOnOneStepAtATimeButACorrectionMayJump() {
+        assertThatThrownBy(() -> upgrade(RELEASED, State.RUNNING, "tls-by-secret", Map.of()))
+                .hasMessageContaining("Roll out tls.peerMode=accept first");
+        Manifests installed = RELEASED;
+        for (String mode : List.of("accept", "dial", "require")) {
+            installed = upgrade(installed, State.RUNNING, "tls-by-secret", Map.of("tls.peerMode", mode));
+        }
+        for (State broken : List.of(State.STALLED, State.DOWN)) {
+            assertThat(upgrade(installed, broken, "three-nodes", Map.of("ports.peer", "9090")).settingsFile()).doesNotContainKey("kv.peer.tls.mode");
+        }
+    }
+
+    @Test
+    void confirmNewEndsOnceTheClusterHasFormed() {
+        Map<String, String> confirmed = Map.of("bootstrapReplicas", "1", "confirmNew", "true");
+        Manifests installed = Manifests.of("three-nodes", confirmed);
+        assertThat(upgrade(installed, State.DOWN, "three-nodes", confirmed).settings().getData()).containsKey("new");
+        assertThat(upgrade(installed, State.RUNNING, "three-nodes", confirmed).settings().getData()).doesNotContainKey("new");
+    }
+
+    @Test
+    void thePreflightMayUsePlainHttpWhileTheRolloutOfTlsIsUnfinished() {
+        Manifests installed = Manifests.of("tls-by-secret");
+        assertThat(upgrade(installed, State.STALLED, "tls-by-secret", Map.of()).preflightEnvironment(Map.of())).containsKey("PLAIN");
+        assertThat(upgrade(installed, State.RUNNING, "tls-by-secret", Map.of()).preflightEnvironment(Map.of())).doesNotContainKey("PLAIN");
+    }
+}
