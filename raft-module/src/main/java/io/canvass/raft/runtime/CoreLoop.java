@@ -64,6 +64,7 @@ final class CoreLoop implements Runnable {
     private final RemovalNotifier membership;
     private final ElectionJournal journal;
     private final CommitTimes commits;
+    private final EarlyPreVote earlyPreVote;
     private long nextDeadline;
     /** Token of the latest write. A message that reveals the current state must wait for it. */
     private long lastWrite;
@@ -116,6 +117,7 @@ final class CoreLoop implements Runnable {
         this.listener = listener;
         this.originNanos = originNanos;
         this.raft = config.raft();
+        this.earlyPreVote = new EarlyPreVote(raft.electionTimeoutNanos(), this::receive);
         this.diskStallNanos = config.diskStallLimit().toNanos();
     }
 
@@ -136,7 +138,7 @@ final class CoreLoop implements Runnable {
                 watch();
                 board.publishIfDue(core, now());
                 if (inbox.isEmpty()) {
-                    inbox.await(Math.min(MAX_WAIT_NANOS, nextDeadline - now()));
+                    inbox.await(Math.min(MAX_WAIT_NANOS, Math.min(nextDeadline, earlyPreVote.deadlineNanos()) - now()));
                 }
             }
             end("The replica is stopping");
@@ -162,6 +164,9 @@ final class CoreLoop implements Runnable {
             take(event);
             taken++;
         }
+        if (!closing) {
+            earlyPreVote.review(core.role(), now());
+        }
         // After a close or halt, end() fails both the collected requests and those still in the inbox.
         if (!closing) {
             propose();
@@ -179,19 +184,7 @@ final class CoreLoop implements Runnable {
 
     private void take(Event event) {
         switch (event) {
-            case Event.FromPeer peer -> {
-                Transport.Inbound in = peer.inbound();
-                if (in.message() instanceof Message.SnapshotRequest part) {
-                    snapshots.take(in, part);
-                    return;
-                }
-                step(new Input.Received(now(), in.from(), in.lane(), in.correlation(), in.message()));
-                board.heard(in.from(), now());
-                if (in.message() instanceof Message.SnapshotResponse response) {
-                    snapshots.answered(in.from(), response);
-                }
-                in.release();
-            }
+            case Event.FromPeer peer -> earlyPreVote.received(peer.inbound(), core.role(), now());
             case Event.SnapshotPart part -> onPart(part);
             case Event.SnapshotRefused refused -> onRefused(refused);
             case Event.SnapshotEnded over -> {
@@ -217,6 +210,7 @@ final class CoreLoop implements Runnable {
             case Event.EntriesMissing read ->
                 step(new Input.LogReadFailed(now(), read.peer(), read.session(), read.reason()));
             case Event.StreamLost lost -> {
+                earlyPreVote.streamLost(lost.peer(), core.role(), now());
                 if (lost.lane() == Lane.SNAPSHOT) {
                     snapshots.lost(lost.peer());
                 }
@@ -234,6 +228,19 @@ final class CoreLoop implements Runnable {
             case Event.DamageFound found -> fail(found.failure());
             case Event.CloseAsked c -> closing = true;
         }
+    }
+
+    private void receive(Transport.Inbound in) {
+        if (in.message() instanceof Message.SnapshotRequest part) {
+            snapshots.take(in, part);
+            return;
+        }
+        step(new Input.Received(now(), in.from(), in.lane(), in.correlation(), in.message()));
+        board.heard(in.from(), now());
+        if (in.message() instanceof Message.SnapshotResponse response) {
+            snapshots.answered(in.from(), response);
+        }
+        in.release();
     }
 
     private void fail(Event.Failure failure) {
@@ -489,6 +496,7 @@ final class CoreLoop implements Runnable {
         board.publish(core, now());
         // Close the inbox first, so that a caller who sees a request fail cannot queue another one.
         inbox.refuseAll(why);
+        earlyPreVote.discard();
         applier.close();
         clients.endProposals(why);
         clients.endReads(why);

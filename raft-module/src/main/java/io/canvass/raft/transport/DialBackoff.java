@@ -8,6 +8,9 @@ import java.util.random.RandomGenerator;
  */
 final class DialBackoff {
     static final long MIN_NANOS = 4_000_000;
+    /** Half of this is longer than an election takes. */
+    static final long UNHURRIED_NANOS = 256_000_000;
+
     static final long MAX_NANOS = 1_000_000_000;
 
     private final RandomGenerator random;
@@ -21,6 +24,11 @@ final class DialBackoff {
         long bound = boundNanos;
         boundNanos = Math.clamp(bound * 2, MIN_NANOS, MAX_NANOS);
         return bound / 2 + random.nextLong(bound / 2 + 1);
+    }
+
+    /** Skips the quick retries. Each attempt costs milliseconds of CPU, which an election that is under way needs more. */
+    void slowDown() {
+        boundNanos = Math.max(boundNanos, UNHURRIED_NANOS);
     }
 
     void reset() {

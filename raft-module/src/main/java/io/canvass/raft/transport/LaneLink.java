@@ -23,6 +23,9 @@ final class LaneLink implements DialledStream.Owner {
      */
     private static final long STABLE_NANOS = 50_000_000;
 
+    /** A broken data lane waits this long to see whether the control lane breaks too. */
+    private static final long CONTROL_FIRST_NANOS = 20_000_000;
+
     /** An on-demand lane keeps reconnecting for this long after it was last requested. */
     private static final long WANTED_NANOS = 5_000_000_000L;
 
@@ -78,6 +81,8 @@ final class LaneLink implements DialledStream.Owner {
 
         /** A connection attempt failed and will be retried. */
         void unreached(Lane lane, String why);
+
+        boolean isControlUp();
     }
 
     /** @param peer the expected peer, whose directory ID may be unassigned */
@@ -119,7 +124,7 @@ final class LaneLink implements DialledStream.Owner {
         }
     }
 
-    /** Ends the backoff, because the peer has just started. */
+    /** Ends the backoff, because the peer has just started or has answered on another lane. */
     void redial() {
         context.loop().execute(() -> {
             backoff.reset();
@@ -210,11 +215,14 @@ final class LaneLink implements DialledStream.Owner {
     }
 
     private void retry(boolean refused) {
+        schedule(this::dial, refused && demand == Demand.WANTED ? REFUSED_NANOS : backoff.nextNanos());
+    }
+
+    private void schedule(Runnable next, long waitNanos) {
         attempts++;
         cancelDeadline();
-        long wait = refused && demand == Demand.WANTED ? REFUSED_NANOS : backoff.nextNanos();
         backingOff = true;
-        deadline = context.loop().schedule(this::dial, wait);
+        deadline = context.loop().schedule(next, waitNanos);
     }
 
     @Override
@@ -261,8 +269,23 @@ final class LaneLink implements DialledStream.Owner {
             weigh(ended);
             watcher.unreached(lane, why);
         }
-        if (!closed) {
+        if (closed) {
+            return;
+        }
+        if (wasUp && lane == Lane.DATA) {
+            schedule(this::followControlLane, Math.max(CONTROL_FIRST_NANOS, backoff.nextNanos()));
+        } else {
             retry(ended.isRefused());
+        }
+    }
+
+    /** If the control lane is down too, it finds out alone whether the peer is there, and ends this backoff when it connects. */
+    private void followControlLane() {
+        if (watcher.isControlUp()) {
+            dial();
+        } else {
+            backoff.slowDown();
+            retry(false);
         }
     }
 
@@ -276,6 +299,7 @@ final class LaneLink implements DialledStream.Owner {
         OptionalLong seenAt = refusedDials.refused(dial.chosen(), dial.addresses(), dial.begunNanos());
         if (seenAt.isPresent() && !context.table().hasStreamFrom(peer)) {
             context.listener().peerGone(peer, seenAt.getAsLong());
+            backoff.slowDown();
         }
     }
 

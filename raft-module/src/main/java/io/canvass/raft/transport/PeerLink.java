@@ -119,6 +119,9 @@ final class PeerLink implements LaneLink.Watcher {
             update("");
             waiting = services;
         }
+        if (lane == Lane.CONTROL) {
+            data.redial();
+        }
         if (waiting != null) {
             // The peer is back, so skip the channel's own backoff, which can reach minutes.
             waiting.reconnect();
@@ -139,6 +142,11 @@ final class PeerLink implements LaneLink.Watcher {
         failures.tryPass()
                 .ifPresent(heldBack ->
                         LOG.info("{} at {} is unreachable on lane {}: {}", peer.nodeId(), address, lane, why));
+    }
+
+    @Override
+    public boolean isControlUp() {
+        return control.isUp();
     }
 
     private void setDetail(Lane lane, String detail) {

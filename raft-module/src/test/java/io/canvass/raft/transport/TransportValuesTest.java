@@ -36,6 +36,17 @@ class TransportValuesTest {
     }
 
     @Test
+    void aSlowedBackoffSkipsItsQuickRetriesUntilItIsReset() {
+        DialBackoff backoff = new DialBackoff(new Random(1));
+        backoff.slowDown();
+        assertThat(backoff.nextNanos()).isBetween(DialBackoff.UNHURRIED_NANOS / 2, DialBackoff.UNHURRIED_NANOS);
+        backoff.slowDown();
+        assertThat(backoff.nextNanos()).isGreaterThanOrEqualTo(DialBackoff.UNHURRIED_NANOS);
+        backoff.reset();
+        assertThat(backoff.nextNanos()).isZero();
+    }
+
+    @Test
     void peersDisconnectedTogetherReconnectAtDifferentTimes() {
         List<Long> waits = new ArrayList<>();
         for (int seed = 0; seed < 5; seed++) {
