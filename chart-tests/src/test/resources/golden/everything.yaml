@@ -57,6 +57,8 @@ metadata:
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
 spec:
   maxUnavailable: 1
+  # Otherwise a crashing pod blocks the drain of its host whenever the cluster is down.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector:
     matchLabels:
       app.kubernetes.io/name: canvass
@@ -91,10 +93,13 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
 data:
-  # Used only with an empty data directory. Changing it does not restart any pod.
+  # The initial voters. Changing them does not restart any pod.
   voters: "kv-canvass-0@kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:9080=https://kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-1@kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:9080=https://kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-2@kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:9080=https://kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:8080"
+  # Read by the preflight of the next upgrade or rollback.
+  replicas: "5"
+  port: "8080"
   application.yaml: |
-    # Settings shared by all pods. Per-pod settings are in the environment.
+    # Not read by this chart's pods. Their settings are in the annotation canvass.io/application.yaml.
     server.address: "0.0.0.0"
     spring.ssl.bundle.pem.canvass.keystore.certificate: "file:/etc/canvass/tls/tls.crt"
     spring.ssl.bundle.pem.canvass.keystore.private-key: "file:/etc/canvass/tls/tls.key"
@@ -221,7 +226,7 @@ spec:
       appProtocol: https
 ---
 # Source: canvass/templates/tests/status.yaml
-# helm test: checks that the cluster is reachable and has a leader.
+# helm test: checks that the cluster has a leader and a member for each pod, and that every voter is reachable.
 apiVersion: v1
 kind: Pod
 metadata:
@@ -230,13 +235,13 @@ metadata:
   labels:
     app.kubernetes.io/name: canvass
     app.kubernetes.io/instance: kv
-    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
-    app.kubernetes.io/managed-by: Helm
-    helm.sh/chart: canvass-0.1.0-SNAPSHOT
     app.kubernetes.io/component: test
+    app.kubernetes.io/managed-by: Helm
+    app.kubernetes.io/version: 0.1.0-SNAPSHOT
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
   annotations:
     helm.sh/hook: test
-    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-delete-policy: before-hook-creation
 spec:
   restartPolicy: Never
   automountServiceAccountToken: false
@@ -258,6 +263,8 @@ spec:
         - status
         - --url=https://kv-canvass.stores.svc.cluster.local:8080
       env:
+        - name: KVCTL_MEMBERS
+          value: "5"
         - name: KVCTL_CA
           value: /etc/canvass/tls/ca.crt
         - name: KVCTL_TOKEN_FILE
@@ -291,8 +298,6 @@ spec:
       secret:
         secretName: kv-canvass-tls
         defaultMode: 0440
-        # The Secret may be created by the upgrade that follows the preflight Job. See KVCTL_URL_BEFORE_TLS in that Job.
-        optional: true
         # Mount only the CA certificate, not the nodes' private key.
         items:
           - key: ca.crt
@@ -344,8 +349,22 @@ spec:
         app.kubernetes.io/instance: kv
         app.kubernetes.io/component: node
       annotations:
-        # Changed settings trigger a rollout. The voter list is excluded, so scaling restarts no pod.
-        canvass.io/settings: 4e0e7fe3b67b47c3190be7ec2ac5c286589940fdbde971063e2e0eb99f4b4b2b
+        canvass.io/revision: "c571fda6c062727e"
+        canvass.io/application.yaml: |
+          server.address: "0.0.0.0"
+          spring.ssl.bundle.pem.canvass.keystore.certificate: "file:/etc/canvass/tls/tls.crt"
+          spring.ssl.bundle.pem.canvass.keystore.private-key: "file:/etc/canvass/tls/tls.key"
+          spring.ssl.bundle.pem.canvass.truststore.certificate: "file:/etc/canvass/tls/ca.crt"
+          spring.ssl.bundle.pem.canvass.reload-on-update: "true"
+          server.ssl.bundle: "canvass"
+          server.ssl.client-auth: "none"
+          kv.peer.tls.bundle: "canvass"
+          kv.peer.tls.mode: "require"
+          kv.peer.tls.identity: "dns:{id}.kv-canvass-headless.stores.svc.cluster.local"
+          kv.security.authentication: "true"
+          kv.security.admin-token-file: "/etc/canvass/admin/token"
+          "kv.history.max-revisions": "2000000"
+          "kv.raft.election-timeout": "2s"
     spec:
       serviceAccountName: kv-canvass
       automountServiceAccountToken: false
@@ -395,10 +414,6 @@ spec:
               valueFrom:
                 fieldRef:
                   fieldPath: metadata.name
-            - name: KV_NODE_URL
-              value: "https://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"
-            - name: KV_PEER_ADVERTISE
-              value: "$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"
             - name: KV_CLUSTER_VOTERS
               valueFrom:
                 configMapKeyRef:
@@ -411,6 +426,10 @@ spec:
                   name: kv-canvass
                   key: new
                   optional: true
+            - name: KV_NODE_URL
+              value: "https://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"
+            - name: KV_PEER_ADVERTISE
+              value: "$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"
             # A subdirectory, because the volume may contain lost+found and a restore needs an empty directory.
             - name: KV_DATADIR
               value: /data/node
@@ -425,6 +444,13 @@ spec:
               value: /etc/canvass/admin/token
             - name: SPRING_CONFIG_ADDITIONALLOCATION
               value: file:/etc/canvass/config/
+            # Shown in /actuator/info, so that the preflight knows which pods a change restarts.
+            - name: MANAGEMENT_INFO_ENV_ENABLED
+              value: "true"
+            - name: INFO_POD_REVISION
+              valueFrom:
+                fieldRef:
+                  fieldPath: metadata.annotations['canvass.io/revision']
           ports:
             - name: http
               containerPort: 8080
@@ -491,11 +517,11 @@ spec:
           emptyDir:
             sizeLimit: 1Gi
         - name: config
-          configMap:
-            name: kv-canvass
+          downwardAPI:
             items:
-              - key: application.yaml
-                path: application.yaml
+              - path: application.yaml
+                fieldRef:
+                  fieldPath: metadata.annotations['canvass.io/application.yaml']
         - name: tls
           secret:
             secretName: kv-canvass-tls
@@ -523,10 +549,69 @@ spec:
           requests:
             storage: 10Gi
 ---
+# Source: canvass/templates/backup.yaml
+# Mounts the claim once. Many storage classes bind a claim at its first use, and helm --wait waits for that.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  # A Job's pod cannot change, so a changed pod needs a new name.
+  name: kv-canvass-backup-682bfce6
+  namespace: stores
+  labels:
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+    app.kubernetes.io/component: backup-claim
+spec:
+  backoffLimit: 2
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: canvass
+        app.kubernetes.io/instance: kv
+        app.kubernetes.io/component: backup-claim
+    spec:
+      restartPolicy: Never
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext:
+        fsGroup: 10001
+        fsGroupChangePolicy: OnRootMismatch
+        runAsGroup: 10001
+        runAsNonRoot: true
+        runAsUser: 10001
+        seccompProfile:
+          type: RuntimeDefault
+      containers:
+        - name: claim
+          image: canvass:0.1.0-SNAPSHOT
+          imagePullPolicy: IfNotPresent
+          command: [sh, -c, "test -w /backup"]
+          securityContext:
+            allowPrivilegeEscalation: false
+            capabilities:
+              drop:
+              - ALL
+            readOnlyRootFilesystem: true
+          resources:
+            limits:
+              memory: 512Mi
+            requests:
+              cpu: 100m
+              memory: 512Mi
+          volumeMounts:
+            - name: backup
+              mountPath: /backup
+      volumes:
+        - name: backup
+          persistentVolumeClaim:
+            claimName: kv-canvass-backup
+---
 # Source: canvass/templates/preflight.yaml
-# Checks that the cluster is ready for an upgrade and that every member keeps its pod. A failure stops Helm before any
-# change.
-# For the reason, run: kubectl logs job/kv-canvass-preflight
+# Checks the new settings with the new image, then checks that the cluster can take the change. A failure stops Helm
+# before any change. For the reason, run: kubectl logs job/kv-canvass-preflight
 apiVersion: batch/v1
 kind: Job
 metadata:
@@ -540,7 +625,7 @@ metadata:
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
     app.kubernetes.io/component: preflight
   annotations:
-    helm.sh/hook: pre-upgrade
+    helm.sh/hook: pre-install,pre-upgrade,pre-rollback
     helm.sh/hook-weight: "-5"
     # Keep a failed Job until the next upgrade, so that its log can be read.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -555,6 +640,22 @@ spec:
         app.kubernetes.io/name: canvass
         app.kubernetes.io/instance: kv
         app.kubernetes.io/component: preflight
+      annotations:
+        canvass.io/application.yaml: |-
+          server.address: "0.0.0.0"
+          spring.ssl.bundle.pem.canvass.keystore.certificate: "file:/etc/canvass/tls/tls.crt"
+          spring.ssl.bundle.pem.canvass.keystore.private-key: "file:/etc/canvass/tls/tls.key"
+          spring.ssl.bundle.pem.canvass.truststore.certificate: "file:/etc/canvass/tls/ca.crt"
+          spring.ssl.bundle.pem.canvass.reload-on-update: "true"
+          server.ssl.bundle: "canvass"
+          server.ssl.client-auth: "none"
+          kv.peer.tls.bundle: "canvass"
+          kv.peer.tls.mode: "require"
+          kv.peer.tls.identity: "dns:{id}.kv-canvass-headless.stores.svc.cluster.local"
+          kv.security.authentication: "true"
+          kv.security.admin-token-file: "/etc/canvass/admin/token"
+          "kv.history.max-revisions": "2000000"
+          "kv.raft.election-timeout": "2s"
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
@@ -571,7 +672,53 @@ spec:
         - name: preflight
           image: canvass:0.1.0-SNAPSHOT
           imagePullPolicy: IfNotPresent
-          command: [kvctl]
+          command:
+            - sh
+            - -c
+            - |
+              #!/bin/sh
+              # The preflight Job. The arguments are those of kvctl.
+              set -u
+              tls=${TLS_DIRECTORY:-/etc/canvass/tls}
+              
+              refuse() {
+                echo "Nothing was changed. $1 To skip the preflight once, add --no-hooks."
+                if [ -n "${INSTALLED_VOTERS:-}" ]; then
+                  echo "If this was a rollback, now roll back to the revision that 'helm history' shows as deployed."
+                else
+                  echo "Repeat the installation with 'helm upgrade --install'."
+                fi
+                exit 1
+              }
+              
+              if [ -n "${TLS_SECRET:-}" ]; then
+                if [ -e "$tls/tls.crt" ] && [ -e "$tls/ca.crt" ]; then
+                  export KVCTL_NODE_CERTIFICATE="$tls/tls.crt"
+                elif [ -n "${INSTALLED_VOTERS:-}" ]; then
+                  refuse "tls.existingSecret is $TLS_SECRET, but no such Secret has tls.crt and ca.crt. Create it first."
+                fi
+              fi
+              
+              # Status 2 means that the image is of an earlier release, which lacks this command.
+              kvctl check-settings || [ $? = 2 ] ||
+                refuse "Correct config, extraEnv, resources.limits.memory or the certificate, as the message above says."
+              
+              # An installation has no cluster to check.
+              [ -n "${INSTALLED_VOTERS:-}" ] || exit 0
+              
+              # The pods still use the installed port and scheme. If all of them use TLS, the token is never sent without it.
+              service=$SERVICE_HOST:${INSTALLED_PORT:-$SERVICE_PORT}
+              urls=
+              if [ -e "$tls/ca.crt" ]; then
+                export KVCTL_CA="$tls/ca.crt"
+                urls=https://$service
+              fi
+              case $INSTALLED_VOTERS in *=http://*) PLAIN=true ;; esac
+              [ -z "${PLAIN:-}" ] || urls=${urls:+$urls,}http://$service
+              export KVCTL_SERVICE_URLS="$urls" KVCTL_CURRENT_REPLICAS="${INSTALLED_REPLICAS:-${RENDERED_REPLICAS:-0}}"
+              kvctl "$@" ||
+                refuse "If this change repairs a pod that is down, add --set updateStrategy.type=OnDelete, then delete that pod."
+            - kvctl
           args:
             - preflight
             - --url=https://kv-canvass.stores.svc.cluster.local:8080
@@ -580,13 +727,64 @@ spec:
             - --version=0.1.0-SNAPSHOT
             - --max-lag=1000
           env:
+            # The environment of the first pod.
+            - name: KV_NODE_ID
+              value: kv-canvass-0
+            - name: KV_CLUSTER_VOTERS
+              value: "kv-canvass-0@kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:9080=https://kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-1@kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:9080=https://kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-2@kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:9080=https://kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:8080"
+            - name: KV_NODE_URL
+              value: "https://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"
+            - name: KV_PEER_ADVERTISE
+              value: "$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"
+            # A subdirectory, because the volume may contain lost+found and a restore needs an empty directory.
+            - name: KV_DATADIR
+              value: /data/node
+            - name: SERVER_PORT
+              value: "8080"
+            # For kubectl exec POD -- kvctl.
+            - name: KVCTL_URL
+              value: $(KV_NODE_URL)
             - name: KVCTL_CA
               value: /etc/canvass/tls/ca.crt
             - name: KVCTL_TOKEN_FILE
               value: /etc/canvass/admin/token
+            - name: SPRING_CONFIG_ADDITIONALLOCATION
+              value: file:/etc/canvass/config/
+            # Options of kvctl are variables, because the image of an earlier release would refuse unknown arguments.
+            - name: KVCTL_REVISION
+              value: "c571fda6c062727e"
+            - name: KVCTL_PARTITION
+              value: "0"
+            - name: KVCTL_MEMORY
+              value: "2147483648"
+            - name: KVCTL_HEAP_PERCENT
+              value: "40"
             # Used while the certificate does not exist, during the upgrade that enables TLS.
             - name: KVCTL_URL_BEFORE_TLS
               value: http://kv-canvass.stores.svc.cluster.local:8080
+            - name: SERVICE_HOST
+              value: kv-canvass.stores.svc.cluster.local
+            - name: SERVICE_PORT
+              value: "8080"
+            # What is installed when the Job runs. A rollback does not render the chart again.
+            - name: INSTALLED_PORT
+              valueFrom:
+                configMapKeyRef:
+                  name: kv-canvass
+                  key: port
+                  optional: true
+            - name: INSTALLED_REPLICAS
+              valueFrom:
+                configMapKeyRef:
+                  name: kv-canvass
+                  key: replicas
+                  optional: true
+            - name: INSTALLED_VOTERS
+              valueFrom:
+                configMapKeyRef:
+                  name: kv-canvass
+                  key: voters
+                  optional: true
           terminationMessagePolicy: FallbackToLogsOnError
           securityContext:
             allowPrivilegeEscalation: false
@@ -601,35 +799,45 @@ spec:
               cpu: 100m
               memory: 256Mi
           volumeMounts:
-            - name: tmp
-              mountPath: /tmp
-            - name: tls
-              mountPath: /etc/canvass/tls
+            - mountPath: /tmp
+              name: tmp
+            - mountPath: /etc/canvass/tls
+              name: tls
               readOnly: true
-            - name: admin-token
-              mountPath: /etc/canvass/admin
+            - mountPath: /etc/canvass/admin
+              name: admin-token
+              readOnly: true
+            - mountPath: /etc/canvass/config
+              name: config
               readOnly: true
       volumes:
-        - name: tmp
-          emptyDir:
+        - emptyDir:
             sizeLimit: 1Gi
+          name: tmp
         - name: tls
           secret:
-            secretName: kv-canvass-tls
-            defaultMode: 0440
-            # The Secret may be created by the upgrade that follows the preflight Job. See KVCTL_URL_BEFORE_TLS in that Job.
-            optional: true
-            # Mount only the CA certificate, not the nodes' private key.
+            defaultMode: 288
             items:
-              - key: ca.crt
-                path: ca.crt
+            - key: ca.crt
+              path: ca.crt
+            - key: tls.crt
+              path: tls.crt
+            optional: true
+            secretName: kv-canvass-tls
         - name: admin-token
           secret:
-            secretName: canvass-admin
-            defaultMode: 0440
+            defaultMode: 288
             items:
-              - key: token
-                path: token
+            - key: token
+              path: token
+            optional: true
+            secretName: canvass-admin
+        - downwardAPI:
+            items:
+            - fieldRef:
+                fieldPath: metadata.annotations['canvass.io/application.yaml']
+              path: application.yaml
+          name: config
 ---
 # Source: canvass/templates/backup.yaml
 # Saves and verifies a snapshot, then deletes the oldest snapshots.
@@ -730,8 +938,6 @@ spec:
               secret:
                 secretName: kv-canvass-tls
                 defaultMode: 0440
-                # The Secret may be created by the upgrade that follows the preflight Job. See KVCTL_URL_BEFORE_TLS in that Job.
-                optional: true
                 # Mount only the CA certificate, not the nodes' private key.
                 items:
                   - key: ca.crt

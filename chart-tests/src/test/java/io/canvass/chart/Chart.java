@@ -97,7 +97,7 @@ final class Chart {
     }
 
     static String notes(String set, String kubernetes, Map<String, String> more) {
-        var command = new Helm(source())
+        var command = new Helm(copy("notes"))
                 .install()
                 .clientOnly()
                 .dryRun()
@@ -151,7 +151,11 @@ final class Chart {
     }
 
     private static String forTests(String template) {
-        return LOOKUP.matcher(template.replace(HOOK, HOOK_IN_COPY)).replaceAll(LOOKUP_IN_COPY);
+        String copy = LOOKUP.matcher(template.replace(HOOK, HOOK_IN_COPY)).replaceAll(LOOKUP_IN_COPY);
+        if (copy.contains("lookup \"")) {
+            throw new AssertionError("A lookup that LOOKUP does not match would ask the developer's cluster: " + copy);
+        }
+        return copy;
     }
 
     private static void write(Path file, String text) {
