@@ -24,10 +24,13 @@ import tools.jackson.databind.JsonNode;
  * down is therefore harmless if no running pod above it is replaced. Single-use and not thread-safe.
  */
 final class PodRollout {
-    /** A Service picks a pod for each connection, and keeps a dead pod for some seconds. One refusal proves nothing. */
-    private static final int MAX_ATTEMPTS = 32;
-    /** A failure other than a refused connection may take a whole timeout. */
-    private static final int MAX_OTHER_FAILURES = 12;
+    /** A Service picks a pod for each connection, and during a rollout its pods may differ in their scheme. */
+    private static final int MAX_ATTEMPTS = 12;
+    /**
+     * So many refusals, and no other result, mean that no pod is ready. One could come from a pod that has just died.
+     * More would be slow, because Linux sends about one such refusal a second.
+     */
+    private static final int REFUSALS_WHEN_DOWN = 6;
 
     private final NodeStates nodes;
     private final Preflight preflight;
@@ -58,25 +61,25 @@ final class PodRollout {
      */
     List<Check> run(URI first) throws InterruptedException {
         Set<String> failures = new LinkedHashSet<>();
-        int otherFailures = 0;
+        int refusals = 0;
         int attempts = plan.service().isEmpty() ? 0 : MAX_ATTEMPTS;
-        for (int attempt = 0; attempt <= attempts && otherFailures < MAX_OTHER_FAILURES; attempt++) {
+        for (int attempt = 0; attempt <= attempts; attempt++) {
             URI url = attempt == 0 ? first : plan.service().get((attempt - 1) % plan.service().size());
             try {
                 return check(preflight.ofLeader(preflight.cluster(url.toString())));
             } catch (IOException e) {
                 failures.add(String.valueOf(e.getMessage()));
-                otherFailures += attempt > 0 && !isRefusal(e) ? 1 : 0;
+                refusals += attempt > 0 && isRefusal(e) ? 1 : 0;
             }
-        }
-        if (attempts > 0 && otherFailures == 0) {
-            return withoutMembers("no pod is ready, so the change cannot interrupt the service");
+            if (attempt == REFUSALS_WHEN_DOWN && refusals == attempt) {
+                return withoutMembers("no pod is ready, so the change cannot interrupt the service");
+            }
         }
         if (plan.partition() >= limits.replicas()) {
             return withoutMembers("not checked, but the change restarts no pod: " + String.join("; ", failures));
         }
         throw new ToolException(ExitStatus.UNAVAILABLE, "Nothing was checked: " + String.join("; ", failures)
-                + ". Check that the running nodes accept the token and that the CA is theirs.");
+                + ". Check that the name resolves, and that the token and the CA fit the running nodes.");
     }
 
     /** A Service without ready pods refuses connections. A name that cannot be resolved says nothing about the pods. */
