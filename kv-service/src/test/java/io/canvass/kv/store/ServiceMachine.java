@@ -6,13 +6,17 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
+import io.canvass.proto.kv.v1.DueLease;
+import io.canvass.proto.kv.v1.LeaseExpire;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
@@ -39,6 +43,9 @@ final class ServiceMachine implements Machine {
     private final LeaseClock clock = new LeaseClock();
     /** The earliest time from which each lease's TTL counts. */
     private final Map<Long, Long> begun = new HashMap<>();
+    private final Set<Long> lostOnce = new HashSet<>();
+    private final List<LeaseExpire> lost = new ArrayList<>();
+    private int expiries;
     private boolean leading;
     private long leadsSince;
     private long now;
@@ -188,6 +195,7 @@ final class ServiceMachine implements Machine {
         now = nowNanos;
         List<Bytes> due = new ArrayList<>();
         clock.due(nowNanos, DUE_AT_ONCE)
+                .filter(expire -> !loses(expire))
                 .ifPresent(expire -> due.add(Bytes.wrap(
                         Command.newBuilder().setLeaseExpire(expire).build().toByteArray())));
         StoreState state = store.state();
@@ -196,6 +204,25 @@ final class ServiceMachine implements Machine {
             due.add(Bytes.wrap(Command.newBuilder().setCompact(compact).build().toByteArray()));
         }
         return due;
+    }
+
+    /** Loses every other expiry, as a leader with too many requests does, but never two for the same lease. */
+    private boolean loses(LeaseExpire expire) {
+        List<Long> leases = expire.getDueList().stream().map(DueLease::getLease).toList();
+        expiries++;
+        if (expiries % 2 == 0 || leases.stream().anyMatch(lostOnce::contains)) {
+            return false;
+        }
+        lostOnce.addAll(leases);
+        lost.add(expire);
+        return true;
+    }
+
+    /** The expiries that were lost since the last call. */
+    List<LeaseExpire> takeLost() {
+        List<LeaseExpire> taken = List.copyOf(lost);
+        lost.clear();
+        return taken;
     }
 
     @Override

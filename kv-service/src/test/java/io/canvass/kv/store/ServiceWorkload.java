@@ -11,6 +11,7 @@ import com.google.protobuf.ByteString;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Idempotency;
+import io.canvass.proto.kv.v1.LeaseExpire;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
@@ -41,6 +42,7 @@ final class ServiceWorkload implements Workload {
     private final TreeMap<Long, Result> results = new TreeMap<>();
     private final List<Read> reads = new ArrayList<>();
     private final LeasesLast leases = new LeasesLast();
+    private final List<LeaseExpire> lostExpiries = new ArrayList<>();
     private final FencingTokenCheck tokens = new FencingTokenCheck();
     private final List<FeedReader> readers = List.of(new FeedReader(1), new FeedReader(2), new FeedReader(3));
     private final Map<Integer, ServiceMachine> machines = new HashMap<>();
@@ -52,6 +54,10 @@ final class ServiceWorkload implements Workload {
     @Override
     public Bytes write(long request) {
         asked.put(request, world.machineNanos());
+        if (!lostExpiries.isEmpty() && lostExpiries.getLast().getEpoch() < log.lastEntry().getValue().epoch()) {
+            // A former leader forwards its delayed expiry like any other write.
+            return Bytes.wrap(Command.newBuilder().setLeaseExpire(lostExpiries.removeLast()).build().toByteArray());
+        }
         return Bytes.wrap(commands.command(request).toByteArray());
     }
 
@@ -120,6 +126,10 @@ final class ServiceWorkload implements Workload {
     public void stands(int replica, long life, Machine machine) {
         ServiceMachine store = (ServiceMachine) machine;
         machines.put(replica, store);
+        for (LeaseExpire lost : store.takeLost()) {
+            leases.judged(lost, lost.getEpoch(), replica, world.machineNanos().get(replica));
+            lostExpiries.add(lost);
+        }
         readers.forEach(reader -> reader.mayRead(replica, store));
     }
 
