@@ -39,6 +39,7 @@ final class LinearizableLoad implements AutoCloseable {
             while (!stopped) {
                 client.step(keys);
                 LockSupport.parkNanos(pause.toNanos());
+                NodeStarts.giveWay();
             }
         }));
     }

@@ -89,9 +89,11 @@ final class LocalNode implements AutoCloseable {
         }
     }
 
-    /** Restarts the node gracefully with another release, and waits until it is ready. */
+    /** Stops the node gracefully if it is running, starts it with another release, and waits until it is ready. */
     void becomes(List<String> release) {
-        stop();
+        if (isRunning()) {
+            stop();
+        }
         application = List.copyOf(release);
         start();
         awaitReady();
@@ -136,10 +138,10 @@ final class LocalNode implements AutoCloseable {
     /** Waits until the node is ready. Fails immediately if it exits. */
     LocalNode awaitReady() {
         try {
-            await("readiness of " + id()).atMost(START_LIMIT).pollInterval(POLL).until(() -> {
+            NodeStarts.await(() -> await("readiness of " + id()).atMost(START_LIMIT).pollInterval(POLL).until(() -> {
                 assertThat(isRunning()).as("%s exited during startup:%n%s", id(), logTail()).isTrue();
                 return isReady();
-            });
+            }));
         } catch (ConditionTimeoutException e) {
             throw new AssertionError(id() + " is not ready: " + health().text() + "\n" + logTail(), e);
         }

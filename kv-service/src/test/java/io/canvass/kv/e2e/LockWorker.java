@@ -47,6 +47,7 @@ final class LockWorker implements Runnable {
     public void run() {
         try (Http http = new Http(Duration.ofSeconds(8), access)) {
             while (!stopped) {
+                NodeStarts.giveWay();
                 long sentNanos = System.nanoTime();
                 Http.Reply reply = put(http, "?wait=2s");
                 if (reply.isSuccess()) {

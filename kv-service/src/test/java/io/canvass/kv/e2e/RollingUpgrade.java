@@ -45,15 +45,13 @@ abstract class RollingUpgrade {
             become(first, newer, load);
             become(second, newer, load);
             // Both releases lead a mixed cluster.
-            lead(first);
-            load.awaitProgress();
             lead(third);
             load.awaitProgress();
-            become(first, older, load);
+            crashAsLeader(first, older, load);
             become(second, older, load);
 
             become(third, newer, load);
-            become(second, newer, load);
+            crashAsLeader(second, newer, load);
             become(first, newer, load);
             awaitNewestProtocol();
             load.awaitProgress();
@@ -70,6 +68,16 @@ abstract class RollingUpgrade {
         load.awaitProgress();
         System.out.println(node + " runs the " + (release.equals(older) ? "older" : "newer") + " release; "
                 + cluster.awaitLeader() + " leads");
+    }
+
+    /** The two followers run different releases, and must elect one of themselves. */
+    private void crashAsLeader(LocalNode node, List<String> nextRelease, MixedLoad load) {
+        lead(node);
+        load.awaitWrites();
+        node.kill();
+        cluster.awaitLeader();
+        load.awaitWrites();
+        become(node, nextRelease, load);
     }
 
     private void lead(LocalNode node) {

@@ -119,6 +119,7 @@ final class Workload implements AutoCloseable {
                     acknowledgedAtNanos.add(System.nanoTime());
                 }
                 LockSupport.parkNanos(pause.toNanos());
+                NodeStarts.giveWay();
             }
         }
     }
