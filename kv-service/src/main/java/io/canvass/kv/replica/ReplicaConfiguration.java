@@ -21,6 +21,7 @@ import io.canvass.raft.transport.PeerSecurity;
 import io.grpc.BindableService;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.ssl.SslBundles;
+import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.Environment;
@@ -42,12 +43,13 @@ public class ReplicaConfiguration {
             VersionGate versions,
             Environment environment,
             SslBundles bundles,
+            PortHandover port,
             ObjectProvider<BindableService> services,
             ObjectProvider<RaftListener> listeners) {
         HttpPorts.requireFree(environment);
         RaftListener listener = RaftListener.ofAll(listeners.orderedStream().toList());
         Replica replica = Replica.open(
-                plan, properties, capacity, limits(memory), answering(begin, plan, properties, environment, bundles), security,
+                plan, properties, capacity, limits(memory), answering(begin, plan, properties, environment, bundles, port), security,
                 services.orderedStream().toList(), listener, hooks.orderedStream().toList());
         versions.know(new LeaseReuse(replica.store().queries()));
         versions.knowAtMostOnce(replica.store()::guaranteesResults);
@@ -57,9 +59,15 @@ public class ReplicaConfiguration {
         return replica;
     }
 
-    /** Answers health probes while a first start waits for other nodes, because the real HTTP server opens last. */
+    @Bean
+    PortHandover portHandover(ApplicationEventPublisher events) {
+        return new PortHandover(events);
+    }
+
+    /** Answers health probes during a first start that waits for other nodes, because the real HTTP server opens last. */
     private static Bootstrapper answering(
-            Bootstrapper begin, ClusterPlan plan, KvProperties properties, Environment environment, SslBundles bundles) {
+            Bootstrapper begin, ClusterPlan plan, KvProperties properties, Environment environment, SslBundles bundles,
+            PortHandover port) {
         InetSocketAddress address = HttpPorts.api(environment);
         if (address.getPort() == 0 || plan.others().isEmpty() || RocksRaftStore.isFormatted(properties.raftDirectory())) {
             return begin;
@@ -68,9 +76,8 @@ public class ReplicaConfiguration {
                 .filter(name -> !name.isEmpty())
                 .map(name -> bundles.getBundle(name).createSslContext());
         return () -> {
-            try (StartingHttp _ = new StartingHttp(address, tls)) {
-                return begin.formation();
-            }
+            port.hold(new StartingHttp(address, tls));
+            return begin.formation();
         };
     }
 

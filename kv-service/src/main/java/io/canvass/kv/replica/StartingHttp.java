@@ -19,15 +19,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A temporary HTTP server that reports "alive but not ready" while a new node waits for its peers. Without it, a
- * supervisor would restart the waiting node. The real server takes over the port afterwards.
+ * A temporary HTTP server that reports "alive but not ready" while a new node waits for its peers and then starts.
+ * Without it, a supervisor would restart the waiting node. {@link PortHandover} closes it.
  */
 final class StartingHttp implements AutoCloseable {
     static final String LIVENESS = "/livez";
 
     private static final String ALIVE = "{\"status\":\"UP\"}";
     private static final String STARTING = "{\"type\":\"/problems/starting\",\"title\":\"The node is starting\",\"status\":503,"
-            + "\"detail\":\"This node is waiting for the other nodes of its cluster. Its log names them. Nothing was done.\","
+            + "\"detail\":\"This node is starting, or waiting for the other nodes that its log names. Nothing was done.\","
             + "\"outcome\":\"not-applied\",\"retryable\":true}";
     private static final Logger LOG = LoggerFactory.getLogger(StartingHttp.class);
 
@@ -46,7 +46,7 @@ final class StartingHttp implements AutoCloseable {
         try {
             opened = Optional.of(open(address, tls));
         } catch (IOException e) {
-            LOG.warn("Health probes will fail until this node has found its cluster. Cannot listen on {}: {}", address, e.toString());
+            LOG.warn("Health probes will fail until this node has started. Cannot listen on {}: {}", address, e.toString());
             opened = Optional.empty();
         }
         server = opened;
