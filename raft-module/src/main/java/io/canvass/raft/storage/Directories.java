@@ -11,11 +11,15 @@ public final class Directories {
     private Directories() {}
 
     /**
-     * A new, renamed or deleted file is durable only after its directory is synced. Skips in-memory file systems, which cannot open
-     * a directory.
+     * A new, renamed or deleted file is durable only after its directory is synced. Skips Windows and in-memory file systems,
+     * which cannot open a directory.
      */
     public static void sync(Path directory) throws IOException {
-        if (directory.getFileSystem().equals(FileSystems.getDefault())) {
+        sync(directory, System.getProperty("os.name", ""));
+    }
+
+    static void sync(Path directory, String systemName) throws IOException {
+        if (!systemName.startsWith("Windows") && directory.getFileSystem().equals(FileSystems.getDefault())) {
             try (FileChannel channel = FileChannel.open(directory, StandardOpenOption.READ)) {
                 channel.force(true);
             }

@@ -40,8 +40,8 @@ public final class RocksLibrary {
             RocksDB.loadLibrary();
         } catch (RuntimeException | UnsatisfiedLinkError e) {
             String directory = System.getenv().getOrDefault(OWN_DIRECTORY, System.getProperty("java.io.tmpdir", "java.io.tmpdir"));
-            throw new StorageException("RocksDB's native library was not loaded (" + e + "). It is unpacked into "
-                    + directory + ", which must be writable"
+            throw new StorageException("RocksDB's native library was not loaded (" + e + "). On Linux it needs libstdc++."
+                    + " It is unpacked into " + directory + ", which must be writable"
                     + " and not mounted noexec. Set " + OWN_DIRECTORY + " to use another directory.", e);
         }
     }
