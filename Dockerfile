@@ -3,7 +3,7 @@
 #   mvn -DskipTests package
 #   docker build --build-arg BUILD_BASE=eclipse-temurin:25-jdk --build-arg JAR=kv-service/target/canvass-kv-service.jar .
 #
-# BUILD_BASE needs a shell and a JDK 25, and Maven where no JAR is given. JRE_BASE needs nothing but java on the PATH.
+# BUILD_BASE needs a shell and a JDK 25, and Maven where no JAR is given. JRE_BASE needs java on the PATH, and libstdc++.
 ARG BUILD_BASE=maven:3.9-eclipse-temurin-25
 ARG JRE_BASE=eclipse-temurin:25-jre
 
@@ -24,9 +24,12 @@ COPY docker/jvm.options docker/heap.flags /app/
 # The AOT cache fits only one JVM and class path, so it is trained on the final base image. Training needs no network.
 FROM node AS train
 RUN ["java", "-Xmx128m", "-cp", "/app/canvass.jar", "io.canvass.kv.aot.Train", "/tmp/canvass.aot", "24", "@/app/jvm.options", "-Xmx512m"]
+RUN ["java", "-cp", "/app/canvass.jar", "io.canvass.kv.tools.ToolJava", "/tmp/bin/tool-java"]
 
 FROM node
 COPY --from=train /tmp/canvass.aot /app/
+COPY --from=train /tmp/bin/ /app/bin/
+COPY docker/probe.options /app/
 COPY docker/kvctl /usr/local/bin/
 COPY LICENSE /licenses/
 # A new volume inherits the owner of its mount point.
@@ -48,7 +51,7 @@ EXPOSE 8080 9080
 STOPSIGNAL SIGTERM
 # Each check starts a JVM, so it is not asked often. While a node starts, engines from 25.0 on ask every 5 s (--start-interval).
 HEALTHCHECK --interval=30s --timeout=20s --start-period=60s --retries=3 \
-    CMD ["java", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-Xmx16m", "-cp", "/app/canvass.jar", "io.canvass.kv.tools.Probe"]
+    CMD ["/app/bin/tool-java", "@/app/probe.options"]
 ENTRYPOINT ["java", "@/app/jvm.options", "-XX:AOTCache=/app/canvass.aot", "-jar", "/app/canvass.jar"]
 
 # These come last, because they change with each build.

@@ -1,4 +1,4 @@
-# Three nodes on one machine, for evaluation and tests: `docker compose up` (or `docker-compose up`, 1.29 or later).
+# Three nodes on one machine, for evaluation and tests: `docker compose up` (2.13 or later, or `docker-compose` 1.29).
 # They listen on ports 8081 to 8083. The first run builds the image, which takes a few minutes. See
 # docs/getting-started.md.
 #
@@ -21,7 +21,15 @@ x-node: &node
     - /tmp:size=32m,mode=1777
   cap_drop: [ALL]
   security_opt: ["no-new-privileges:true"]
-  # The image has a health check, which follows the node's settings.
+  # `podman build` drops the image's check. This one also works with the images of earlier releases.
+  healthcheck:
+    test: >-
+      unset JAVA_TOOL_OPTIONS JDK_JAVA_OPTIONS _JAVA_OPTIONS;
+      exec java -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Xmx16m -cp /app/canvass.jar io.canvass.kv.tools.Probe
+    interval: 30s
+    timeout: 20s
+    start_period: 60s
+    retries: 3
   logging:
     # Set explicitly, because the engine's default driver may reject these options.
     driver: json-file

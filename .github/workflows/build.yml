@@ -25,7 +25,7 @@ jobs:
       # The nightly build also runs the long tier.
       - run: .ci/run ${{ github.event_name == 'schedule' && '--long' || '' }}
       - if: failure()
-        uses: actions/upload-artifact@v4
+        uses: actions/upload-artifact@v6
         with:
           name: test-reports
           path: |

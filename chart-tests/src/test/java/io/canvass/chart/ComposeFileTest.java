@@ -30,6 +30,14 @@ class ComposeFileTest {
         assertThat(services.values()).filteredOn(service -> built.contains(service.get("image"))).hasSize(3);
     }
 
+    /** Podman builds the image without its health check, and docker/chaos waits for healthy nodes. */
+    @Test
+    void eachNodeHasAHealthCheck() {
+        for (String node : List.of("kv-1", "kv-2", "kv-3")) {
+            assertThat(services.get(node)).containsKey("healthcheck");
+        }
+    }
+
     /** Maven reads every module's POM, even for modules that it does not build. */
     @Test
     void theBuildContextIncludesEveryModule() {

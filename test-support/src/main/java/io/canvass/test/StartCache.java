@@ -54,6 +54,9 @@ final class StartCache {
     private List<String> command(boolean generatedBeans, String cacheOption) {
         return installation.java(
                 cacheOption,
+                // Machine code in the cache would crash an older processor, if the folder moves there (JDK-8388703).
+                "-XX:+UnlockDiagnosticVMOptions",
+                "-XX:-AOTAdapterCaching",
                 "-Djava.library.path=" + folder,
                 "-Dspring.aot.enabled=" + generatedBeans,
                 "-cp",

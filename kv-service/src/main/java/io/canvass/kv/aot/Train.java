@@ -9,7 +9,7 @@ import java.util.List;
 /**
  * Creates an AOT cache for the jar that it runs from. One node of a temporary cluster records its classes and method
  * profiles under load, as follower and as leader, and through a failover. A cache works only with the same JVM, jar and
- * garbage collector.
+ * garbage collector, but on any processor of the same architecture.
  */
 public final class Train {
     private static final String USAGE = """

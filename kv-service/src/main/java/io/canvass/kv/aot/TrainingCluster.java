@@ -27,6 +27,8 @@ final class TrainingCluster implements AutoCloseable {
     private static final Pattern UP = Pattern.compile(" is up: .* HTTP on port (\\d+),");
     /** The compiler flags that nodes should run with; see docs/performance.md. */
     private static final List<String> LESS_INLINING = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8");
+    /** Machine code in a cache crashes a processor that has fewer features than this one (JDK-8388703). */
+    private static final List<String> NO_MACHINE_CODE = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching");
 
     private final Path cache;
     private final Path folder;
@@ -53,6 +55,7 @@ final class TrainingCluster implements AutoCloseable {
         for (int node = 0; node < count; node++) {
             List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
             command.addAll(LESS_INLINING);
+            command.addAll(NO_MACHINE_CODE);
             command.addAll(flags);
             command.addAll(List.of(
                     node == 0 ? "-XX:AOTCacheOutput=" + folder.resolve("cache") : "-XX:TieredStopAtLevel=1",

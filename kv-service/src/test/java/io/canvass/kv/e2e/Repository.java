@@ -87,7 +87,8 @@ final class Repository {
             String folder = prepared.out().strip().lines().reduce((_, last) -> last).orElseThrow();
             List<String> application = new ArrayList<>(quickFlags());
             application.addAll(List.of(
-                    "-Xlog:aot=off", "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));
+                    "-Xlog:aot=off", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching",
+                    "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));
             return List.copyOf(application);
         }
     }
