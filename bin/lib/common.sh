@@ -78,6 +78,15 @@ require_command() {
     command -v "$command" >/dev/null 2>&1 || fail "'$command' is required but not installed. $remedy"
 }
 
+# Only GNU date prints fractions of a second. Bash has them from version 5 on, and macOS has Perl.
+now_millis() {
+    if [ -n "${EPOCHREALTIME:-}" ]; then
+        printf '%s\n' $((${EPOCHREALTIME//[!0-9]/} / 1000))
+    else
+        perl -MTime::HiRes=time -e 'printf "%d\n", time * 1000'
+    fi
+}
+
 port_in_use() {
     (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null
 }
