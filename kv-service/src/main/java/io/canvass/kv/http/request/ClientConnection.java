@@ -12,6 +12,7 @@ import org.apache.catalina.connector.Request;
 import org.apache.catalina.connector.Response;
 import org.apache.catalina.valves.ValveBase;
 import org.apache.tomcat.util.net.NioEndpoint;
+import org.apache.tomcat.util.net.SocketBufferHandler;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -70,8 +71,13 @@ public final class ClientConnection implements Client {
             if (socket.isClosed()) {
                 return true;
             }
-            boolean _ = socket.isReadyForRead();
-            return false;
+            SocketBufferHandler buffers = socket.getSocketBufferHandler();
+            if (!buffers.isReadBufferEmpty()) {
+                return false;
+            }
+            // Tomcat's isReadyForRead does not tell the end of the input from a silent client.
+            buffers.configureReadBufferForWrite();
+            return socket.getSocket().read(buffers.getReadBuffer()) < 0;
         } catch (IOException e) {
             return true;
         } finally {

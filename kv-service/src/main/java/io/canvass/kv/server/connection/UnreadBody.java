@@ -34,6 +34,9 @@ final class UnreadBody {
                     return false;
                 }
                 read = wrapper.read(false, dropped, 0, (int) Math.min(dropped.length, leftBytes));
+                if (read < 0) {
+                    return false;
+                }
                 leftBytes -= read;
             }
         } catch (IOException _) {

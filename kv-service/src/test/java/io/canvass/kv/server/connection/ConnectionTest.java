@@ -4,6 +4,7 @@ import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.tomcat.util.net.NioChannel;
@@ -42,6 +43,22 @@ class ConnectionTest {
             assertThat(connection.channel().read(ByteBuffer.allocate(1))).isOne();
             assertThat(connection.closeIfIdle()).as("closed without input").isTrue();
             assertThat(Clients.readToEnd(client)).isZero();
+        } finally {
+            endpoint.stop();
+        }
+    }
+
+    @Test
+    void theEndOfTheInputEndsTheDiscardingOfABody() throws Exception {
+        PausedEndpoint endpoint = new PausedEndpoint();
+        Http11NioProtocol protocol = new Http11NioProtocol(endpoint);
+        protocol.setAddress(InetAddress.getLoopbackAddress());
+        protocol.setPort(0);
+        endpoint.start();
+        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), endpoint.getLocalPort())) {
+            client.shutdownOutput();
+            UnreadBody body = new UnreadBody(1, System.nanoTime() + TimeUnit.HOURS.toNanos(1), UnreadBody.Then.KEEP_ALIVE);
+            assertThat(body.discard(endpoint.readable.get().wrapper())).as("the connection stays open").isFalse();
         } finally {
             endpoint.stop();
         }
