@@ -74,29 +74,39 @@ public final class Restore {
      */
     public Restored run(Path snapshot) throws IOException, InvalidSnapshotException {
         requireEmpty();
-        try (InputStream in = new BufferedInputStream(Files.newInputStream(snapshot))) {
-            boolean existed = Files.exists(dataDir);
-            Path restoring = DataPaths.restoring(dataDir);
-            boolean built = false;
-            if (!existed) {
-                Files.createDirectory(dataDir);
-            }
-            Files.createDirectory(restoring);
-            Restored restored;
-            try {
-                restored = build(in, restoring);
-                built = true;
-            } finally {
-                if (!built) {
-                    FileSystemUtils.deleteRecursively(restoring);
-                    if (!existed) {
-                        Files.deleteIfExists(dataDir);
-                    }
+        try (InputStream in = Files.newInputStream(snapshot)) {
+            return restore(in);
+        }
+    }
+
+    /** Like {@link #run(Path)}. The caller closes the stream. */
+    public Restored run(InputStream snapshot) throws IOException, InvalidSnapshotException {
+        requireEmpty();
+        return restore(snapshot);
+    }
+
+    private Restored restore(InputStream snapshot) throws IOException, InvalidSnapshotException {
+        boolean existed = Files.exists(dataDir);
+        Path restoring = DataPaths.restoring(dataDir);
+        boolean built = false;
+        if (!existed) {
+            Files.createDirectory(dataDir);
+        }
+        Files.createDirectory(restoring);
+        Restored restored;
+        try {
+            restored = build(new BufferedInputStream(snapshot), restoring);
+            built = true;
+        } finally {
+            if (!built) {
+                FileSystemUtils.deleteRecursively(restoring);
+                if (!existed) {
+                    Files.deleteIfExists(dataDir);
                 }
             }
-            publish(restoring);
-            return restored;
         }
+        publish(restoring);
+        return restored;
     }
 
     private void requireEmpty() throws IOException {
@@ -116,7 +126,7 @@ public final class Restore {
                     .toList();
             if (!found.isEmpty()) {
                 throw new IOException("The directory " + dataDir + " is not empty (" + String.join(", ", found)
-                        + "). Nothing was written. Restore into an empty directory, or move this one away.");
+                        + "). Nothing was written. Restore into an empty directory, or pass --replace.");
             }
         }
     }

@@ -51,7 +51,7 @@ public final class DataPaths {
                     "kv.data-dir",
                     dataDir,
                     "a restore into it was not finished",
-                    "empty the directory and restore the snapshot again");
+                    "restore the snapshot again, with --replace");
         }
     }
 }

@@ -1,8 +1,10 @@
 package io.canvass.kv.tools;
 
 import java.io.PrintWriter;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.function.IntSupplier;
 
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -123,9 +125,23 @@ final class MemberCommand {
                     String address,
             @Option(names = "--http-url", paramLabel = "URL", defaultValue = "", description = "The new HTTP URL, if"
                     + " the node moved.")
-                    String url) {
+                    String url,
+            @Option(names = "--wait", paramLabel = "TIME", converter = TimeSpan.class, description = "Wait up to this"
+                    + " long, such as 10m, for the node to connect with its new directory and to become a voter again.")
+                    @Nullable Duration wait) throws InterruptedException {
         Map<String, String> body = members("directoryId", directory, "address", address, "url", url);
-        return done(cluster, change, "POST", path(id, "/replace"), body, id + " is an observer with its new directory");
+        IntSupplier replace =
+                () -> done(cluster, change, "POST", path(id, "/replace"), body, id + " is an observer with its new directory");
+        if (wait == null) {
+            return replace.getAsInt();
+        }
+        if (change.dryRun() || cluster.json()) {
+            throw new ToolException(ExitStatus.USAGE, "--wait cannot be combined with --dry-run or --json.");
+        }
+        try (ClusterClient client = cluster.client()) {
+            Kvctl.out(spec).println(new ReplacementWait(client, id, wait).run(replace::getAsInt));
+            return ExitStatus.DONE;
+        }
     }
 
     private int done(

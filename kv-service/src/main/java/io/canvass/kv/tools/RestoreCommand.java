@@ -1,6 +1,9 @@
 package io.canvass.kv.tools;
 
+import java.io.IOException;
+import java.io.InputStream;
 import java.io.PrintWriter;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -8,6 +11,8 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 
+import io.canvass.kv.backup.InvalidSnapshotException;
+import io.canvass.kv.backup.ReplacingRestore;
 import io.canvass.kv.backup.Restore;
 import io.canvass.kv.backup.Revisions;
 import io.canvass.kv.backup.SnapshotHeader;
@@ -24,7 +29,7 @@ import picocli.CommandLine.Spec;
         name = "restore",
         mixinStandardHelpOptions = true,
         description = {
-            "Restore a snapshot into an empty data directory, for one node of a NEW cluster.",
+            "Restore a snapshot into a data directory, for one node of a NEW cluster.",
             "",
             "Run it on each voter with the same FILE, --voters and --bump, which determine the new cluster id. To"
                     + " repeat a restore with the same arguments, pass a fresh --cluster-id on all voters. This keeps"
@@ -34,11 +39,12 @@ final class RestoreCommand implements Callable<Integer> {
     @Spec
     private @Nullable CommandSpec spec;
 
-    @Parameters(paramLabel = "FILE", description = "The snapshot file, from 'kvctl snapshot save' or GET /v1/snapshot.")
+    @Parameters(paramLabel = "FILE", description = "The snapshot file, from 'kvctl snapshot save' or GET /v1/snapshot;"
+            + " '-' is the standard input.")
     private Path file = Path.of("");
 
     @Option(names = "--data-dir", required = true, paramLabel = "DIR", description = "The node's kv.data-dir. It must"
-            + " be empty or absent.")
+            + " be empty or absent, unless --replace is given.")
     private Path dataDir = Path.of("");
 
     @Option(names = "--node-id", required = true, paramLabel = "ID", description = "The node's kv.node.id.")
@@ -65,16 +71,32 @@ final class RestoreCommand implements Callable<Integer> {
                     + " since the snapshot. Default: ${DEFAULT-VALUE}.")
     private long bump = Revisions.DEFAULT_RAISE;
 
+    @Option(
+            names = "--replace",
+            description = "Replace the data of a stopped node. It is moved to DIR/before-restore-N after the snapshot is"
+                    + " verified and unpacked, so the disk needs space for both.")
+    private boolean replace;
+
     @Override
     public Integer call() throws Exception {
-        Restore.Restored restored = Offline.call(() -> new Restore(
-                        dataDir, nodeId, ClusterPlan.voters(nodeId, voters), Optional.ofNullable(clusterId), bump)
-                .run(file));
-        report(Kvctl.out(spec), restored);
+        report(Kvctl.out(spec), Offline.call(this::restore));
         return ExitStatus.DONE;
     }
 
-    private void report(PrintWriter out, Restore.Restored restored) {
+    private ReplacingRestore.Replaced restore() throws IOException, InvalidSnapshotException {
+        try (InputStream snapshot = file.toString().equals("-") ? System.in : Files.newInputStream(file)) {
+            return replace
+                    ? new ReplacingRestore(dataDir, this::into).run(snapshot)
+                    : new ReplacingRestore.Replaced(into(dataDir).run(snapshot), Optional.empty());
+        }
+    }
+
+    private Restore into(Path directory) {
+        return new Restore(directory, nodeId, ClusterPlan.voters(nodeId, voters), Optional.ofNullable(clusterId), bump);
+    }
+
+    private void report(PrintWriter out, ReplacingRestore.Replaced replaced) {
+        Restore.Restored restored = replaced.restored();
         SnapshotHeader from = restored.snapshot();
         out.printf("snapshot    made %s by %s of cluster %s%n", from.createdAt(), from.nodeId(), from.clusterId());
         out.printf("            revision %d, %d keys, log up to %d@%d%n",
@@ -83,6 +105,7 @@ final class RestoreCommand implements Callable<Integer> {
         out.printf("cluster     %s (new)%n", restored.identity().clusterId());
         out.printf("revision    %d once the new cluster has a leader; earlier history counts as compacted%n",
                 restored.revision());
+        replaced.aside().ifPresent(aside -> out.printf("old data    %s; delete it when the new cluster works%n", aside));
         out.println("Restored into " + dataDir + ". Start the node when all voters are restored, without"
                 + " kv.cluster.id or"
                 + " with the id above.");

@@ -4,8 +4,10 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Queue;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -14,6 +16,7 @@ import com.sun.net.httpserver.HttpServer;
 final class FakeCluster implements AutoCloseable {
     private final HttpServer server;
     private final List<String> asked = new ArrayList<>();
+    private final Queue<String> laterBodies = new ArrayDeque<>();
     private int status = 200;
     private String body = "{}";
 
@@ -33,6 +36,12 @@ final class FakeCluster implements AutoCloseable {
         return this;
     }
 
+    /** Answers with each body in turn, and then repeats the last one. */
+    synchronized FakeCluster answersInTurn(String... bodies) {
+        laterBodies.addAll(List.of(bodies));
+        return this;
+    }
+
     /** Closes the connection after it receives a request. */
     synchronized FakeCluster hangsUp() {
         status = 0;
@@ -47,6 +56,9 @@ final class FakeCluster implements AutoCloseable {
     private synchronized void answer(HttpExchange exchange) throws IOException {
         String content = new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8);
         asked.add((exchange.getRequestMethod() + " " + exchange.getRequestURI() + " " + content).strip());
+        if (!laterBodies.isEmpty()) {
+            body = laterBodies.remove();
+        }
         if (status > 0) {
             byte[] bytes = body.getBytes(StandardCharsets.UTF_8);
             exchange.sendResponseHeaders(status, bytes.length);

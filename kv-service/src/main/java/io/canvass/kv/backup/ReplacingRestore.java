@@ -1,0 +1,155 @@
+package io.canvass.kv.backup;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.channels.FileChannel;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+
+import io.canvass.kv.config.DataPaths;
+import io.canvass.kv.store.StateCopies;
+import io.canvass.kv.store.StoreException;
+import io.canvass.raft.storage.Directories;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.FileSystemUtils;
+
+/**
+ * Restores a snapshot into a data directory that may hold a stopped node's data. The old data is moved aside only when
+ * its replacement is complete and verified. Both stay inside the data directory, which may be a mount point.
+ */
+public final class ReplacingRestore {
+    private static final String REPLACEMENT = "replacement";
+    private static final String ASIDE = "before-restore-";
+    private static final String LOCK = "LOCK.canvass";
+    /** One of these shows that the directory is a node's, and not a mistyped path. */
+    private static final Set<String> OF_A_NODE = Set.of("raft", "state", "JOINING", "MEMBERSHIP", "MESSAGE-LIMIT");
+
+    private final Path dataDir;
+    private final Function<Path, Restore> restoreInto;
+
+    /** @param restoreInto returns the restore for an empty directory */
+    public ReplacingRestore(Path dataDir, Function<Path, Restore> restoreInto) {
+        this.dataDir = dataDir.toAbsolutePath().normalize();
+        this.restoreInto = restoreInto;
+    }
+
+    /** @param aside the directory that now holds the old data, if there was any */
+    public record Replaced(Restore.Restored restored, Optional<Path> aside) {}
+
+    /**
+     * If this is interrupted while it moves files, the node refuses to start until it is run again. Any other failure
+     * leaves the old data in place.
+     *
+     * @throws InvalidSnapshotException if the snapshot is corrupt
+     * @throws IllegalArgumentException if the old data has revisions that the new cluster would use again
+     * @throws IOException if a node uses the directory, the directory is not a node's, or the disk fails
+     */
+    public Replaced run(InputStream snapshot) throws IOException, InvalidSnapshotException {
+        if (!Files.isDirectory(dataDir)) {
+            return new Replaced(restoreInto.apply(dataDir).run(snapshot), Optional.empty());
+        }
+        requireNodeDirectory();
+        Path replacement = dataDir.resolve(REPLACEMENT);
+        Restore.Restored restored;
+        try (FileChannel lock = openLock()) {
+            requireStopped(lock);
+            FileSystemUtils.deleteRecursively(replacement);
+            restored = restoreInto.apply(replacement).run(snapshot);
+            requireNewRevisions(restored, replacement);
+            // From here on the marker keeps the node from starting, so the lock's directory can be moved.
+            Files.createDirectories(DataPaths.restoring(dataDir));
+            Directories.sync(dataDir);
+        }
+        Optional<Path> aside = moveOldDataAside();
+        Files.move(DataPaths.raft(replacement), DataPaths.raft(dataDir), StandardCopyOption.ATOMIC_MOVE);
+        Files.move(DataPaths.state(replacement), DataPaths.state(dataDir), StandardCopyOption.ATOMIC_MOVE);
+        Files.delete(replacement);
+        Directories.sync(dataDir);
+        FileSystemUtils.deleteRecursively(DataPaths.restoring(dataDir));
+        Directories.sync(dataDir);
+        return new Replaced(restored, aside);
+    }
+
+    private void requireNodeDirectory() throws IOException {
+        List<String> names = oldData();
+        if (!names.isEmpty() && names.stream().noneMatch(OF_A_NODE::contains) && Files.notExists(DataPaths.restoring(dataDir))) {
+            throw new IOException("The directory " + dataDir + " has files, such as " + names.getFirst() + ", but no data of"
+                    + " a node. Nothing was changed. Check --data-dir.");
+        }
+    }
+
+    private @Nullable FileChannel openLock() throws IOException {
+        Path log = DataPaths.raft(dataDir);
+        return Files.isDirectory(log)
+                ? FileChannel.open(log.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
+                : null;
+    }
+
+    /** Takes the lock, which is held until the channel is closed. A directory without a log has no lock. */
+    private void requireStopped(@Nullable FileChannel lock) throws IOException {
+        try {
+            if (lock == null || lock.tryLock() != null) {
+                return;
+            }
+        } catch (OverlappingFileLockException _) {
+            // A node in this JVM holds the lock.
+        }
+        throw new IOException("A running node uses " + dataDir + ". Nothing was changed. Stop the node first.");
+    }
+
+    /** A second restore of one snapshot would otherwise give the revisions of the first one's writes to other values. */
+    private void requireNewRevisions(Restore.Restored restored, Path replacement) throws IOException {
+        long used = storedRevision();
+        if (used > restored.revision()) {
+            FileSystemUtils.deleteRecursively(replacement);
+            throw new IllegalArgumentException("The data in " + dataDir + " has reached revision " + used + ", but the"
+                    + " restored cluster would continue from " + restored.revision() + " and use revisions twice. Nothing was"
+                    + " changed. Restore all voters with --bump " + (used - restored.snapshot().revision() + Revisions.DEFAULT_RAISE) + ".");
+        }
+    }
+
+    private long storedRevision() {
+        try {
+            return StateCopies.look(DataPaths.state(dataDir)).revision();
+        } catch (StoreException _) {
+            // A missing or damaged state is a reason to restore, and must not prevent it.
+            return 0;
+        }
+    }
+
+    private Optional<Path> moveOldDataAside() throws IOException {
+        List<String> names = oldData();
+        if (names.isEmpty()) {
+            return Optional.empty();
+        }
+        int number = 1;
+        while (Files.exists(dataDir.resolve(ASIDE + number))) {
+            number++;
+        }
+        Path aside = Files.createDirectory(dataDir.resolve(ASIDE + number));
+        for (String name : names) {
+            Files.move(dataDir.resolve(name), aside.resolve(name), StandardCopyOption.ATOMIC_MOVE);
+        }
+        Directories.sync(aside);
+        return Optional.of(aside);
+    }
+
+    private List<String> oldData() throws IOException {
+        Set<Path> staying = Set.of(dataDir.resolve("lost+found"), dataDir.resolve(REPLACEMENT), DataPaths.restoring(dataDir));
+        try (Stream<Path> files = Files.list(dataDir)) {
+            return files.filter(file -> !staying.contains(file))
+                    .map(file -> file.getFileName().toString())
+                    .filter(name -> !name.startsWith(ASIDE))
+                    .sorted()
+                    .toList();
+        }
+    }
+}
