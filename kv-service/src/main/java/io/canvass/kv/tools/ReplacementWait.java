@@ -27,20 +27,22 @@ final class ReplacementWait {
      */
     String run(Runnable replace) throws InterruptedException {
         long begunNanos = System.nanoTime();
-        boolean replaced = false;
+        String replacedBy = "";
         while (true) {
             JsonNode member = memberAsTheLeaderSeesIt().orElse(null);
             if (member != null && member.has("seenDirectoryId")) {
-                if (!replaced) {
+                // The leader remembers a directory until the next one connects, so the first may be lost as well.
+                String seen = MemberTable.text(member, "seenDirectoryId");
+                if (!seen.equals(replacedBy)) {
                     replace.run();
-                    replaced = true;
+                    replacedBy = seen;
                 }
             } else if (member != null && isInService(member)) {
                 return id + " is connected as " + (member.path("voter").asBoolean(false) ? "a voter" : "an observer")
                         + ", with the directory " + MemberTable.text(member, "directoryId") + ".";
             }
             if (Duration.ofNanos(System.nanoTime() - begunNanos).compareTo(limit) >= 0) {
-                throw replaced ? notPromoted() : notReplaced();
+                throw replacedBy.isEmpty() ? notReplaced() : notPromoted();
             }
             Thread.sleep(POLL_INTERVAL);
         }

@@ -7,6 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.UUID;
 import java.util.regex.Pattern;
 
 import org.junit.jupiter.api.Test;
@@ -24,7 +25,7 @@ class ChartCommandsTest {
 
     /** Matches "docker compose run … --entrypoint kvctl SERVICE COMMAND" and "kubectl exec … kvctl COMMAND". */
     private static final Pattern IN_CONTAINERS =
-            Pattern.compile("(?:--entrypoint kvctl \\S+|-- kvctl|(?m)^> +kvctl) +([a-z][^\\n']*)");
+            Pattern.compile("(?:--entrypoint kvctl \\S+|-- kvctl|-T \\S+ kvctl) +([a-z][^\\n&<]*)");
 
     private final StringWriter out = new StringWriter();
     private final StringWriter err = new StringWriter();
@@ -57,12 +58,14 @@ class ChartCommandsTest {
     /** Parses the documented options with --help, so that no request is sent. */
     @Test
     void documentedContainerCommandsAreValid() throws IOException {
-        String page = Files.readString(REPOSITORY.resolve("docs/runbooks/containers.md")).replace(" \\\n>", "");
+        String page = Files.readString(REPOSITORY.resolve("docs/runbooks/containers.md")).replace(" \\\n", "")
+                .replace("\"$id\"", UUID.randomUUID().toString());
         List<String> commands = IN_CONTAINERS.matcher(page).results().map(match -> match.group(1)).toList();
         assertThat(commands).hasSizeGreaterThan(8)
                 .anyMatch(command -> command.startsWith("heal "))
                 .anyMatch(command -> command.startsWith("recover "))
                 .anyMatch(command -> command.startsWith("restore "))
+                .anyMatch(command -> command.startsWith("member replace "))
                 .anyMatch(command -> command.startsWith("member rejoin "));
         for (String command : commands) {
             List<String> words = new ArrayList<>(List.of(command.strip().split(" +")));

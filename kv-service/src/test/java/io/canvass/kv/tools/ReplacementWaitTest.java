@@ -48,6 +48,13 @@ class ReplacementWaitTest {
     }
 
     @Test
+    void eachNewDirectoryIsTakenOnce() {
+        node.answersInTurn(RETURNED, "{}", RETURNED, RETURNED.replace("new", "newer"), "{}", VOTER);
+        assertThat(replace("kv-3", "--wait", "1h")).isEqualTo(ExitStatus.DONE);
+        assertThat(node.asked()).containsExactly(LOOK, REPLACE, LOOK, LOOK, REPLACE, LOOK);
+    }
+
+    @Test
     void aMemberThatTheLeaderHasReplacedIsOnlyAwaited() {
         node.answersInTurn(OBSERVER, VOTER);
         assertThat(replace("kv-3", "--wait", "1h")).isEqualTo(ExitStatus.DONE);
