@@ -1,0 +1,49 @@
+# shellcheck shell=bash
+# Scenarios that begin with an installation of their own.
+
+scenario_install() {
+    install_release .
+    say "$(grep -A 1 -m 1 '^CLUSTER ' "$WORK/installed")"
+    start_writer
+    stop_writer planned
+}
+
+scenario_upgrade() {
+    local before
+    install_release "$WORK/released"
+    before=$(pod_ids)
+    say "Installed $(k get statefulset kv-canvass -o jsonpath='{.spec.template.spec.containers[0].image}')."
+    start_writer
+    guide Upgrade
+    same "replaced pods" "kv-canvass-0 kv-canvass-1 kv-canvass-2" "$(restarted_since "$before")"
+    same "the pods' images" "$IMAGE $IMAGE $IMAGE" "$(k get pods -l "$NODE_PODS" -o jsonpath='{.items[*].spec.containers[0].image}')"
+    helm test kv -n stores
+    say "Upgraded to $IMAGE."
+    stop_writer planned
+}
+
+scenario_helm3() {
+    if [ -z "$HELM3" ]; then
+        say "SKIPPED: set CANVASS_HELM3."
+        return 0
+    fi
+    PATH=$(dirname "$HELM3"):$PATH
+    [[ $(helm version --short) == v3.* ]] || fail "$HELM3 is not Helm 3"
+    install_release .
+    retire_release
+    helm test kv -n stores --logs
+    say "With Helm $(helm version --short), 'helm test --logs' passed twice."
+    start_writer
+    guide Backups
+    say "An upgrade with backups and --wait succeeded."
+    refused "is still a member" upgrade --set replicas=1
+    stop_writer planned
+}
+
+scenario_slow_start() {
+    local begun=$SECONDS
+    INSTALL_OPTIONS="--set resources.limits.cpu=100m" install_release .
+    retire_release
+    same "restarts" "0 0 0" "$(k get pods -l "$NODE_PODS" -o jsonpath='{.items[*].status.containerStatuses[0].restartCount}')"
+    say "With a limit of 100m, the installation took $((SECONDS - begun)) s, and no node was restarted."
+}
