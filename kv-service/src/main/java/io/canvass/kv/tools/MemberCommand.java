@@ -4,7 +4,6 @@ import java.io.PrintWriter;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.function.IntSupplier;
 
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -130,16 +129,17 @@ final class MemberCommand {
                     + " long, such as 10m, for the node to connect with its new directory and to become a voter again.")
                     @Nullable Duration wait) throws InterruptedException {
         Map<String, String> body = members("directoryId", directory, "address", address, "url", url);
-        IntSupplier replace =
+        Runnable replace =
                 () -> done(cluster, change, "POST", path(id, "/replace"), body, id + " is an observer with its new directory");
         if (wait == null) {
-            return replace.getAsInt();
+            replace.run();
+            return ExitStatus.DONE;
         }
         if (change.dryRun() || cluster.json()) {
             throw new ToolException(ExitStatus.USAGE, "--wait cannot be combined with --dry-run or --json.");
         }
         try (ClusterClient client = cluster.client()) {
-            Kvctl.out(spec).println(new ReplacementWait(client, id, wait).run(replace::getAsInt));
+            Kvctl.out(spec).println(new ReplacementWait(client, id, wait).run(replace));
             return ExitStatus.DONE;
         }
     }
