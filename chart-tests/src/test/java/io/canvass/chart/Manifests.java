@@ -181,7 +181,8 @@ record Manifests(List<HasMetadata> all) {
     }
 
     private static String annotation(PodTemplateSpec pod, String fieldPath) {
-        return Objects.requireNonNull(pod.getMetadata().getAnnotations().get(fieldPath.replaceAll("metadata.annotations\\['(.+)']", "$1")), fieldPath);
+        String name = fieldPath.replaceAll("metadata.annotations\\['(.+)']", "$1");
+        return Objects.requireNonNull(pod.getMetadata().getAnnotations().get(name), fieldPath);
     }
 
     /** The preflight's environment, when it runs beside the given ConfigMap data. */

@@ -24,7 +24,8 @@ class CheckSettingsCommandTest {
 
     private int check(String settings, String... options) throws IOException {
         Path file = Files.writeString(folder.resolve("node.yaml"), settings);
-        String[] words = Stream.of(Stream.of("check-settings"), Stream.of(options), Stream.of("--", "--spring.config.additional-location=" + file.toUri()))
+        String argument = "--spring.config.additional-location=" + file.toUri();
+        String[] words = Stream.of(Stream.of("check-settings"), Stream.of(options), Stream.of("--", argument))
                 .flatMap(part -> part)
                 .toArray(String[]::new);
         return Kvctl.run(new PrintWriter(out, true), new PrintWriter(err, true), words);
@@ -32,7 +33,8 @@ class CheckSettingsCommandTest {
 
     @Test
     void validSettingsPassAndNoFileIsCreated() throws IOException {
-        assertThat(check("kv.data-dir: " + folder.resolve("data") + "\nlogging.file.name: " + folder.resolve("log"))).as("%s", err).isEqualTo(ExitStatus.DONE);
+        assertThat(check("kv.data-dir: " + folder.resolve("data") + "\nlogging.file.name: " + folder.resolve("log")))
+                .as("%s", err).isEqualTo(ExitStatus.DONE);
         assertThat(out.toString()).contains("The settings are valid.");
         assertThat(folder).isDirectoryNotContaining(file -> !file.endsWith("node.yaml"));
     }

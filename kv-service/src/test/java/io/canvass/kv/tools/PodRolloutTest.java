@@ -120,7 +120,8 @@ class PodRolloutTest {
         "true, manual, 1, First run: kvctl member demote kv-3"})
     void onlyADemotedMembersPodMayBeDeleted(boolean voter, String promote, int status, String words) {
         cluster("new new new new");
-        answers.replaceAll((_, answer) -> answer.replace("\"id\":\"kv-3\"", "\"id\":\"kv-3\",\"voter\":%b,\"promote\":\"%s\"".formatted(voter, promote)));
+        answers.replaceAll((_, answer) ->
+                answer.replace("\"id\":\"kv-3\"", "\"id\":\"kv-3\",\"voter\":%b,\"promote\":\"%s\"".formatted(voter, promote)));
         assertThat(preflight()).as("%s", out).isEqualTo(status);
         assertThat(out.toString()).contains(words);
     }
