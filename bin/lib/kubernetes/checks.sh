@@ -22,10 +22,10 @@ same() {
     [ "$2" = "$3" ] || fail "$1: expected '$2', but found '$3'"
 }
 
-# Shows the first line of a file that has the phrase.
+# Shows the last line of a file that has the phrase.
 quote() {
     local phrase=$1 file=$2 line
-    line=$(grep -m 1 -F -- "$phrase" "$file") || fail "the output does not say '$phrase'"
+    line=$(grep -F -- "$phrase" "$file" | tail -n 1) || fail "the output does not say '$phrase'"
     say "  > $(tr -s ' ' <<<"$line" | cut -c1-400)"
 }
 
