@@ -164,7 +164,7 @@ final class CoreLoop implements Runnable {
             take(event);
             taken++;
         }
-        if (!closing) {
+        if (!closing && earlyPreVote.isHeld()) {
             earlyPreVote.review(core.role(), now());
         }
         // After a close or halt, end() fails both the collected requests and those still in the inbox.

@@ -45,6 +45,10 @@ final class EarlyPreVote {
         }
     }
 
+    boolean isHeld() {
+        return held != null;
+    }
+
     /** Passes the request on if the evidence has come or the wait is over. */
     void review(Role role, long nowNanos) {
         if (held != null && !isUnsure(role, nowNanos)) {
