@@ -8,6 +8,8 @@ import java.net.ServerSocket;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 import io.grpc.BindableService;
 import io.grpc.Channel;
@@ -21,12 +23,14 @@ public final class LoopbackPeers implements PeerAccess, AutoCloseable {
     private final Map<String, Server> servers = new ConcurrentHashMap<>();
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final ExecutorService handlers = Executors.newCachedThreadPool(Thread.ofPlatform().daemon().factory());
 
     /** Serves on the peer's previous port, or on a free one the first time. */
     public LoopbackPeers serve(String nodeId, BindableService service) {
         int port = ports.getOrDefault(nodeId, 0);
         try {
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), port))
+                    .executor(handlers)
                     .addService(service)
                     .build()
                     .start();
@@ -74,10 +78,19 @@ public final class LoopbackPeers implements PeerAccess, AutoCloseable {
         return Map.of();
     }
 
+    /** Waits for the handlers, so that none of them logs during a later test. */
     @Override
     public void close() {
         channels.values().forEach(ManagedChannel::shutdownNow);
-        servers.values().forEach(Server::shutdownNow);
+        try {
+            for (Server server : servers.values()) {
+                server.shutdownNow().awaitTermination();
+            }
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
+        }
+        handlers.shutdownNow();
+        handlers.close();
     }
 
     private Server server(String nodeId) {
