@@ -22,6 +22,7 @@ import io.canvass.raft.core.RoleName;
 import io.canvass.raft.runtime.RaftException;
 import io.canvass.raft.runtime.RaftStatus;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The follower kv-1 forwards admin requests to kv-2 over real sockets. */
 @Timeout(60)
+@Tag("promise")
 class RoutedAdminTest {
     private static final Duration LONG = Duration.ofSeconds(20);
     private static final Duration SHORT = Duration.ofSeconds(4);

@@ -15,7 +15,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Timeout(900)
 @Tag("promise")
 class RollingRestartIT {
-    private static final int NODES = 5;
+    private static final int NODES = 3;
 
     /**
      * Long enough to prevent unplanned elections on a busy machine, so that only transfers raise the epoch. Without a

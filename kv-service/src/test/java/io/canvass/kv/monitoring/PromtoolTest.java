@@ -14,8 +14,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
@@ -41,16 +39,16 @@ class PromtoolTest {
         assertThat(promtool("test", "rules", "alerts-long-test.yaml")).contains("SUCCESS").doesNotContain("FAILED");
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"kv_raft_damaged == 1", "kv_raft_apply_lag > 10000"})
-    void aRuleThatDoesNotFireIsNoticed(String expression, @TempDir Path spoilt) throws Exception {
+    @Test
+    void aRuleThatDoesNotFireIsNoticed(@TempDir Path spoilt) throws Exception {
         String rules = Files.readString(MONITORING.resolve("alerts.yaml"));
-        assertThat(rules).contains(expression);
-        Files.writeString(spoilt.resolve("alerts.yaml"), rules.replace(expression, "vector(0) == 1"));
+        Files.writeString(spoilt.resolve("alerts.yaml"),
+                rules.replace("kv_raft_damaged == 1", "vector(0) == 1").replace("kv_raft_apply_lag > 10000", "vector(0) == 1"));
         Files.copy(MONITORING.resolve("alerts-test.yaml"), spoilt.resolve("alerts-test.yaml"));
         Process process = start(spoilt, List.of("test", "rules", "alerts-test.yaml"));
-        process.getInputStream().readAllBytes();
+        String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).isNotZero();
+        assertThat(output).contains("FAILED", "CanvassCorrupt", "CanvassApplyLag");
     }
 
     private static String promtool(String... arguments) throws IOException, InterruptedException {

@@ -10,11 +10,13 @@ import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The server's timeout is longer than the test, so no connection times out. */
+@Tag("promise")
 class IdleConnectionsTest {
     private static final int MANY = 1000;
 

@@ -10,12 +10,14 @@ import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+@Tag("promise")
 class LameDuckTest {
     /** Much longer than the test's requests take. */
     private static final Duration PERIOD = Duration.ofSeconds(5);

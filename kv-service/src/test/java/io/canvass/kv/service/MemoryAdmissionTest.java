@@ -20,6 +20,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,6 +32,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Large bodies and results share a budget. Past it they are refused, while small requests go on. */
 @Timeout(120)
+@Tag("promise")
 class MemoryAdmissionTest {
     private static final int MIB = 1 << 20;
     private static final int THREADS = 32;

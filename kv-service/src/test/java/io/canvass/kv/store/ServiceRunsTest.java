@@ -3,6 +3,7 @@ package io.canvass.kv.store;
 import java.nio.file.Path;
 
 import io.canvass.raft.simulation.MachineRuns;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -13,6 +14,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * elections, crashes, clock errors and snapshots. {@code -Dsimulation.seeds=N} sets the number of runs, and
  * {@code -Dsimulation.first=N} the first seed.
  */
+@Tag("promise")
 class ServiceRunsTest {
     private static final long SEEDS = 15;
 

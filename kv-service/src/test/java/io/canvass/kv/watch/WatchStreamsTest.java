@@ -28,6 +28,7 @@ import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Tests {@code GET /v1/watch} on a separate server, so that the store is not reset while streams are open. */
 @Timeout(120)
+@Tag("promise")
 class WatchStreamsTest {
     /** The common pool may have only one thread. */
     private static final Executor OWN_THREAD = task -> Thread.ofVirtual().start(task);

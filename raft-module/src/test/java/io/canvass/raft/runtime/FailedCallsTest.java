@@ -14,6 +14,7 @@ import io.canvass.raft.core.RoundSummary;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -28,6 +29,7 @@ import static org.awaitility.Awaitility.await;
  * Pre-Vote.
  */
 @Timeout(180)
+@Tag("promise")
 class FailedCallsTest {
     private static final RoundOutcome TIMED_OUT =
             new RoundOutcome(RoundSummary.Phase.PRE_VOTE, RoundSummary.Ending.TIMED_OUT);

@@ -21,6 +21,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.ServerCalls;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.raft.transport.TestNode.await;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Startup, reconnection, address changes and shutdown of the transport. */
+@Tag("promise")
 class GrpcTransportLifecycleTest {
     @Test
     void restartedPeerIsReportedLostOncePerLaneAndReconnected() {

@@ -13,6 +13,7 @@ import io.canvass.kv.api.Wire;
 import io.canvass.kv.server.LameDuck;
 import io.canvass.kv.service.RangeScans;
 import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Tests streaming a whole range as one JSON object per line. */
+@Tag("promise")
 class RangeStreamsTest extends ApiTest {
     private static final String NDJSON = "Accept: application/x-ndjson";
     /** Enough data to fill the buffers of both sockets. */

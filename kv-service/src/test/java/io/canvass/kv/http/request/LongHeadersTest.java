@@ -4,6 +4,7 @@ import java.util.List;
 
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -12,6 +13,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Parsers must handle long input without recursion per character and in linear time. */
 @Timeout(60)
+@Tag("promise")
 class LongHeadersTest extends ApiTest {
     private static final int CHARACTERS = 6000;
     private static final List<String> PIECES = List.of("a", "1", "\"", "\\\"", ",", " ,", "; ", "=", "a=b;", "W/\"1\",", "a/b;q=1,", "%41", "+");

@@ -21,6 +21,7 @@ import jakarta.servlet.http.HttpServletResponse;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Requests that wait with servlet async. These tests fail if an upgrade of Tomcat changes what {@link TomcatFields} relies on. */
 @Timeout(120)
+@Tag("promise")
 class ParkedRequestsTest {
     private static final int MANY = 100;
     /** Cached processors have their buffers, so parking them would free memory. */
