@@ -19,6 +19,7 @@ import org.springframework.core.env.Environment;
 
 /** Configures the client and its health indicator. */
 @AutoConfiguration
+@ConditionalOnCanvassEnabled
 @EnableConfigurationProperties(CanvassProperties.class)
 public final class CanvassAutoConfiguration {
     @Bean

@@ -3,6 +3,7 @@ package io.canvass.spring.config;
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.BackgroundTasks;
 import io.canvass.spring.CanvassAutoConfiguration;
+import io.canvass.spring.ConditionalOnCanvassEnabled;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -10,6 +11,7 @@ import org.springframework.context.annotation.Bean;
 
 /** Keeps imported configuration up to date. */
 @AutoConfiguration(after = CanvassAutoConfiguration.class)
+@ConditionalOnCanvassEnabled
 @ConditionalOnBean(CanvassClient.class)
 public final class ConfigReloadAutoConfiguration {
     @Bean

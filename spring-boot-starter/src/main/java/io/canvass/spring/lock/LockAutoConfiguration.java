@@ -5,6 +5,7 @@ import java.util.List;
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.BackgroundTasks;
 import io.canvass.spring.CanvassAutoConfiguration;
+import io.canvass.spring.ConditionalOnCanvassEnabled;
 import net.javacrumbs.shedlock.core.LockProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
@@ -21,6 +22,7 @@ import org.springframework.util.Assert;
 
 /** Beans for Spring Integration and ShedLock, if the application uses them. */
 @AutoConfiguration(after = CanvassAutoConfiguration.class)
+@ConditionalOnCanvassEnabled
 @ConditionalOnBean(CanvassClient.class)
 @EnableConfigurationProperties(LockProperties.class)
 public final class LockAutoConfiguration {
