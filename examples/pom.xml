@@ -64,7 +64,7 @@
         <configuration>
           <forkCount>1</forkCount>
           <systemPropertyVariables>
-            <canvass.test.cache>${project.build.directory}/canvass-test</canvass.test.cache>
+            <canvass.test.cache>${project.basedir}/../test-support/target/canvass-test</canvass.test.cache>
             <canvass.test.aot>wait</canvass.test.aot>
           </systemPropertyVariables>
         </configuration>

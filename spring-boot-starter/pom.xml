@@ -123,9 +123,9 @@
           <!-- No other module runs by now, and NewProjectIT leaves a core idle. -->
           <forkCount>2</forkCount>
           <systemPropertyVariables>
-            <canvass.test.cache>${project.build.directory}/canvass-test</canvass.test.cache>
-            <!-- The tests of a fork share one node: making the cache would take longer than it saves. -->
-            <canvass.test.aot>false</canvass.test.aot>
+            <!-- The tests of canvass-test have built this cache. -->
+            <canvass.test.cache>${project.basedir}/../test-support/target/canvass-test</canvass.test.cache>
+            <canvass.test.aot>wait</canvass.test.aot>
           </systemPropertyVariables>
         </configuration>
       </plugin>

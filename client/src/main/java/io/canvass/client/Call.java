@@ -147,6 +147,7 @@ final class Call {
             failed(node, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
             return;
         }
+        reply.cluster().ifPresent(calls::answeredBy);
         Optional<Long> time = reply.clusterTime();
         time.ifPresent(millis -> calls.clusterTime().seen(millis, started));
         if (reply.status() < 300) {

@@ -5,6 +5,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -32,6 +33,7 @@ final class Calls implements AutoCloseable {
 
     /** Set to null on close, because Java 17 stops an HTTP client's selector thread only after garbage collection. */
     private volatile @Nullable HttpClient http;
+    private volatile Optional<String> cluster = Optional.empty();
     private final CallObserver observer;
     private final ExecutorService workers = Executors.newCachedThreadPool(task -> daemon("canvass-client-worker", task));
     private final Set<Call> inFlight = ConcurrentHashMap.newKeySet();
@@ -156,6 +158,14 @@ final class Calls implements AutoCloseable {
 
     Nodes nodes() {
         return nodes;
+    }
+
+    Optional<String> cluster() {
+        return cluster;
+    }
+
+    void answeredBy(String identity) {
+        cluster = Optional.of(identity);
     }
 
     ClusterTime clusterTime() {

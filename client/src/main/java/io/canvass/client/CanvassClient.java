@@ -117,6 +117,14 @@ public final class CanvassClient implements AutoCloseable {
         return async;
     }
 
+    /**
+     * The identity of the cluster that answered last. It changes when the cluster is replaced, restored or recovered. Empty before the
+     * first response, and with nodes of a release that sends none. This method sends no request.
+     */
+    public Optional<String> clusterId() {
+        return calls.cluster();
+    }
+
     /** Reads a key, and sees every write that was acknowledged earlier. The result is empty if the key does not exist. */
     public Optional<Entry> get(String key) {
         return Results.await(async.get(key));

@@ -14,6 +14,8 @@ public class CanvassException extends RuntimeException {
         UNKNOWN
     }
 
+    static final String CLUSTER_CHANGED = "cluster-changed";
+
     private final String type;
     private final Outcome outcome;
 

@@ -46,6 +46,11 @@ final class Reply {
         return headers.firstValue("Kv-Time").filter(value -> value.matches("[0-9]{1,18}")).map(Long::valueOf);
     }
 
+    /** The identity of the cluster that answered. Earlier releases and proxies do not send it. */
+    Optional<String> cluster() {
+        return headers.firstValue(Request.CLUSTER);
+    }
+
     Optional<Duration> retryAfter() {
         return headers.firstValue("Retry-After")
                 .filter(value -> value.matches("[0-9]{1,4}"))

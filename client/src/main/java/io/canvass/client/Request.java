@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -13,6 +14,8 @@ final class Request {
     /** Keys that are safe in a URL path. Other keys are sent as base64url, so that proxies cannot alter them. */
     private static final Pattern PLAIN_KEY = Pattern.compile("(?!\\.{1,2}(/|$))[\\w.~-]+(/(?!\\.{1,2}(/|$))[\\w.~-]+){0,32}");
 
+    static final String CLUSTER = "Kv-Cluster";
+
     private final String method;
     private final String path;
     private final StringBuilder query = new StringBuilder();
@@ -20,6 +23,7 @@ final class Request {
     private byte[] body = {};
     private Duration wait = Duration.ZERO;
     private long waitEndNanos;
+    private boolean urgent;
 
     private Request(String method, String path) {
         this.method = method;
@@ -77,6 +81,22 @@ final class Request {
         wait = atMost;
         waitEndNanos = System.nanoTime() + atMost.toNanos();
         return this;
+    }
+
+    /** Makes the nodes of any other cluster refuse this request. */
+    Request expecting(Optional<String> cluster) {
+        cluster.ifPresent(identity -> header(CLUSTER, identity));
+        return this;
+    }
+
+    /** Marks a renewal or a release, which must not wait for the application's other calls. */
+    Request urgent() {
+        urgent = true;
+        return this;
+    }
+
+    boolean isUrgent() {
+        return urgent;
     }
 
     String method() {

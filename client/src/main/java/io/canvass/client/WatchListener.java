@@ -1,6 +1,7 @@
 package io.canvass.client;
 
 import java.util.List;
+import java.util.Optional;
 
 /** Receives the events of a {@link Watch}, one at a time, on the watch's thread. */
 public interface WatchListener {
@@ -12,6 +13,16 @@ public interface WatchListener {
 
     /** Called once for each revision that changed a watched key, in order. */
     void changed(long revision, List<Change> changes);
+
+    /**
+     * Called whenever a node has accepted the watch, before the events from that node.
+     *
+     * @param clusterId see {@link CanvassClient#clusterId}
+     */
+    default void connected(Optional<String> clusterId) {}
+
+    /** Called once for each outage, when no node has accepted the watch. The watch keeps trying, and calls {@link #connected} next. */
+    default void disconnected(CanvassException reason) {}
 
     /** Called when the watch fails permanently. No further changes are reported. Logs an error by default. */
     default void ended(CanvassException reason) {

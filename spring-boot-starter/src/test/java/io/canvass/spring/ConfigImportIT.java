@@ -10,6 +10,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.config.ConfigChangedEvent;
 import io.canvass.spring.config.LiveProperties;
+import io.canvass.spring.trials.Relay;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
 import org.junit.jupiter.api.Tag;
@@ -145,10 +146,10 @@ class ConfigImportIT {
             nextChange(app);
         }
         client.put(prefix + "shop.color", "newer");
-        try (Relay store = new Relay();
+        try (Relay store = Relay.to(CanvassServer.shared().url()).refuse();
                 var app = Applications.start(App.class, imported, fallback, "canvass.nodes=" + store.url(), "canvass.timeout=1s")) {
             assertThat(shop(app).color()).isEqualTo("saved");
-            store.open();
+            store.heal();
             nextChange(app);
             assertThat(shop(app).color()).isEqualTo("newer");
         }
@@ -156,7 +157,7 @@ class ConfigImportIT {
 
     @Test
     void withoutACopyOnlyAnOptionalImportStartsWhileTheStoreIsDown() throws Exception {
-        try (Relay store = new Relay()) {
+        try (Relay store = Relay.to(CanvassServer.shared().url()).refuse()) {
             String nodes = "canvass.nodes=" + store.url();
             assertThatThrownBy(() -> Applications.start(App.class, imported, nodes, "canvass.timeout=50ms"))
                     .hasMessageContainingAll("canvass.config.fallback-dir", store.url());

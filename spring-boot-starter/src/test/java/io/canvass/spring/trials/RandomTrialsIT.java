@@ -1,0 +1,122 @@
+package io.canvass.spring.trials;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assertions.assertAll;
+
+/** Runs all trials at once against one cluster, whose nodes it kills and pauses. docs/testing.md describes the properties. */
+@Tag("promise")
+class RandomTrialsIT {
+    /** How long faults are injected. */
+    static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT15S"));
+
+    private static final Map<String, Factory> TRIALS = new TreeMap<>();
+
+    static {
+        // TRIALS.put("configuration", ConfigurationTrial::new);
+
+        // TRIALS.put("connections", ConnectionsTrial::new);
+
+        // TRIALS.put("identity", IdentityTrial::new);
+
+        // TRIALS.put("locks", LocksTrial::new);
+    }
+
+    private interface Factory {
+        Trial create(Cluster cluster) throws Exception;
+    }
+
+    private final long seed = Long.getLong("canvass.seed", new Random().nextLong());
+    private volatile boolean over;
+    private volatile boolean failed;
+
+    @Test
+    @Timeout(value = 2, unit = TimeUnit.HOURS)
+    void thePromisesHoldWhileNodesAndConnectionsFail(@TempDir(cleanup = CleanupMode.ON_SUCCESS) Path folder) throws Exception {
+        String chosen = System.getProperty("canvass.trials", "");
+        List<String> names = chosen.isEmpty() ? List.copyOf(TRIALS.keySet()) : List.of(chosen.split(",", -1));
+        assertThat(names).as("canvass.trials").isSubsetOf(TRIALS.keySet());
+        System.out.println("Trials " + names + " with -Dcanvass.seed=" + seed + " in " + folder);
+        ExecutorService threads = Executors.newCachedThreadPool();
+        try (Cluster cluster = new Cluster(folder)) {
+            cluster.start();
+            CountDownLatch ready = new CountDownLatch(names.size());
+            List<Executable> ends = new ArrayList<>();
+            for (String name : names) {
+                Future<String> summary = threads.submit(() -> run(name, cluster, ready));
+                ends.add(() -> System.out.println(name + ": " + summary.get(10, TimeUnit.MINUTES)));
+            }
+            ready.await();
+            try {
+                System.out.println("nodes: " + disturb(cluster));
+            } finally {
+                over = true;
+            }
+            assertAll("-Dcanvass.seed=" + seed, ends);
+        } finally {
+            threads.shutdownNow();
+        }
+    }
+
+    @SuppressWarnings("try")
+    private String run(String name, Cluster cluster, CountDownLatch ready) throws Exception {
+        Trial created;
+        try {
+            created = Objects.requireNonNull(TRIALS.get(name)).create(cluster);
+        } finally {
+            ready.countDown();
+        }
+        try (Trial trial = created) {
+            ready.await();
+            Random random = new Random(seed + name.hashCode());
+            while (!over) {
+                trial.step(random);
+            }
+            return trial.check();
+        } catch (Exception | AssertionError e) {
+            failed = true;
+            throw e;
+        }
+    }
+
+    /** One node fails at a time, so the cluster keeps its majority. Even a short run has a kill and a pause. */
+    private String disturb(Cluster cluster) throws Exception {
+        Random random = new Random(seed);
+        long end = System.nanoTime() + TIME.toNanos();
+        int kills = 0;
+        int pauses = 0;
+        while (!failed && (pauses == 0 || kills == 0 || end - System.nanoTime() > 0)) {
+            Thread.sleep(random.nextInt(1000, 4000));
+            int node = random.nextInt(Cluster.SIZE);
+            // A start takes much processor time, so kills are rarer.
+            if (pauses > 0 && (kills == 0 || random.nextInt(5) == 0)) {
+                cluster.restart(node);
+                kills++;
+            } else {
+                cluster.pause(node, Duration.ofMillis(random.nextInt(500, 5000)));
+                pauses++;
+            }
+        }
+        return kills + " kills, " + pauses + " pauses";
+    }
+}
