@@ -374,6 +374,55 @@ paths:
           content:
             application/json: {schema: {$ref: '#/components/schemas/Deleted'}}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/counters64/{name}:
+    parameters:
+      - {$ref: '#/components/parameters/name64'}
+    get:
+      tags: [keys]
+      summary: Read a counter (name in base64url)
+      operationId: getCounter64
+      parameters:
+        - {$ref: '#/components/parameters/consistency'}
+      responses:
+        "200":
+          description: The value
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Counter'}}
+        default: {$ref: '#/components/responses/Problem'}
+    post:
+      tags: [keys]
+      summary: Add to a counter; a new counter starts at 0 (name in base64url)
+      operationId: addToCounter64
+      parameters:
+        - {$ref: '#/components/parameters/add'}
+        - {$ref: '#/components/parameters/min'}
+        - {$ref: '#/components/parameters/max'}
+        - {$ref: '#/components/parameters/ttl-of-counter'}
+        - {$ref: '#/components/parameters/Idempotency-Key'}
+        - {$ref: '#/components/parameters/Kv-Routing'}
+      requestBody:
+        required: false
+        content:
+          application/json: {schema: {type: object, additionalProperties: false, properties: {add: {type: integer, format: int64}, min: {type: integer, format: int64}, max: {type: integer, format: int64}, ttl: {$ref: '#/components/schemas/Duration'}}}}
+      responses:
+        "200":
+          description: The new value
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Counter'}}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      tags: [keys]
+      summary: Delete a counter (name in base64url)
+      operationId: deleteCounter64
+      parameters:
+        - {$ref: '#/components/parameters/Idempotency-Key'}
+        - {$ref: '#/components/parameters/Kv-Routing'}
+      responses:
+        "200":
+          description: The number of deleted keys
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Deleted'}}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/compact:
     post:
       tags: [operations]
@@ -803,6 +852,140 @@ paths:
             text/event-stream: {schema: {type: string}}
             application/x-ndjson: {schema: {type: string, format: binary}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/locks64/{name}:
+    parameters:
+      - {$ref: '#/components/parameters/name64'}
+    get:
+      tags: [locks]
+      summary: Show the lock's holder and waiters (name in base64url)
+      operationId: getLock64
+      parameters:
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/consistency'}
+      responses:
+        "200":
+          description: The queue
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Queue'}}
+        default: {$ref: '#/components/responses/Problem'}
+    put:
+      tags: [locks]
+      summary: Acquire, wait for or renew a lock (name in base64url)
+      operationId: takeLock64
+      parameters:
+        - {$ref: '#/components/parameters/wait'}
+        - {$ref: '#/components/parameters/Idempotency-Key'}
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {type: object, required: [owner], additionalProperties: false, properties: {owner: {type: string}, ttl: {$ref: '#/components/schemas/Duration'}, lease: {type: string}}}}
+      responses:
+        "200":
+          description: Renewed
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Holder'}}
+        "201":
+          description: Acquired
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Holder'}}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      tags: [locks]
+      summary: Release a lock, or leave its queue (name in base64url)
+      operationId: releaseLock64
+      parameters:
+        - {$ref: '#/components/parameters/If-Match'}
+        - {$ref: '#/components/parameters/Idempotency-Key'}
+      responses:
+        "200":
+          description: The current holder
+          content:
+            application/json: {schema: {type: object}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/locks64/{name}/watch:
+    parameters:
+      - {$ref: '#/components/parameters/name64'}
+    get:
+      tags: [watching]
+      summary: Watch a lock's queue (name in base64url)
+      operationId: watchLock64
+      parameters:
+        - {$ref: '#/components/parameters/require-leader'}
+        - {$ref: '#/components/parameters/progress'}
+      responses:
+        "200":
+          description: A stream
+          content:
+            text/event-stream: {schema: {type: string}}
+            application/x-ndjson: {schema: {type: string, format: binary}}
+        default: {$ref: '#/components/responses/Failure'}
+  /v1/elections64/{name}:
+    parameters:
+      - {$ref: '#/components/parameters/name64'}
+    get:
+      tags: [locks]
+      summary: Show the election's leader and waiting candidates (name in base64url)
+      operationId: getElection64
+      parameters:
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/consistency'}
+      responses:
+        "200":
+          description: The queue
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Queue'}}
+        default: {$ref: '#/components/responses/Problem'}
+    put:
+      tags: [locks]
+      summary: Campaign in an election, or renew leadership (name in base64url)
+      operationId: takeElection64
+      parameters:
+        - {$ref: '#/components/parameters/wait'}
+        - {$ref: '#/components/parameters/Idempotency-Key'}
+      requestBody:
+        required: true
+        content:
+          application/json: {schema: {type: object, required: [candidate], additionalProperties: false, properties: {candidate: {type: string}, ttl: {$ref: '#/components/schemas/Duration'}, lease: {type: string}}}}
+      responses:
+        "200":
+          description: Renewed
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Holder'}}
+        "201":
+          description: Acquired
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/Holder'}}
+        default: {$ref: '#/components/responses/Problem'}
+    delete:
+      tags: [locks]
+      summary: Resign, or leave the election's queue (name in base64url)
+      operationId: releaseElection64
+      parameters:
+        - {$ref: '#/components/parameters/If-Match'}
+        - {$ref: '#/components/parameters/Idempotency-Key'}
+      responses:
+        "200":
+          description: The current holder
+          content:
+            application/json: {schema: {type: object}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/elections64/{name}/watch:
+    parameters:
+      - {$ref: '#/components/parameters/name64'}
+    get:
+      tags: [watching]
+      summary: Watch an election's queue (name in base64url)
+      operationId: watchElection64
+      parameters:
+        - {$ref: '#/components/parameters/require-leader'}
+        - {$ref: '#/components/parameters/progress'}
+      responses:
+        "200":
+          description: A stream
+          content:
+            text/event-stream: {schema: {type: string}}
+            application/x-ndjson: {schema: {type: string, format: binary}}
+        default: {$ref: '#/components/responses/Failure'}
   /v1/watch:
     get:
       tags: [watching]
@@ -1173,7 +1356,13 @@ components:
       name: name
       in: path
       required: true
-      description: Follows the same rules as a key
+      description: Follows the same rules as a key. The name of a lock or election must not end in /watch
+      schema: {type: string}
+    name64:
+      name: name
+      in: path
+      required: true
+      description: Any 1 to 1024 bytes, as base64url
       schema: {type: string}
     leaseId:
       name: id
@@ -1573,6 +1762,7 @@ components:
       required: [token, lease]
       properties:
         name: {type: string}
+        name64: {type: string, contentEncoding: base64url}
         token: {type: integer, format: int64, description: 'The fencing token. Each new holder gets a higher one'}
         lease: {type: string}
         expiresInMs: {oneOf: [{type: integer, format: int64}, {type: 'null'}]}
@@ -1581,6 +1771,7 @@ components:
       additionalProperties: true
       properties:
         name: {type: string}
+        name64: {type: string, contentEncoding: base64url}
         waiters: {type: integer}
     NodeId:
       type: string

@@ -24,8 +24,8 @@ public final class CanvassLock {
     private final Duration ttl;
 
     enum Kind {
-        LOCK("/v1/locks/", "owner"),
-        ELECTION("/v1/elections/", "candidate");
+        LOCK("locks", "owner"),
+        ELECTION("elections", "candidate");
 
         private final String path;
         private final String member;
@@ -45,6 +45,8 @@ public final class CanvassLock {
     }
 
     static CanvassLock of(Calls calls, Kind kind, String name) {
+        // Refuses an invalid name on the caller's thread.
+        Names.utf8(name);
         return new CanvassLock(calls, kind, name, null, DEFAULT_TTL);
     }
 
@@ -128,7 +130,7 @@ public final class CanvassLock {
     }
 
     private String path() {
-        return kind.path + Request.escaped(name);
+        return Names.queuePath(kind.path, name);
     }
 
     @Override

@@ -54,6 +54,6 @@ public final class Counter {
     Request request(long amount) {
         Map<String, Object> body = new LinkedHashMap<>(options);
         body.put("add", amount);
-        return Request.of("POST", "/v1/counters/" + Request.escaped(name)).json(body);
+        return Request.of("POST", Names.counterPath(name)).json(body);
     }
 }

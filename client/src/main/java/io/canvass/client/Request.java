@@ -39,13 +39,13 @@ final class Request {
     }
 
     static String base64(String text) {
-        return Base64.getUrlEncoder().withoutPadding().encodeToString(text.getBytes(StandardCharsets.UTF_8));
+        return Base64.getUrlEncoder().withoutPadding().encodeToString(Names.utf8(text));
     }
 
     /** Escapes a name for use in a URL path. */
     static String escaped(String name) {
         StringBuilder escaped = new StringBuilder();
-        for (byte next : name.getBytes(StandardCharsets.UTF_8)) {
+        for (byte next : Names.utf8(name)) {
             char character = (char) (next & 0xff);
             if (character < 128 && (Character.isLetterOrDigit(character) || "-._~/".indexOf(character) >= 0)) {
                 escaped.append(character);
@@ -114,7 +114,7 @@ final class Request {
 
     /** The segment after {@code /v1/}. */
     String resource() {
-        return path.split("/", 4)[2].replace("kv64", "kv");
+        return path.split("/", 4)[2].replace("64", "");
     }
 
     Map<String, String> headers() {

@@ -301,7 +301,8 @@ final class KvRoutes implements PendingReply.Handler {
             gate.authorize(request, Access.KNOWN);
         }
         if (!options) {
-            throw ContainerProblems.methodNotAllowed(request.getMethod(), List.copyOf(endpoint.handlers().keySet())).asException();
+            Problem problem = ContainerProblems.methodNotAllowed(request.getMethod(), List.copyOf(endpoint.handlers().keySet()));
+            throw KeyPath.explainWrongMethod(problem, RawPath.of(request)).asException();
         }
         // For compatibility with earlier releases, control endpoints format these headers as Spring MVC does.
         response.setHeader("Allow", String.join(endpoint.isControl() ? "," : ", ", allowed(endpoint)));

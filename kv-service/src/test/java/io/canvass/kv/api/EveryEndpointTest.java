@@ -90,6 +90,17 @@ class EveryEndpointTest {
             // Streams are requested with HEAD, because a GET would never end.
             rule("GET /v1/locks/{name}/watch", "/v1/locks/KEY/watch", "", true, Right.LOCK),
             rule("GET /v1/elections/{name}/watch", "/v1/elections/KEY/watch", "", true, Right.LOCK),
+            rule("GET /v1/counters64/{name}", "/v1/counters64/KEY64", "", true, Right.READ),
+            rule("DELETE /v1/counters64/{name}", "/v1/counters64/KEY64", "", true, Right.WRITE),
+            rule("POST /v1/counters64/{name}", "/v1/counters64/KEY64?add=1", "", true, Right.ADMIN),
+            rule("GET /v1/locks64/{name}", "/v1/locks64/KEY64", "", true, Right.LOCK),
+            rule("PUT /v1/locks64/{name}", "/v1/locks64/KEY64", "{\"owner\":\"o\",\"ttl\":\"30s\"}", true, Right.LOCK),
+            rule("DELETE /v1/locks64/{name}", "/v1/locks64/KEY64", "", true, Right.LOCK),
+            rule("GET /v1/locks64/{name}/watch", "/v1/locks64/KEY64/watch", "", true, Right.LOCK),
+            rule("GET /v1/elections64/{name}", "/v1/elections64/KEY64", "", true, Right.LOCK),
+            rule("PUT /v1/elections64/{name}", "/v1/elections64/KEY64", "{\"candidate\":\"o\",\"ttl\":\"30s\"}", true, Right.LOCK),
+            rule("DELETE /v1/elections64/{name}", "/v1/elections64/KEY64", "", true, Right.LOCK),
+            rule("GET /v1/elections64/{name}/watch", "/v1/elections64/KEY64/watch", "", true, Right.LOCK),
             rule("GET /v1/watch", "/v1/watch?prefix=KEY", "", true, Right.READ),
             rule("POST /v1/compact", "/v1/compact", "{\"revision\":1}", false, Right.ADMIN),
             rule("GET /v1/auth/whoami", "/v1/auth/whoami", "", false, Right.values()),
@@ -257,7 +268,7 @@ class EveryEndpointTest {
         if (!rule.template().startsWith("/v1/kv")) {
             all.add("Content-Type: " + (lines ? "application/x-ndjson" : "application/json"));
         }
-        if (rule.method().equals("DELETE") && rule.template().matches("/v1/(locks|elections|kv|kv64)/.*")) {
+        if (rule.method().equals("DELETE") && rule.template().matches("/v1/(locks|elections|kv)(64)?/.*")) {
             // Releasing a lock requires a fencing token in If-Match. This value matches no token and no key's revision.
             all.add("If-Match: \"999999\"");
         }

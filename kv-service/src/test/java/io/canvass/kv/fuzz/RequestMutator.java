@@ -92,7 +92,8 @@ final class RequestMutator {
         switch (random.nextInt(6)) {
             case 0 -> draft.path = draft.path + "/" + segment;
             case 1 -> draft.path = draft.path + segment;
-            case 2 -> draft.path = "/v1/" + of("kv", "kv64", "counters", "leases", "locks", "elections", "problems", "..")
+            case 2 -> draft.path = "/v1/" + of("kv", "kv64", "counters", "counters64", "leases", "locks", "locks64", "elections",
+                    "elections64", "problems", "..")
                     + "/" + segment;
             case 3 -> {
                 int at = random.nextInt(draft.path.length() + 1);

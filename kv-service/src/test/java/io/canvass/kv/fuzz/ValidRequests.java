@@ -141,7 +141,7 @@ final class ValidRequests {
     }
 
     private RequestDraft counter() {
-        String path = "/v1/counters/" + of("n", "m", "a", "count/er");
+        String path = "/v1/counters" + of("/n", "/m", "/a", "/count/er", "64/L24");
         RequestDraft draft = new RequestDraft(of("POST", "POST", "GET"), path);
         if (draft.method.equals("GET")) {
             return draft;
@@ -166,7 +166,7 @@ final class ValidRequests {
 
     private RequestDraft lock() {
         boolean election = random.nextBoolean();
-        String path = (election ? "/v1/elections/" : "/v1/locks/") + of("one", "two", "jobs/nightly");
+        String path = (election ? "/v1/elections" : "/v1/locks") + of("/one", "/two", "/jobs/nightly", "64/b25l", "64/AP8");
         String who = (election ? "{\"candidate\":\"" : "{\"owner\":\"") + of("n1", "n2") + "\",\"ttl\":\"15s\"}";
         return switch (random.nextInt(5)) {
             case 0, 1 -> new RequestDraft("PUT", path).header("Content-Type: application/json").body(who);

@@ -172,7 +172,7 @@ public final class KvJson {
     }
 
     /** Writes the bytes as text. If they are not UTF-8, writes base64url and appends {@code 64} to the name. */
-    static void textOrBytes(JsonGenerator json, String name, Bytes bytes) {
+    public static void textOrBytes(JsonGenerator json, String name, Bytes bytes) {
         Optional<String> text = PercentDecoding.utf8(bytes.array());
         if (text.isPresent()) {
             json.writeStringProperty(name, text.get());

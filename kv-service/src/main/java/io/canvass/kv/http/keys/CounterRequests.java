@@ -45,8 +45,6 @@ import org.springframework.stereotype.Component;
  */
 @Component
 final class CounterRequests implements Endpoints {
-    private static final String ROOT = "/v1/counters/";
-
     private final GuardedQueries queries;
     private final ReadBarrier reads;
     private final Writes writes;
@@ -59,9 +57,11 @@ final class CounterRequests implements Endpoints {
 
     @Override
     public List<Endpoint> endpoints() {
-        return List.of(Endpoint.of(ROOT + "{name}", "GET", Access.to(Right.READ), this::get)
-                .and("POST", Access.to(Right.WRITE), this::add)
-                .and("DELETE", Access.to(Right.WRITE), this::delete));
+        return KeyPath.COUNTERS.templates().stream()
+                .map(template -> Endpoint.of(template, "GET", Access.to(Right.READ), this::get)
+                        .and("POST", Access.to(Right.WRITE), this::add)
+                        .and("DELETE", Access.to(Right.WRITE), this::delete))
+                .toList();
     }
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -79,7 +79,7 @@ final class CounterRequests implements Endpoints {
         OptionalLong value = Counters.parse(UnsafeByteOperations.unsafeWrap(entry.value().array()));
         if (value.isEmpty()) {
             throw Problem.of(ProblemType.NOT_A_NUMBER, "The key's value is not a decimal 64-bit number. Nothing was read."
-                            + " Read the value under " + KeyPath.TEXT_ROOT + ".")
+                            + " Read the value under " + String.join(" or ", KeyPath.KEYS.templates()) + ".")
                     .asException();
         }
         Replies.describe(response, entry);
@@ -121,14 +121,14 @@ final class CounterRequests implements Endpoints {
     }
 
     private Bytes key(HttpServletRequest request) {
-        return KeyPath.text(RawPath.of(request).substring(ROOT.length()), KeyPath.MAX_KEY_BYTES);
+        return KeyPath.COUNTERS.parse(RawPath.of(request));
     }
 
     private static void requireNoCondition(HttpServletRequest request) {
         RequestHeaders.requirePlainBody(request);
         if (!(ETagCondition.of(request) instanceof ETagCondition.None)) {
             throw QueryParameters.invalid("Counters do not support If-Match or If-None-Match. Use min and max, or write the"
-                    + " key conditionally under " + KeyPath.TEXT_ROOT + ".");
+                    + " key conditionally under " + String.join(" or ", KeyPath.KEYS.templates()) + ".");
         }
     }
 

@@ -76,14 +76,14 @@ final class KvReads implements Endpoints {
         PendingReply.Handler get = (request, response) -> request.getQueryString() == null && request.getHeader("Prefer") == null
                 ? getPlain(request, response)
                 : PendingReply.blocking(() -> get(request, response));
-        return KeyPath.TEMPLATES.stream()
+        return KeyPath.KEYS.templates().stream()
                 .map(template -> Endpoint.of(template, "GET", access, get))
                 .toList();
     }
 
     /** Starts a read without query parameters, which is a linearizable read of the current value. */
     private PendingReply getPlain(HttpServletRequest request, HttpServletResponse response) {
-        Bytes key = KeyPath.parse(RawPath.of(request));
+        Bytes key = KeyPath.KEYS.parse(RawPath.of(request));
         RequestHeaders.requireAccepts(request, Format.RAW.mediaType, Format.RAW.advice);
         ETagCondition condition = ETagCondition.of(request);
         CompletableFuture<Void> confirmed = ReadGroup.confirm(request, reads::begin);
@@ -103,7 +103,7 @@ final class KvReads implements Endpoints {
     }
 
     private void get(HttpServletRequest request, HttpServletResponse response) throws IOException {
-        Bytes key = KeyPath.parse(RawPath.of(request));
+        Bytes key = KeyPath.KEYS.parse(RawPath.of(request));
         QueryParameters query = QueryParameters.parse(request.getQueryString(), PARAMETERS);
         ReadOptions options = ReadParameters.of(query, plain);
         if (query.flag(KvHistory.PARAMETER)) {

@@ -73,7 +73,7 @@ final class KvWrites implements Endpoints {
         Access access = Access.toKey(Right.WRITE);
         PendingReply.Handler put = this::put;
         PendingReply.Handler delete = this::delete;
-        return KeyPath.TEMPLATES.stream()
+        return KeyPath.KEYS.templates().stream()
                 .map(template -> Endpoint.of(template, "PUT", access, put).and("DELETE", access, delete))
                 .toList();
     }
@@ -140,7 +140,7 @@ final class KvWrites implements Endpoints {
     }
 
     private Ask ask(HttpServletRequest request, QueryParameters query) {
-        Bytes key = KeyPath.parse(RawPath.of(request));
+        Bytes key = KeyPath.KEYS.parse(RawPath.of(request));
         RequestHeaders.requirePlainBody(request);
         boolean wantsPrevious = query.flag(PREV);
         // prev=true needs a response body, so it overrides return=minimal. RFC 7240 lets a server ignore a preference.

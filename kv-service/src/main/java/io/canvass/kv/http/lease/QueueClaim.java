@@ -13,7 +13,6 @@ import io.canvass.kv.http.json.JsonBody;
 import io.canvass.kv.http.problem.ProblemException;
 import io.canvass.kv.http.request.Durations;
 import io.canvass.kv.http.request.ETagCondition;
-import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.service.QueueRequest;
@@ -57,7 +56,7 @@ final class QueueClaim {
 
     /** @throws ProblemException 400 {@code invalid-key} */
     static Bytes name(QueueKind kind, HttpServletRequest request) {
-        return KeyPath.text(RawPath.of(request).substring(kind.root().length()), ApplyLimits.MAX_NAME_BYTES);
+        return kind.path().parse(RawPath.of(request));
     }
 
     private static void requireUnconditional(QueueKind kind, HttpServletRequest request) {

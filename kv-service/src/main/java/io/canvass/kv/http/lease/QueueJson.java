@@ -14,7 +14,7 @@ final class QueueJson {
 
     /** The response to a successful acquire. */
     static void held(JsonGenerator json, QueueKind kind, Bytes name, Ticket ticket, Map<Long, Long> left) {
-        json.writeStringProperty("name", name.toUtf8());
+        KvJson.textOrBytes(json, "name", name);
         ticket(json, kind, ticket);
         LeaseJson.expiresIn(json, ticket.getLease(), left);
     }

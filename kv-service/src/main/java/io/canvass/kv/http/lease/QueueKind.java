@@ -1,27 +1,27 @@
 package io.canvass.kv.http.lease;
 
+import io.canvass.kv.http.request.KeyPath;
 import io.canvass.proto.kv.v1.LockSpace;
 
 /** Locks and elections use the same kind of queue, with different paths and field names. */
 public enum QueueKind {
-    LOCK("/v1/locks/", "lock", "owner", LockSpace.LOCK),
-    ELECTION("/v1/elections/", "election", "candidate", LockSpace.ELECTION);
+    LOCK(KeyPath.LOCKS, "lock", "owner", LockSpace.LOCK),
+    ELECTION(KeyPath.ELECTIONS, "election", "candidate", LockSpace.ELECTION);
 
-    private final String root;
+    private final KeyPath path;
     private final String noun;
     private final String claimant;
     private final LockSpace space;
 
-    QueueKind(String root, String noun, String claimant, LockSpace space) {
-        this.root = root;
+    QueueKind(KeyPath path, String noun, String claimant, LockSpace space) {
+        this.path = path;
         this.noun = noun;
         this.claimant = claimant;
         this.space = space;
     }
 
-    /** The path prefix before the name. */
-    public String root() {
-        return root;
+    KeyPath path() {
+        return path;
     }
 
     String noun() {

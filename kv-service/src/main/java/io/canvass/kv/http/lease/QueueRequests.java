@@ -66,11 +66,14 @@ final class QueueRequests implements Endpoints {
     @Override
     public List<Endpoint> endpoints() {
         return Arrays.stream(QueueKind.values())
-                .map(kind -> Endpoint.of(
-                                kind.root() + "{name}", "GET", Access.to(Right.LOCK), (request, response) -> get(kind, request, response))
-                        .and("PUT", Access.to(Right.LOCK), (request, response) -> put(kind, request, response))
-                        .and("DELETE", Access.to(Right.LOCK), (request, response) -> delete(kind, request, response)))
+                .flatMap(kind -> kind.path().templates().stream().map(template -> endpoint(kind, template)))
                 .toList();
+    }
+
+    private Endpoint endpoint(QueueKind kind, String template) {
+        return Endpoint.of(template, "GET", Access.to(Right.LOCK), (request, response) -> get(kind, request, response))
+                .and("PUT", Access.to(Right.LOCK), (request, response) -> put(kind, request, response))
+                .and("DELETE", Access.to(Right.LOCK), (request, response) -> delete(kind, request, response));
     }
 
     private void put(QueueKind kind, HttpServletRequest request, HttpServletResponse response) throws IOException {
@@ -176,7 +179,7 @@ final class QueueRequests implements Endpoints {
             throws IOException {
         Replies.stamp(request, response, reads.view());
         reply(response, KvJson.object(json -> {
-            json.writeStringProperty("name", name.toUtf8());
+            KvJson.textOrBytes(json, "name", name);
             json.writeBooleanProperty("released", result.hasLockReleased());
             json.writeNumberProperty("revision", result.getRevision());
             if (next.isPresent()) {

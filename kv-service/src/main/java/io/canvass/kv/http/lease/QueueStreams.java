@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.OptionalLong;
 
 import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
 import io.canvass.kv.http.request.KeyPath;
 import io.canvass.kv.http.request.QueryParameters;
-import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.http.watch.EventFormat;
 import io.canvass.kv.http.watch.EventStreams;
 import io.canvass.kv.http.watch.EventWriter;
@@ -31,8 +31,6 @@ import org.springframework.stereotype.Component;
 /** {@code GET /v1/locks/{name}/watch} and the same for elections: streams the state of a queue. */
 @Component
 final class QueueStreams implements Endpoints {
-    private static final String SUFFIX = "/watch";
-
     private final Watches watches;
     private final ReadBarrier reads;
     private final EventStreams streams;
@@ -45,15 +43,14 @@ final class QueueStreams implements Endpoints {
 
     @Override
     public List<Endpoint> endpoints() {
-        return Arrays.stream(QueueKind.values()).map(this::endpoint).toList();
+        return Arrays.stream(QueueKind.values())
+                .flatMap(kind -> kind.path().templates().stream().map(template -> endpoint(kind, template)))
+                .toList();
     }
 
-    private Endpoint endpoint(QueueKind kind) {
-        return Endpoint.of(kind.root() + "{name}" + SUFFIX, "GET", Access.to(Right.LOCK), (request, response) -> {
-            String path = RawPath.of(request);
-            String name = path.substring(kind.root().length(), path.length() - SUFFIX.length());
-            watch(kind, KeyPath.text(name, KeyPath.MAX_KEY_BYTES), request, response);
-        });
+    private Endpoint endpoint(QueueKind kind, String template) {
+        return Endpoint.of(template + KeyPath.WATCH, "GET", Access.to(Right.LOCK),
+                (request, response) -> watch(kind, QueueClaim.name(kind, request), request, response));
     }
 
     private void watch(QueueKind kind, Bytes name, HttpServletRequest request, HttpServletResponse response)
@@ -81,7 +78,7 @@ final class QueueStreams implements Endpoints {
         public void state(KvQueries.LockQueue queue) throws IOException {
             event("change", OptionalLong.of(queue.revision()), json -> {
                 json.writeNumberProperty("revision", queue.revision());
-                json.writeStringProperty("name", name.toUtf8());
+                KvJson.textOrBytes(json, "name", name);
                 if (queue.holder().isEmpty()) {
                     json.writeNullProperty("holder");
                 } else {

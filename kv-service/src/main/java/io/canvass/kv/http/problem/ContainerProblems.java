@@ -34,7 +34,7 @@ public final class ContainerProblems {
         return switch (type) {
             case INVALID_REQUEST -> "The request is not valid HTTP: its request line or a header is malformed or too long."
                     + " Nothing was done. Percent-encode '%', '\\', '{', '}', '|', '^' and control characters in the path,"
-                    + " or use /v1/kv64/{base64url}.";
+                    + " or use its base64url form, such as /v1/kv64/{base64url} or /v1/locks64/{base64url}.";
             case INTERNAL_ERROR -> "The service failed while handling the request. A write may or may not have been applied,"
                     + " so read the key before you retry. The operator can find the cause in the log under the requestId.";
             case NOT_FOUND -> "Nothing is served under this path. Nothing was done. Keys are under /v1/kv/{key}.";

@@ -8,8 +8,9 @@ public enum ProblemType {
     INVALID_KEY("invalid-key", 400, "The key is not valid", Outcome.NOT_APPLIED, false,
             "The path does not name a key. In /v1/kv/{key} a key must be 1 to 1024 bytes of UTF-8, without control"
                     + " characters, without '\\', and without empty, '.' or '..' segments; ';' is written %3B, '%' is"
-                    + " written %25.",
-            "Correct the key, or use /v1/kv64/{base64url of the key}, which accepts any bytes."),
+                    + " written %25. The same holds for the name of a counter, lock or election.",
+            "Correct the key, or use /v1/kv64/{base64url of the key}, which accepts any bytes. Names have"
+                    + " /v1/counters64, /v1/locks64 and /v1/elections64."),
     INVALID_REQUEST("invalid-request", 400, "The request is not valid", Outcome.NOT_APPLIED, false,
             "The request line, a header, a query parameter or the body is malformed or not supported by this endpoint.",
             "Correct the request as the detail describes. An unchanged retry will fail again."),

@@ -32,6 +32,6 @@ public record Access(Function<HttpServletRequest, List<RequiredPermission>> need
     /** Requires a right on the key in the path. */
     public static Access toKey(Right right) {
         return new Access(
-                request -> List.of(RequiredPermission.on(right, KeyPath.parse(RawPath.of(request)))), false, false);
+                request -> List.of(RequiredPermission.on(right, KeyPath.KEYS.parse(RawPath.of(request)))), false, false);
     }
 }

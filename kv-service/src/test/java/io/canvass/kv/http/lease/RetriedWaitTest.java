@@ -239,7 +239,7 @@ class RetriedWaitTest extends ApiTest {
 
     /** Lets another owner acquire the lock, and returns the command that releases it. */
     private Command heldByAnother(QueueKind kind) {
-        Wire.Reply taken = http.put(kind.root() + "n", "{\"" + kind.claimant() + "\":\"other\",\"ttl\":\"1m\"}", JSON);
+        Wire.Reply taken = http.put("/v1/" + kind.noun() + "s/n", "{\"" + kind.claimant() + "\":\"other\",\"ttl\":\"1m\"}", JSON);
         return Command.newBuilder().setLockRelease(QueueRequest.release(kind.space(), NAME, taken.json().path("token").asLong())).build();
     }
 
@@ -259,7 +259,7 @@ class RetriedWaitTest extends ApiTest {
     /** Keeps the connection open, so that the node does not see a client that has left. */
     private Wire.Reply waitBriefly(QueueKind kind, String body) throws IOException {
         try (Socket socket = http.connect()) {
-            socket.getOutputStream().write(("PUT " + kind.root() + "n?wait=1ms HTTP/1.1\r\nHost: test\r\n" + JSON
+            socket.getOutputStream().write(("PUT /v1/" + kind.noun() + "s/n?wait=1ms HTTP/1.1\r\nHost: test\r\n" + JSON
                     + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body).getBytes(StandardCharsets.UTF_8));
             return Wire.Reply.read(socket.getInputStream(), "PUT");
         }
