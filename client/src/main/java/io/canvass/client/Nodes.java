@@ -13,6 +13,8 @@ final class Nodes {
     /** Time without a response after which the next node is tried. */
     static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    private static final int NODES_BEHIND_A_URL = 3;
+
     private final List<URI> urls;
     private final Duration longestPatience;
     private final AtomicInteger preferred;
@@ -58,6 +60,11 @@ final class Nodes {
 
     int size() {
         return urls.size();
+    }
+
+    /** How many attempts may fail before a pause. Behind a single URL there may be several nodes. */
+    int round() {
+        return urls.size() == 1 ? NODES_BEHIND_A_URL : urls.size();
     }
 
     boolean anyUsesHttps() {

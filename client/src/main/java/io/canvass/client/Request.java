@@ -3,9 +3,13 @@ package io.canvass.client;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 
@@ -14,7 +18,7 @@ final class Request {
     /** Keys that are safe in a URL path. Other keys are sent as base64url, so that proxies cannot alter them. */
     private static final Pattern PLAIN_KEY = Pattern.compile("(?!\\.{1,2}(/|$))[\\w.~-]+(/(?!\\.{1,2}(/|$))[\\w.~-]+){0,32}");
 
-    static final String CLUSTER = "Kv-Cluster";
+    static final String CLUSTER = "Kv-Cluster-Id";
 
     private final String method;
     private final String path;
@@ -24,6 +28,9 @@ final class Request {
     private Duration wait = Duration.ZERO;
     private long waitEndNanos;
     private boolean urgent;
+    private boolean withRevision;
+    private final Set<String> expected = new HashSet<>();
+    private Future<?> wanted = new CompletableFuture<>();
 
     private Request(String method, String path) {
         this.method = method;
@@ -85,8 +92,33 @@ final class Request {
 
     /** Makes the nodes of any other cluster refuse this request. */
     Request expecting(Optional<String> cluster) {
-        cluster.ifPresent(identity -> header(CLUSTER, identity));
+        cluster.ifPresent(expected::add);
         return this;
+    }
+
+    /** The clusters from which the request's leases, tokens and cursors come. No node can serve a request with several. */
+    Set<String> expected() {
+        return expected;
+    }
+
+    /** Marks a request with a revision from the application, which is taken to be a revision of the cluster that answered last. */
+    Request withRevision() {
+        withRevision = true;
+        return this;
+    }
+
+    boolean hasRevision() {
+        return withRevision;
+    }
+
+    /** Allows no new attempt once the future is done. Unlike cancelling, this lets the attempts in flight answer. */
+    Request until(Future<?> done) {
+        wanted = done;
+        return this;
+    }
+
+    boolean isAbandoned() {
+        return wanted.isDone();
     }
 
     /** Marks a renewal or a release, which must not wait for the application's other calls. */
@@ -101,6 +133,10 @@ final class Request {
 
     String method() {
         return method;
+    }
+
+    String path() {
+        return path;
     }
 
     String target() {
