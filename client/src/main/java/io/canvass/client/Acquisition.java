@@ -1,41 +1,93 @@
 package io.canvass.client;
 
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
-/** The requests that acquire one lock. No thread is blocked while they wait. */
+/** The requests that acquire one lock, with one place in the store's queue. No thread is blocked while they wait. */
 // Every callback either completes the result or sends the next request.
 @SuppressWarnings("FutureReturnValueIgnored")
-final class Acquisition {
+final class Acquisition implements Open {
+    /** How long after the end of a wait its answer may arrive. Without it, a very short wait could not get a free lock. */
+    private static final Duration OVERRUN = Duration.ofSeconds(1);
+
     /** The server's default limit on a wait ({@code kv.lock.max-wait}). */
     private static final Duration MAX_WAIT = Duration.ofMinutes(10);
 
+    /** A node names its limit only in the text of its refusal. */
+    private static final Pattern WAIT_LIMIT = Pattern.compile("parameter 'wait'.* to ([0-9]{1,9})(ms|s|m|h)\\.");
+
+    private static final Map<String, TimeUnit> UNITS =
+            Map.of("ms", TimeUnit.MILLISECONDS, "s", TimeUnit.SECONDS, "m", TimeUnit.MINUTES, "h", TimeUnit.HOURS);
+
+    private static final Duration PLACE_CHECK = Duration.ofSeconds(5);
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+    private static final int MAX_STALE_GRANTS = 3;
+
     private final Calls calls;
     private final CanvassLock lock;
-    private final long deadlineNanos;
+    private final boolean waits;
+    private final long waitEndNanos;
+    private final long endNanos;
     private final CompletableFuture<Optional<HeldLock>> result = new CompletableFuture<>();
     private final AtomicInteger brokenWaits = new AtomicInteger();
-    private volatile CompletableFuture<?> waiting = new CompletableFuture<>();
+    private final AtomicInteger staleGrants = new AtomicInteger();
+    private volatile Duration maxWait = MAX_WAIT;
+    /** Stops the step in progress. */
+    private volatile Runnable stopStep = () -> {};
 
+    /** @param wait zero to try only once, within the client's timeout */
     Acquisition(Calls calls, CanvassLock lock, Duration wait) {
         this.calls = calls;
         this.lock = lock;
-        this.deadlineNanos = System.nanoTime() + Math.max(0, TimeUnit.NANOSECONDS.convert(wait));
+        this.waits = !wait.isZero();
+        this.waitEndNanos = System.nanoTime() + wait.toNanos();
+        this.endNanos = waitEndNanos + (waits ? OVERRUN : calls.timeout()).toNanos();
     }
 
-    CompletableFuture<Optional<HeldLock>> start() {
-        // A node removes a waiter from the queue when its connection closes.
-        result.whenComplete((held, failure) -> waiting.cancel(true));
-        attempt();
+    CompletableFuture<Optional<HeldLock>> result() {
         return result;
     }
 
+    void start() {
+        calls.opened(this);
+        result.whenComplete((held, failure) -> {
+            stopStep.run();
+            calls.ended(this);
+        });
+        if (calls.holdings().isClosing()) {
+            closeAsync();
+        }
+        then(CompletableFuture.completedFuture(true), started -> attempt(), result::completeExceptionally);
+    }
+
+    @Override
+    public CompletableFuture<?> closeAsync() {
+        return CompletableFuture.completedFuture(result.completeExceptionally(CanvassException.closed(CanvassException.Outcome.NOT_APPLIED)));
+    }
+
     private Duration nextWait() {
-        return Duration.ofNanos(Math.max(0, Math.min(deadlineNanos - System.nanoTime(), MAX_WAIT.toNanos())));
+        return Duration.ofNanos(Math.max(0, Math.min(waitEndNanos - System.nanoTime(), maxWait.toNanos())));
+    }
+
+    /** The time limit of the next request. */
+    private Duration within() {
+        return Duration.ofNanos(Math.max(1, Math.min(endNanos - System.nanoTime(), calls.timeout().plus(nextWait()).toNanos())));
+    }
+
+    private void onStop(Runnable stop) {
+        stopStep = stop;
+        if (result.isDone()) {
+            stop.run();
+        }
     }
 
     private void attempt() {
@@ -48,51 +100,144 @@ final class Acquisition {
             claim(claimant);
             return;
         }
-        Request request = claimant.claim();
-        request.waiting(wait);
-        CompletableFuture<Reply> sent = calls.send(request);
-        waiting = sent;
-        if (result.isDone()) {
-            sent.cancel(true);
-        }
+        CompletableFuture<Reply> sent = calls.send(claimant.claim().waiting(wait), within());
+        // A node removes a waiter from the queue when its connection closes.
+        onStop(() -> sent.cancel(true));
+        checkPlace(claimant, sent, PLACE_CHECK);
         // The client cannot tell when during the wait the TTL started, so it renews the lock to get a known start time.
-        then(sent, reply -> claim(claimant), failure -> claimFailed(claimant, failure));
+        then(sent, reply -> claim(claimant), failure -> {
+            if (sent.isCancelled() && !result.isDone()) {
+                findPlace(claimant);
+            } else {
+                failed(claimant, failure);
+            }
+        });
+    }
+
+    /** A silent connection looks like a long wait. The wait is cancelled if the store twice in a row does not list it. */
+    private void checkPlace(CanvassLock claimant, CompletableFuture<Reply> sent, Duration delay) {
+        CompletableFuture<Boolean> due = after(delay);
+        CompletableFuture.anyOf(due, sent).whenComplete((first, failure) -> {
+            if (sent.isDone()) {
+                due.cancel(false);
+                return;
+            }
+            claimant.mayBeWaiting(PLACE_CHECK).whenComplete((waiting, unread) -> {
+                if (unread != null || waiting) {
+                    checkPlace(claimant, sent, PLACE_CHECK);
+                } else if (delay.equals(PLACE_CHECK)) {
+                    checkPlace(claimant, sent, PAUSE);
+                } else {
+                    sent.cancel(true);
+                }
+            });
+        });
+    }
+
+    /** Completes on a worker, or never if the client closes. */
+    private CompletableFuture<Boolean> after(Duration delay) {
+        CompletableFuture<Boolean> due = new CompletableFuture<>();
+        try {
+            Future<?> timer = calls.timer().schedule(() -> calls.execute(() -> due.complete(true)), delay.toNanos(), TimeUnit.NANOSECONDS);
+            due.whenComplete((value, failure) -> timer.cancel(false));
+        } catch (RejectedExecutionException e) {
+            closeAsync();
+        }
+        return due;
     }
 
     private void claim(CanvassLock claimant) {
+        if (result.isDone()) {
+            withdraw(claimant);
+            return;
+        }
         long sentNanos = System.nanoTime();
-        Consumer<Reply> granted = reply -> {
-            HeldLock held = new HeldLock(calls, claimant, reply.json().number("token"), sentNanos).start();
-            if (!result.complete(Optional.of(held))) {
-                lock.abandon(held);
-            }
-        };
-        then(calls.send(claimant.claim()), granted, failure -> claimFailed(claimant, failure));
+        Request request = claimant.claim();
+        if (waits) {
+            // The lock may already be ours, and its TTL is running.
+            request.urgent();
+        }
+        CompletableFuture<Reply> sent = calls.send(request, within());
+        // An attempt in flight goes on, so that a late grant can be released.
+        CompletableFuture<Boolean> handled = new CompletableFuture<>();
+        onStop(() -> {
+            request.stopAttempts();
+            calls.holdings().finishBeforeClose(handled);
+        });
+        then(sent, reply -> granted(claimant, reply, sentNanos), failure -> failed(claimant, failure))
+                .whenComplete((reply, failure) -> handled.complete(true));
     }
 
-    private void claimFailed(CanvassLock claimant, CanvassException failure) {
-        if (failure.type().equals(Call.WAIT_BROKEN)) {
-            then(pauseIfAllBroke(), paused -> findPlace(claimant), result::completeExceptionally);
-        } else if (!failure.type().equals("lock-held")) {
-            result.completeExceptionally(failure);
-        } else if (nextWait().isZero()) {
-            result.complete(Optional.empty());
-        } else {
-            attempt();
+    private void granted(CanvassLock claimant, Reply reply, long sentNanos) {
+        long nowNanos = System.nanoTime();
+        long tookNanos = nowNanos - sentNanos;
+        if (!result.isDone() && lock.isStale(tookNanos) && endNanos - nowNanos > tookNanos && staleGrants.incrementAndGet() <= MAX_STALE_GRANTS) {
+            claim(claimant);
+            return;
         }
+        HeldLock held = new HeldLock(calls, lock, claimant, reply, sentNanos).start();
+        if (!result.complete(Optional.of(held))) {
+            lock.abandon(held);
+        }
+    }
+
+    private void failed(CanvassLock claimant, CanvassException failure) {
+        String type = failure.type();
+        Matcher limit = WAIT_LIMIT.matcher(String.valueOf(failure.getMessage()));
+        boolean over = nextWait().isZero();
+        if (result.isDone()) {
+            if (!type.equals("lock-held")) {
+                withdraw(claimant);
+            }
+        } else if (type.equals("lock-held") || type.equals("queue-full")) {
+            if (over) {
+                result.complete(Optional.empty());
+            } else if (type.equals("lock-held")) {
+                attempt();
+            } else {
+                pause(nextWait().compareTo(PAUSE) < 0 ? nextWait() : PAUSE, this::attempt);
+            }
+        } else if (waits && over && failure instanceof UnavailableException && failure.outcome() == CanvassException.Outcome.UNKNOWN) {
+            withdraw(claimant);
+            result.complete(Optional.empty());
+        } else if (type.equals(Call.WAIT_BROKEN)) {
+            waitBroke(claimant);
+        } else if (type.equals(CanvassException.CLUSTER_CHANGED) && !over) {
+            attempt();
+        } else if (type.equals("invalid-request") && limit.find() && lowerMaxWait(limit)) {
+            attempt();
+        } else {
+            giveUp(claimant, failure);
+        }
+    }
+
+    private boolean lowerMaxWait(Matcher limit) {
+        Duration allowed = Duration.ofMillis(UNITS.getOrDefault(limit.group(2), TimeUnit.SECONDS).toMillis(Long.parseLong(limit.group(1))));
+        boolean lower = !allowed.isZero() && allowed.compareTo(maxWait) < 0;
+        if (lower) {
+            maxWait = allowed;
+        }
+        return lower;
+    }
+
+    private void giveUp(CanvassLock claimant, CanvassException failure) {
+        if (failure.outcome() == CanvassException.Outcome.UNKNOWN) {
+            withdraw(claimant);
+        }
+        result.completeExceptionally(failure);
     }
 
     /** Pauses only when the wait has broken once for each node. */
-    private CompletableFuture<Boolean> pauseIfAllBroke() {
+    private void waitBroke(CanvassLock claimant) {
         if (brokenWaits.incrementAndGet() % calls.nodes().size() != 0) {
-            return CompletableFuture.completedFuture(false);
+            findPlace(claimant);
+        } else {
+            pause(Duration.ofMillis(calls.pauseMillis(Call.FIRST_PAUSE_MILLIS)), () -> findPlace(claimant));
         }
-        long millis = calls.pauseMillis(Call.FIRST_PAUSE_MILLIS);
-        return CompletableFuture.supplyAsync(() -> true, CompletableFuture.delayedExecutor(millis, TimeUnit.MILLISECONDS, calls::execute));
     }
 
-    private void findPlace(CanvassLock claimant) {
-        then(claimant.queuedToken(calls.timeout().plus(nextWait())), this::leaveQueue, result::completeExceptionally);
+    private void pause(Duration time, Runnable next) {
+        then(after(time), due -> next.run(), result::completeExceptionally);
     }
 
     /**
@@ -100,31 +245,39 @@ final class Acquisition {
      * node that received the request may only be paused, and may release that token when it resumes, even if the lock has been
      * granted by then.
      */
-    private void leaveQueue(Optional<Long> token) {
-        if (token.isEmpty() || result.isDone()) {
-            attempt();
+    private void findPlace(CanvassLock claimant) {
+        if (result.isDone()) {
+            withdraw(claimant);
             return;
         }
-        then(calls.send(lock.release(token.get())), reply -> attempt(), failure -> {
-            if (failure instanceof PreconditionFailedException) {
-                // The node has already released the token.
-                attempt();
-            } else {
-                result.completeExceptionally(failure);
-            }
+        CompletableFuture<?> left = claimant.leaveQueue(this::within);
+        onStop(() -> left.cancel(true));
+        then(left, done -> attempt(), failure -> {
+            withdraw(claimant);
+            result.completeExceptionally(failure);
         });
     }
 
+    /**
+     * Gives up a place that the store may have kept or granted, and that would block others for a TTL. A named owner's place may
+     * belong to another acquisition by now.
+     */
+    private void withdraw(CanvassLock claimant) {
+        if (!lock.hasOwner()) {
+            calls.holdings().finishBeforeClose(claimant.leaveQueue(() -> Holdings.RELEASE_LIMIT));
+        }
+    }
+
     /** Runs a callback when the step ends. An exception in the callback fails the result. */
-    private <T> void then(CompletableFuture<T> step, Consumer<T> succeeded, Consumer<CanvassException> failed) {
-        step.whenComplete((value, failure) -> {
+    private <T> CompletableFuture<T> then(CompletableFuture<T> step, Consumer<T> succeeded, Consumer<CanvassException> failed) {
+        return step.whenComplete((value, failure) -> {
             try {
                 if (failure == null) {
                     succeeded.accept(value);
                 } else {
                     failed.accept(Results.reason(failure));
                 }
-            } catch (RuntimeException e) {
+            } catch (RuntimeException | Error e) {
                 result.completeExceptionally(Results.reason(e));
             }
         });

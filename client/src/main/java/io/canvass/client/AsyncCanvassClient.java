@@ -70,8 +70,7 @@ public final class AsyncCanvassClient {
     }
 
     /**
-     * Acquires a lock, or the leadership of an election. Cancel the returned future to leave the queue. Cancelling a future derived from
-     * it has no such effect.
+     * Acquires a lock, or the leadership of an election. Cancel the returned future to leave the queue.
      *
      * @param wait zero to try only once
      * @see CanvassLock#acquire

@@ -10,13 +10,10 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
@@ -26,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Sends requests with failover, and owns the client's threads. Thread-safe. */
 final class Calls implements AutoCloseable {
-    /** The longest time that closing the client waits to release its locks and leases. It matters when no node is reachable. */
-    private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
+    private static final Duration HOLDER_LIMIT = Duration.ofSeconds(2);
 
     private static final Pattern TOKEN = Pattern.compile("[ -~]*");
 
@@ -44,6 +40,8 @@ final class Calls implements AutoCloseable {
     private final LongUnaryOperator pauses;
     private final ScheduledThreadPoolExecutor timer;
     private final Set<Open> open = ConcurrentHashMap.newKeySet();
+    private final Holdings holdings = new Holdings();
+    private final LocalQueues localQueues = new LocalQueues(this);
 
     /**
      * @param token supplies the token; an empty token is not sent
@@ -139,6 +137,7 @@ final class Calls implements AutoCloseable {
     }
 
     HttpRequest to(URI node, Request request, Duration within) {
+        request.beginAttempt();
         HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(node + request.target())).timeout(within);
         request.headers().forEach(builder::header);
         String secret = secret();
@@ -185,6 +184,14 @@ final class Calls implements AutoCloseable {
         return timer;
     }
 
+    Holdings holdings() {
+        return holdings;
+    }
+
+    LocalQueues localQueues() {
+        return localQueues;
+    }
+
     /** Registers a resource to be closed with the client. */
     void opened(Open one) {
         open.add(one);
@@ -196,20 +203,21 @@ final class Calls implements AutoCloseable {
     }
 
     @Override
-    public synchronized void close() {
+    public void close() {
+        close(HOLDER_LIMIT, Holdings.Busy.RELEASE);
+    }
+
+    /** @param wait the time that the holders of locks and leases get to stop */
+    synchronized void close(Duration wait, Holdings.Busy busy) {
         HttpClient closing = http;
         if (closing == null) {
             return;
         }
-        CompletableFuture<?>[] ends = open.stream().map(Open::closeAsync).toArray(CompletableFuture[]::new);
-        try {
-            CompletableFuture.allOf(ends).get(CLOSE_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (ExecutionException | TimeoutException e) {
-            // Locks and leases that were not released expire after their TTL.
-        }
+        holdings.beginClosing();
+        open.forEach(one -> holdings.finishBeforeClose(one.closeAsync()));
+        holdings.close(wait, busy);
         timer.shutdownNow();
+        holdings.loseAll();
         inFlight.forEach(Call::clientClosed);
         http = null;
         try {

@@ -196,7 +196,21 @@ public final class CanvassClient implements AutoCloseable {
         return new Watch(calls, "prefix64", prefix, true, listener).start(calls.timeout());
     }
 
-    /** Releases the client's locks, ends its leases and watches, and stops its threads. Calls in flight and later calls fail. */
+    /**
+     * Like {@link #close}, but never releases a lock whose thread is still running. Such a lock expires after its TTL.
+     *
+     * @param wait the time that holders get to stop, during which their locks are renewed and their calls work
+     */
+    public void shutdown(Duration wait) {
+        calls.close(wait, Holdings.Busy.LET_EXPIRE);
+    }
+
+    /**
+     * Releases the client's locks, ends its leases and watches, and stops its threads. Calls in flight and later calls fail.
+     *
+     * <p>First it calls the {@code onLost} listeners of the open locks and leases, and gives their holders up to two seconds to close
+     * them. If a listener is still running then, its lock or lease expires after its TTL.
+     */
     @Override
     public void close() {
         calls.close();

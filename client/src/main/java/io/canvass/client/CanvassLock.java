@@ -1,21 +1,29 @@
 package io.canvass.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock or election that only one client can hold at a time. Waiters acquire it in order of arrival. Immutable and
- * thread-safe. It is not reentrant: each acquisition is a new owner, unless {@link #owner} is set.
+ * A lock or election that only one client can hold at a time. Waiters acquire it in order of arrival. The waiters of one
+ * client share one place in the store's queue, unless {@link #owner} is set. Immutable and thread-safe.
+ *
+ * <p>It is not reentrant: each acquisition is a new owner, unless {@link #owner} is set.
  */
 public final class CanvassLock {
     private static final Duration DEFAULT_TTL = Duration.ofSeconds(10);
+    private static final Duration MIN_STALE = Duration.ofMillis(500);
+    private static final int MAX_WAITERS = 1000;
+    private static final Set<String> NO_PLACE = Set.of("lock-not-found", "precondition-failed", CanvassException.CLUSTER_CHANGED);
 
     private final Calls calls;
     private final Kind kind;
@@ -69,12 +77,32 @@ public final class CanvassLock {
         return queue(calls.timeout()).thenApply(queue -> queue.string(kind.member));
     }
 
-    /** This owner's token, if the owner holds the lock or waits for it. */
-    CompletableFuture<Optional<Long>> queuedToken(Duration within) {
-        return queue(within).thenApply(queue -> Stream.concat(Stream.of(queue), queue.objects("waiting").stream())
-                .filter(place -> place.string(kind.member).filter(member -> member.equals(owner)).isPresent())
-                .map(place -> place.number("token"))
-                .findFirst());
+    /** Gives up this owner's place, if the owner holds the lock or waits for it. */
+    CompletableFuture<Boolean> leaveQueue(Supplier<Duration> within) {
+        return calls.send(Request.of("GET", path()).query("limit", MAX_WAITERS).urgent(), within.get())
+                .thenCompose(reply -> Stream.concat(Stream.of(reply.json()), reply.json().objects("waiting").stream())
+                        .filter(this::isOwn)
+                        .findFirst()
+                        .map(place -> calls.send(release(place.number("token")).expecting(reply.cluster()).urgent(), within.get()))
+                        .orElseGet(() -> CompletableFuture.completedFuture(reply)))
+                .handle((reply, failure) -> {
+                    if (failure != null && !NO_PLACE.contains(Results.reason(failure).type())) {
+                        throw Results.reason(failure);
+                    }
+                    return true;
+                });
+    }
+
+    /** False if this owner holds the lock, or has no place in its queue. */
+    CompletableFuture<Boolean> mayBeWaiting(Duration within) {
+        return queue(within).thenApply(queue -> {
+            List<JsonObject> listed = queue.objects("waiting");
+            return !isOwn(queue) && (listed.size() < queue.number("waiters") || listed.stream().anyMatch(this::isOwn));
+        });
+    }
+
+    private boolean isOwn(JsonObject place) {
+        return place.string(kind.member).filter(member -> member.equals(owner)).isPresent();
     }
 
     private CompletableFuture<JsonObject> queue(Duration within) {
@@ -92,13 +120,35 @@ public final class CanvassLock {
         return acquire(Duration.ZERO);
     }
 
-    /** Waits for the lock. The result is empty if the wait times out. If the node fails, the caller rejoins the queue at its end. */
+    /**
+     * Waits for the lock. The result is empty if the wait times out. The call ends at most one second after the wait. If the node
+     * fails, the caller rejoins the queue at its end.
+     */
     public Optional<HeldLock> acquire(Duration wait) {
-        return Results.await(acquireAsync(wait), held -> held.ifPresent(this::abandon));
+        return Results.await(calls.localQueues().join(this, wait, Thread.currentThread()), held -> held.ifPresent(this::abandon));
+    }
+
+    /** Like {@link #acquire}, but an interrupt only sets the thread's flag. */
+    public Optional<HeldLock> acquireUninterruptibly(Duration wait) {
+        return Results.awaitUninterruptibly(calls.localQueues().join(this, wait, Thread.currentThread()));
     }
 
     CompletableFuture<Optional<HeldLock>> acquireAsync(Duration wait) {
-        return new Acquisition(calls, this, wait).start();
+        return calls.localQueues().join(this, wait, null);
+    }
+
+    /** Equal for all objects that refer to the same lock. */
+    String id() {
+        return kind + " " + name;
+    }
+
+    boolean hasOwner() {
+        return owner != null;
+    }
+
+    /** Whether a grant that took this long leaves too little of the TTL to begin with. */
+    boolean isStale(long tookNanos) {
+        return tookNanos > Math.max(ttl.toNanos() / 2, MIN_STALE.toNanos());
     }
 
     /** Returns this lock if it has an owner name, or else a copy with a random owner name. */
@@ -112,7 +162,7 @@ public final class CanvassLock {
             CompletableFuture<?> unused = held.closeAsync();
         } else {
             // Let the lock expire instead of releasing it: the same owner may have acquired it again with the same token.
-            held.stopRenewing();
+            held.letExpire();
         }
     }
 

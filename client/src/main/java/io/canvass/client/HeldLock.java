@@ -1,7 +1,11 @@
 package io.canvass.client;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import org.jspecify.annotations.Nullable;
 
 /**
  * A lock that this client holds and renews until it is closed. Thread-safe.
@@ -11,27 +15,44 @@ import java.util.concurrent.CompletableFuture;
  */
 public final class HeldLock implements AutoCloseable, Open {
     private final Calls calls;
+    private final CanvassLock requested;
     private final CanvassLock lock;
     private final long token;
+    private final Optional<String> cluster;
     private final Renewal renewal;
+    private final AtomicBoolean closed = new AtomicBoolean();
+    private volatile @Nullable Request renewing;
 
-    HeldLock(Calls calls, CanvassLock lock, long token, long sentNanos) {
+    /** @param lock {@code requested} with an owner name */
+    HeldLock(Calls calls, CanvassLock requested, CanvassLock lock, Reply grant, long sentNanos) {
         this.calls = calls;
+        this.requested = requested;
         this.lock = lock;
-        this.token = token;
+        this.token = grant.json().number("token");
+        this.cluster = grant.cluster();
         this.renewal = new Renewal(calls, lock.ttl(), sentNanos, this::renew);
     }
 
     HeldLock start() {
+        calls.holdings().add(renewal, this);
         renewal.start();
-        calls.opened(this);
         return this;
     }
 
+    /** @see Renewal#handTo */
+    void handTo(@Nullable Thread thread) {
+        renewal.handTo(thread);
+    }
+
     private CompletableFuture<Boolean> renew(Duration left) {
-        return calls.send(lock.claim(), left).thenCompose(this::isSame).exceptionally(failure -> {
+        Request request = lock.claim().expecting(cluster).urgent();
+        renewing = request;
+        if (closed.get()) {
+            return CompletableFuture.completedFuture(false);
+        }
+        return calls.send(request, left).thenCompose(this::isSame).exceptionally(failure -> {
             CanvassException reason = Results.reason(failure);
-            if (reason.type().equals("lock-held")) {
+            if (reason.type().equals("lock-held") || reason.type().equals(CanvassException.CLUSTER_CHANGED)) {
                 return false;
             }
             throw reason;
@@ -40,13 +61,19 @@ public final class HeldLock implements AutoCloseable, Open {
 
     /**
      * Checks that a renewal returned the same token. A new token means that the lock was lost and the renewal acquired it
-     * again. In that case the lock is released.
+     * again. In that case the holder is told, and the lock is released.
      */
     private CompletableFuture<Boolean> isSame(Reply reply) {
         long renewed = reply.json().number("token");
-        return renewed == token
-                ? CompletableFuture.completedFuture(true)
-                : calls.send(lock.release(renewed)).handle((released, failure) -> false);
+        if (renewed == token) {
+            return CompletableFuture.completedFuture(true);
+        }
+        renewal.lose();
+        if (closed.get() && requested.hasOwner()) {
+            // The new token may be that of the owner's next acquisition.
+            return CompletableFuture.completedFuture(false);
+        }
+        return calls.send(lock.release(renewed).expecting(reply.cluster()).urgent()).handle((released, failure) -> false);
     }
 
     /** The fencing token. It is higher than that of every earlier holder. */
@@ -54,43 +81,79 @@ public final class HeldLock implements AutoCloseable, Open {
         return token;
     }
 
-    /** Whether the lock is held. Returns false as soon as the lock may have expired. */
+    /** Whether the work may go on. Returns false as soon as the lock is {@linkplain #onLost lost} or closed. */
     public boolean isHeld() {
         return renewal.isValid();
     }
 
     /**
-     * Registers a listener that is called once if the lock is lost before it is closed. The listener should stop the protected
-     * work, and may block.
+     * Registers a listener that is called once if the lock is lost before it is closed: when the store refuses a renewal, when no
+     * renewal has succeeded for four fifths of the TTL, or when the client closes. The listener should stop the protected work.
+     * It has a thread of its own, and may block.
      */
     public void onLost(Runnable listener) {
         renewal.onLost(listener);
     }
 
-    /** Stops renewing the lock. Returns false if it was already closed. */
-    boolean stopRenewing() {
+    /** Closes the lock without releasing it, for work that could not be stopped. The lock expires after its TTL. */
+    public void letExpire() {
+        stopRenewing();
         renewal.stop();
-        return calls.ended(this);
     }
 
-    /** Releases the lock. */
+    /** Returns false if the lock was already closed. */
+    private boolean stopRenewing() {
+        boolean first = !closed.getAndSet(true);
+        Request request = renewing;
+        if (request != null) {
+            request.stopAttempts();
+        }
+        return first;
+    }
+
+    /**
+     * Like {@link #close}, and returns whether the lock was held until now. Unlike {@link #isHeld}, this includes a loss since the
+     * last renewal, unless the request had to be repeated.
+     */
+    public boolean release() {
+        return Results.awaitUninterruptibly(releaseAsync());
+    }
+
+    /** Releases the lock, also on an interrupted thread. */
     @Override
     public void close() {
-        Results.await(closeAsync());
+        release();
     }
 
     /** Like {@link #close}, without blocking. */
     @Override
     public CompletableFuture<?> closeAsync() {
+        return releaseAsync();
+    }
+
+    private CompletableFuture<Boolean> releaseAsync() {
         if (!stopRenewing()) {
-            return CompletableFuture.completedFuture(true);
+            return CompletableFuture.completedFuture(false);
         }
-        return calls.send(lock.release(token)).handle((reply, failure) -> {
-            // A failed precondition means that the lock was already lost.
-            if (failure != null && !(Results.reason(failure) instanceof PreconditionFailedException)) {
-                throw Results.reason(failure);
+        Request request = lock.release(token).expecting(cluster).urgent();
+        return calls.holdings().release(renewal, reliable -> calls.send(request).handle((reply, failure) -> {
+            if (failure == null) {
+                // A repeated request does not find the token if an earlier attempt has released it.
+                return reliable && (reply.problem().isTrue("released") || request.attempts() > 1);
             }
-            return true;
-        });
+            CanvassException reason = Results.reason(failure);
+            if (reason instanceof PreconditionFailedException) {
+                return reliable && request.attempts() > 1;
+            }
+            if (reason.type().equals(CanvassException.CLUSTER_CHANGED) || (!reliable && calls.holdings().isClosing())) {
+                return false;
+            }
+            throw reason;
+        }));
+    }
+
+    @Override
+    public String toString() {
+        return "lock " + requested;
     }
 }

@@ -2,7 +2,9 @@ package io.canvass.client;
 
 import java.time.Duration;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * A lease, which this client renews until it is closed. Keys that are attached to it are deleted when it ends, for example when
@@ -11,25 +13,34 @@ import java.util.concurrent.CompletableFuture;
 public final class Lease implements AutoCloseable, Open {
     private final Calls calls;
     private final String id;
+    private final Optional<String> cluster;
     private final Renewal renewal;
+    private final AtomicBoolean closed = new AtomicBoolean();
 
-    private Lease(Calls calls, String id, Duration ttl, long sentNanos) {
+    private Lease(Calls calls, Reply grant, Duration ttl, long sentNanos) {
         this.calls = calls;
-        this.id = id;
+        this.id = grant.json().string("id").orElseThrow();
+        this.cluster = grant.cluster();
         this.renewal = new Renewal(calls, ttl, sentNanos, this::renew);
     }
 
     private Lease start() {
+        calls.holdings().add(renewal, this);
         renewal.start();
-        calls.opened(this);
         return this;
     }
 
     static CompletableFuture<Lease> grant(Calls calls, Duration ttl) {
+        if (calls.holdings().isClosing()) {
+            return CompletableFuture.failedFuture(CanvassException.closed(CanvassException.Outcome.NOT_APPLIED));
+        }
         long sentNanos = System.nanoTime();
-        CompletableFuture<Lease> result = new CompletableFuture<>();
-        CompletableFuture<?> unused = calls.send(Request.of("POST", "/v1/leases").json(Map.of("ttl", ttl.toMillis() + "ms")))
-                .thenApply(reply -> new Lease(calls, reply.json().string("id").orElseThrow(), ttl, sentNanos).start())
+        Request request = Request.of("POST", "/v1/leases").json(Map.of("ttl", ttl.toMillis() + "ms"));
+        CompletableFuture<Lease> result = new CallFuture<>();
+        // An attempt in flight goes on, so that a late grant can be ended.
+        CompletableFuture<?> unusedStop = result.whenComplete((lease, failure) -> request.stopAttempts());
+        CompletableFuture<?> unused = calls.send(request)
+                .thenApply(reply -> new Lease(calls, reply, ttl, sentNanos).start())
                 .whenComplete((lease, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(Results.reason(failure));
@@ -40,22 +51,31 @@ public final class Lease implements AutoCloseable, Open {
         return result;
     }
 
+    /** The cluster that granted the lease. */
+    Optional<String> cluster() {
+        return cluster;
+    }
+
     /** Ends a lease that was granted after the caller stopped waiting. If that fails, the lease expires. */
     void abandon() {
         CompletableFuture<?> unused = closeAsync();
     }
 
     private CompletableFuture<Boolean> renew(Duration left) {
-        return calls.send(Request.of("POST", path() + "/keepalive"), left).handle((reply, failure) -> {
+        return calls.send(Request.of("POST", path() + "/keepalive").expecting(cluster).urgent(), left).handle((reply, failure) -> {
             if (failure == null) {
                 return true;
             }
             CanvassException reason = Results.reason(failure);
-            if (reason.type().equals("lease-not-found")) {
+            if (hasEnded(reason)) {
                 return false;
             }
             throw reason;
         });
+    }
+
+    private static boolean hasEnded(CanvassException reason) {
+        return reason.type().equals("lease-not-found") || reason.type().equals(CanvassException.CLUSTER_CHANGED);
     }
 
     private String path() {
@@ -67,34 +87,39 @@ public final class Lease implements AutoCloseable, Open {
         return id;
     }
 
-    /** Whether the lease is valid. Returns false as soon as the lease may have expired. */
+    /** Whether the lease is valid. Returns false as soon as the lease is {@linkplain #onLost lost} or closed. */
     public boolean isValid() {
         return renewal.isValid();
     }
 
-    /** Registers a listener that is called once if the lease is lost before it is closed. The listener may block. */
+    /** Registers a listener that is called once if the lease is lost before it is closed, as {@link HeldLock#onLost} describes. */
     public void onLost(Runnable listener) {
         renewal.onLost(listener);
     }
 
-    /** Ends the lease and deletes its keys. */
+    /** Ends the lease and deletes its keys, also on an interrupted thread. */
     @Override
     public void close() {
-        Results.await(closeAsync());
+        Results.awaitUninterruptibly(closeAsync());
     }
 
     /** Like {@link #close}, without blocking. */
     @Override
     public CompletableFuture<?> closeAsync() {
-        renewal.stop();
-        if (!calls.ended(this)) {
+        if (closed.getAndSet(true)) {
             return CompletableFuture.completedFuture(true);
         }
-        return calls.send(Request.of("DELETE", path())).handle((reply, failure) -> {
-            if (failure != null && !Results.reason(failure).type().equals("lease-not-found")) {
+        Request request = Request.of("DELETE", path()).expecting(cluster).urgent();
+        return calls.holdings().release(renewal, reliable -> calls.send(request).handle((reply, failure) -> {
+            if (failure != null && !hasEnded(Results.reason(failure)) && (reliable || !calls.holdings().isClosing())) {
                 throw Results.reason(failure);
             }
             return true;
-        });
+        }));
+    }
+
+    @Override
+    public String toString() {
+        return "lease " + id;
     }
 }

@@ -4,27 +4,38 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * Renews a lock or lease, and detects its loss. The TTL is measured from when the last successful renewal was sent, so the lock
- * or lease expires in the client before it expires in the store. Thread-safe.
+ * Renews a lock or lease, and reports its loss. The TTL is measured from when the last successful renewal was sent, and the loss
+ * is reported when a fifth of it is left. The holder has that time to stop before the store lets another one begin. Thread-safe.
  */
 final class Renewal {
-    private static final int RENEWALS_PER_TTL = 3;
+    private static final int RENEWALS_PER_TTL = 4;
     private static final int RETRIES_PER_TTL = 10;
+    private static final int NOTICES_PER_TTL = 5;
 
     private final Calls calls;
     private final long ttlNanos;
     private final Function<Duration, CompletableFuture<Boolean>> renew;
     // Guarded by this.
-    private long validUntilNanos;
+    private long renewedNanos;
+    /** Whether the renewals have ended. */
     private boolean over;
+    /** Whether the holder must stop. While the client closes, the renewals go on for some time after that. */
     private boolean lost;
     private final List<Runnable> listeners = new ArrayList<>();
+    private boolean listenerCalled;
+    private int runningListeners;
+    private @Nullable Thread holder;
+    private Future<?> nextRenewal = CompletableFuture.completedFuture(true);
+    private Future<?> nextCheck = nextRenewal;
+    private CompletableFuture<?> inFlight = CompletableFuture.completedFuture(true);
 
     /**
      * @param sentNanos when the granting request was sent
@@ -34,56 +45,68 @@ final class Renewal {
         this.calls = calls;
         this.ttlNanos = ttl.toNanos();
         this.renew = renew;
-        this.validUntilNanos = sentNanos + ttlNanos;
+        this.renewedNanos = sentNanos;
     }
 
-    Renewal start() {
-        long untilNext = validUntilNanos - ttlNanos + ttlNanos / RENEWALS_PER_TTL - System.nanoTime();
-        after(untilNext, this::renew);
-        after(validUntilNanos - System.nanoTime(), this::checkTime);
+    synchronized Renewal start() {
+        renewAt(renewedNanos + ttlNanos / RENEWALS_PER_TTL);
+        checkTime();
         return this;
     }
 
-    private void after(long nanos, Runnable task) {
-        try {
-            ScheduledFuture<?> unused = calls.timer().schedule(task, Math.max(0, nanos), TimeUnit.NANOSECONDS);
-        } catch (RejectedExecutionException e) {
-            end(true);
+    private synchronized void renewAt(long nanos) {
+        if (!over) {
+            // A renewal runs the application's observer and token supplier, which must not delay the timer.
+            nextRenewal = after(nanos - System.nanoTime(), () -> calls.execute(this::renew));
         }
+    }
+
+    private synchronized void checkTime() {
+        if (isCurrent()) {
+            nextCheck = after(leftNanos(), this::checkTime);
+        } else {
+            lose();
+        }
+    }
+
+    private Future<?> after(long nanos, Runnable task) {
+        try {
+            return calls.timer().schedule(task, nanos, TimeUnit.NANOSECONDS);
+        } catch (RejectedExecutionException e) {
+            lose();
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private synchronized long leftNanos() {
+        return renewedNanos + (ttlNanos - ttlNanos / NOTICES_PER_TTL) - System.nanoTime();
+    }
+
+    private synchronized boolean isCurrent() {
+        return !over && leftNanos() > 0;
     }
 
     synchronized boolean isValid() {
-        return !over && validUntilNanos - System.nanoTime() > 0;
-    }
-
-    /** The listener is called once, immediately if the loss has already happened. */
-    void onLost(Runnable listener) {
-        synchronized (this) {
-            if (!lost) {
-                listeners.add(listener);
-                return;
-            }
-        }
-        calls.execute(listener);
-    }
-
-    /** Stops renewing without reporting a loss. */
-    void stop() {
-        end(false);
+        return !lost && isCurrent();
     }
 
     private void renew() {
-        if (!isValid()) {
-            return;
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        synchronized (this) {
+            if (!isCurrent()) {
+                return;
+            }
+            inFlight = done;
         }
         long sentNanos = System.nanoTime();
         CompletableFuture<?> unused = attempt().whenComplete((held, failure) -> {
+            done.complete(true);
             if (failure != null) {
-                after(ttlNanos / RETRIES_PER_TTL, this::renew);
+                renewAt(System.nanoTime() + ttlNanos / RETRIES_PER_TTL);
             } else if (held) {
                 extend(sentNanos);
             } else {
-                end(true);
+                lose();
             }
         });
     }
@@ -91,51 +114,88 @@ final class Renewal {
     /** An exception, such as one from the application's token supplier, must not end the renewals. */
     private CompletableFuture<Boolean> attempt() {
         try {
-            return renew.apply(left());
+            return renew.apply(Duration.ofNanos(Math.max(1, leftNanos())));
         } catch (RuntimeException | Error e) {
             GuardedTimer.report(e);
             return CompletableFuture.failedFuture(e);
         }
     }
 
-    private synchronized Duration left() {
-        return Duration.ofNanos(Math.max(1, validUntilNanos - System.nanoTime()));
-    }
-
-    private void extend(long sentNanos) {
-        synchronized (this) {
-            if (!isValid()) {
-                // The application may already have seen the lock or lease expire, so a late renewal must not revive it.
-                return;
-            }
-            validUntilNanos = sentNanos + ttlNanos;
-        }
-        after(sentNanos + ttlNanos / RENEWALS_PER_TTL - System.nanoTime(), this::renew);
-    }
-
-    private void checkTime() {
-        synchronized (this) {
-            if (over) {
-                return;
-            }
-        }
-        if (isValid()) {
-            after(left().toNanos(), this::checkTime);
-        } else {
-            end(true);
+    private synchronized void extend(long sentNanos) {
+        // The application may already have seen the lock or lease expire, so a late renewal must not revive it.
+        if (isCurrent()) {
+            renewedNanos = sentNanos;
+            renewAt(sentNanos + ttlNanos / RENEWALS_PER_TTL);
         }
     }
 
-    private void end(boolean byLoss) {
-        List<Runnable> called;
-        synchronized (this) {
-            if (over) {
-                return;
-            }
-            over = true;
-            lost = byLoss;
-            called = byLoss ? List.copyOf(listeners) : List.of();
+    /** The listener is called once, immediately if the loss has already happened. */
+    synchronized void onLost(Runnable listener) {
+        if (lost) {
+            call(listener);
+        } else if (!over) {
+            listeners.add(listener);
         }
-        called.forEach(calls::execute);
+    }
+
+    private synchronized void call(Runnable listener) {
+        listenerCalled = true;
+        runningListeners++;
+        calls.execute(() -> {
+            try {
+                listener.run();
+            } catch (RuntimeException | Error e) {
+                System.getLogger(Renewal.class.getName()).log(System.Logger.Level.ERROR, "An onLost listener failed", e);
+            } finally {
+                synchronized (this) {
+                    runningListeners--;
+                }
+            }
+        });
+    }
+
+    /** Tells the holder to stop, and keeps renewing. */
+    synchronized void revoke() {
+        if (!over && !lost) {
+            lost = true;
+            listeners.forEach(this::call);
+            listeners.clear();
+        }
+    }
+
+    synchronized void lose() {
+        revoke();
+        stop();
+    }
+
+    /** Stops renewing without reporting a loss. Returns whether the holder could rely on the lock or lease until now. */
+    synchronized boolean stop() {
+        boolean reliable = isCurrent() && !listenerCalled;
+        over = true;
+        listeners.clear();
+        holder = null;
+        nextRenewal.cancel(false);
+        nextCheck.cancel(false);
+        // A renewal that arrives after the release acquires the lock again, and then releases it.
+        calls.holdings().finishBeforeClose(inFlight);
+        calls.holdings().remove(this);
+        return reliable;
+    }
+
+    /** Records the thread that works under the lock, if it is known. */
+    synchronized void handTo(@Nullable Thread thread) {
+        holder = thread;
+    }
+
+    synchronized boolean hasLiveHolderBesides(Thread thread) {
+        return holder != null && holder != thread && holder.isAlive();
+    }
+
+    synchronized boolean hasCalledListener() {
+        return listenerCalled;
+    }
+
+    synchronized boolean hasRunningListener() {
+        return runningListeners > 0;
     }
 }

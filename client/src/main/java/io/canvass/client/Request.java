@@ -11,6 +11,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
 
 /** A request that can be sent to any node. */
@@ -27,6 +28,8 @@ final class Request {
     private byte[] body = {};
     private Duration wait = Duration.ZERO;
     private long waitEndNanos;
+    private final AtomicInteger attempts = new AtomicInteger();
+    private volatile boolean stopped;
     private boolean urgent;
     private boolean withRevision;
     private final Set<String> expected = new HashSet<>();
@@ -129,6 +132,23 @@ final class Request {
 
     boolean isUrgent() {
         return urgent;
+    }
+
+    /** @throws CanvassException after {@link #stopAttempts} */
+    void beginAttempt() {
+        if (stopped) {
+            throw new CanvassException("interrupted", "The call was cancelled.", CanvassException.Outcome.NOT_APPLIED, null);
+        }
+        attempts.incrementAndGet();
+    }
+
+    /** Prevents further attempts. Unlike cancelling the call, this lets the response to an attempt in flight arrive. */
+    void stopAttempts() {
+        stopped = true;
+    }
+
+    int attempts() {
+        return attempts.get();
     }
 
     String method() {

@@ -36,6 +36,19 @@ final class Results {
         }
     }
 
+    /** Like {@link #await(CompletableFuture)}, but an interrupt only sets the thread's flag. */
+    static <T> T awaitUninterruptibly(CompletableFuture<T> result) {
+        result.handle((value, failure) -> true).join();
+        boolean interrupted = Thread.interrupted();
+        try {
+            return result.isCompletedExceptionally() ? await(result) : result.join();
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
+        }
+    }
+
     static CanvassException reason(Throwable failure) {
         Throwable cause = failure;
         while ((cause instanceof CompletionException || cause instanceof ExecutionException) && cause.getCause() != null) {

@@ -18,6 +18,8 @@ import java.util.concurrent.TimeUnit;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassLock;
 import io.canvass.client.HeldLock;
+import io.canvass.client.Lease;
+import io.canvass.client.WriteOption;
 import io.canvass.spring.lock.CanvassLockProvider;
 import io.canvass.spring.lock.CanvassLockRegistry;
 import io.canvass.spring.lock.FencedLock;
@@ -31,6 +33,8 @@ import net.javacrumbs.shedlock.core.SimpleLock;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
@@ -145,6 +149,33 @@ class LocksIT {
         lost.await();
         assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
         assertThat(client.lock(name).holder()).contains("next");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"free", "taken"})
+    void unlockReportsALossSinceTheLastRenewal(String since) throws Exception {
+        FencedLock lock = registry.obtain(name);
+        assertThat(lock.tryLock()).isTrue();
+        takeAway("locks", lock.held().token());
+        if (since.equals("taken")) {
+            assertThat(client.lock(name).ttl(properties.ttl()).tryAcquire()).isPresent();
+        }
+        assertThatThrownBy(lock::unlock).isInstanceOf(ConcurrentModificationException.class);
+    }
+
+    @Test
+    void aLockAndALeaseCloseOnAnInterruptedThread() {
+        HeldLock lock = client.lock(name).ttl(properties.ttl()).tryAcquire().orElseThrow();
+        Lease lease = client.lease(properties.ttl());
+        client.put(name, "", WriteOption.lease(lease));
+        Thread.currentThread().interrupt();
+        try (lock; lease) {
+            assertThat(lock.isHeld()).isTrue();
+        } finally {
+            assertThat(Thread.interrupted()).isTrue();
+        }
+        assertThat(client.lock(name).holder()).isEmpty();
+        assertThat(client.get(name)).isEmpty();
     }
 
     @Test

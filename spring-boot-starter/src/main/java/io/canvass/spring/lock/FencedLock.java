@@ -5,6 +5,7 @@ import java.util.ConcurrentModificationException;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 
@@ -16,8 +17,10 @@ import io.canvass.client.HeldLock;
  * A fair, reentrant lock across processes, renewed while it is held. Its methods throw a {@link CanvassException} if the store
  * is unavailable. If the lock was lost, a {@link ConcurrentModificationException} is thrown by any attempt to lock it again and
  * by the last {@link #unlock}.
+ *
+ * <p>With Spring Integration 7 or later, every instance is also a {@code DistributedLock}.
  */
-public final class FencedLock implements Lock {
+public sealed class FencedLock implements Lock permits DistributedFencedLock {
     private static final Duration FOREVER = Duration.ofNanos(Long.MAX_VALUE);
 
     private final String name;
@@ -45,7 +48,18 @@ public final class FencedLock implements Lock {
 
     @Override
     public void lock() {
-        acquireUninterruptibly(FOREVER);
+        if (!reenter()) {
+            enter(lock.acquireUninterruptibly(FOREVER));
+        }
+    }
+
+    /**
+     * Like {@link #lock()}, with a TTL other than {@code canvass.lock.ttl}. A thread that already holds the lock keeps its TTL.
+     *
+     * @param ttl how long the lock outlives a crashed holder, from 1 s to 1 day
+     */
+    public void lock(Duration ttl) {
+        withTtl(ttl).lock();
     }
 
     @Override
@@ -55,7 +69,7 @@ public final class FencedLock implements Lock {
 
     @Override
     public boolean tryLock() {
-        return acquireUninterruptibly(Duration.ZERO);
+        return reenter() || enter(lock.acquireUninterruptibly(Duration.ZERO));
     }
 
     @Override
@@ -63,43 +77,43 @@ public final class FencedLock implements Lock {
         return acquire(Duration.ofNanos(unit.toNanos(time)));
     }
 
-    private boolean acquireUninterruptibly(Duration wait) {
-        boolean interrupted = false;
-        try {
-            while (true) {
-                try {
-                    return acquire(wait);
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
+    /** Like {@link #tryLock(long, TimeUnit)}, with a TTL as for {@link #lock(Duration)}. */
+    public boolean tryLock(Duration waitTime, Duration ttl) throws InterruptedException {
+        return withTtl(ttl).acquire(waitTime);
+    }
+
+    private FencedLock withTtl(Duration ttl) {
+        LockProperties.checkTtl("The TTL of a lock", ttl);
+        return new FencedLock(name, lock.ttl(ttl), holds);
     }
 
     private boolean acquire(Duration wait) throws InterruptedException {
         if (Thread.interrupted()) {
             throw new InterruptedException();
         }
-        Hold hold = holds.get(owner());
-        if (hold != null) {
-            requireHeld(hold.held().isHeld());
-            holds.put(owner(), new Hold(hold.held(), hold.count() + 1));
-            return true;
-        }
         try {
-            Optional<HeldLock> acquired = lock.acquire(wait);
-            acquired.ifPresent(held -> holds.put(owner(), new Hold(held, 1)));
-            return acquired.isPresent();
+            return reenter() || enter(lock.acquire(wait));
         } catch (CanvassException e) {
             if (Thread.interrupted()) {
                 throw new InterruptedException(e.getMessage());
             }
             throw e;
         }
+    }
+
+    private boolean reenter() {
+        Hold hold = holds.get(owner());
+        if (hold == null) {
+            return false;
+        }
+        requireHeld(hold.held().isHeld());
+        holds.put(owner(), new Hold(hold.held(), hold.count() + 1));
+        return true;
+    }
+
+    private boolean enter(Optional<HeldLock> acquired) {
+        acquired.ifPresent(held -> holds.put(owner(), new Hold(held, 1)));
+        return acquired.isPresent();
     }
 
     @Override
@@ -110,9 +124,10 @@ public final class FencedLock implements Lock {
             return;
         }
         holds.remove(owner());
-        boolean wasHeld = hold.held().isHeld();
-        Releases.release(name, hold.held()::close);
-        requireHeld(wasHeld);
+        // If the store does not answer, only the local clock can tell.
+        AtomicBoolean wasHeld = new AtomicBoolean(hold.held().isHeld());
+        Releases.release(name, () -> wasHeld.set(hold.held().release()));
+        requireHeld(wasHeld.get());
     }
 
     @Override

@@ -1,8 +1,13 @@
 package io.canvass.spring.lock;
 
+import java.time.Duration;
 import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.Map;
 import java.util.OptionalLong;
+import java.util.WeakHashMap;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicReference;
 
 import io.canvass.client.CanvassLock;
 import io.canvass.client.HeldLock;
@@ -18,18 +23,26 @@ import org.springframework.integration.leader.event.OnRevokedEvent;
 public final class Leadership implements Context {
     private static final Log LOG = LogFactory.getLog(Leadership.class);
     private static final long RETRY_MILLIS = 1000;
+    private static final long MAX_NOTICE_MILLIS = 2000;
 
     private final CanvassLock election;
     private final String role;
-    private final ApplicationEventPublisher events;
+    private final long noticeMillis;
+    private final ApplicationEventPublisher publisher;
+    /** The threads that have seen this instance as the leader. */
+    private final Map<Thread, Boolean> askers = Collections.synchronizedMap(new WeakHashMap<>());
+    /** The lock of the last term, while the application stops. */
+    private final AtomicReference<@Nullable HeldLock> retired = new AtomicReference<>();
+    private volatile boolean handedOver;
     private volatile @Nullable Term term;
 
     private record Term(HeldLock held, CountDownLatch end) {}
 
-    Leadership(CanvassLock election, String role, ApplicationEventPublisher events) {
-        this.election = election;
+    Leadership(CanvassLock election, Duration ttl, String role, ApplicationEventPublisher publisher) {
+        this.election = election.ttl(ttl);
+        this.noticeMillis = Math.min(ttl.toMillis() / 5, MAX_NOTICE_MILLIS);
         this.role = role;
-        this.events = events;
+        this.publisher = publisher;
     }
 
     /** Returns false as soon as leadership may have been lost, even before {@link OnRevokedEvent} is published. */
@@ -41,7 +54,12 @@ public final class Leadership implements Context {
     /** The fencing token; empty unless this instance is the leader. */
     public OptionalLong token() {
         Term current = term;
-        return current != null && current.held().isHeld() ? OptionalLong.of(current.held().token()) : OptionalLong.empty();
+        if (current == null || !current.held().isHeld()) {
+            return OptionalLong.empty();
+        }
+        askers.put(Thread.currentThread(), true);
+        // A shutdown that began in between may have missed this thread.
+        return term == null ? OptionalLong.empty() : OptionalLong.of(current.held().token());
     }
 
     /** Gives up leadership, and joins the end of the queue. */
@@ -58,15 +76,16 @@ public final class Leadership implements Context {
         return role;
     }
 
-    /** Runs for election until the thread is interrupted. */
+    /** Runs for election until the thread is interrupted. It then leaves its lock to {@link #handOver} or {@link #finish}. */
     void campaign() {
+        handedOver = false;
         try {
             while (true) {
                 try {
                     lead(election.acquire(ChronoUnit.FOREVER.getDuration()).orElseThrow());
                 } catch (RuntimeException e) {
                     Thread.sleep(RETRY_MILLIS);
-                    LOG.warn("The leader election for role \"" + role + "\" or one of its listeners failed, trying again", e);
+                    LOG.warn("The leader election for role \"" + role + "\" failed, trying again", e);
                 }
             }
         } catch (InterruptedException e) {
@@ -77,22 +96,57 @@ public final class Leadership implements Context {
     private void lead(HeldLock held) throws InterruptedException {
         CountDownLatch end = new CountDownLatch(1);
         held.onLost(end::countDown);
+        LeaderEvents events = new LeaderEvents(publisher, this, end::countDown);
         term = new Term(held, end);
+        events.grant();
         try {
-            events.publishEvent(new OnGrantedEvent(this, this, role));
             end.await();
-        } finally {
-            term = null;
-            try {
-                // Publish before releasing, so that the listeners stop their work before the next leader starts.
-                events.publishEvent(new OnRevokedEvent(this, this, role));
-            } catch (RuntimeException e) {
-                // A listener's exception must not replace the InterruptedException that ends the campaign.
-                LOG.error("An OnRevokedEvent listener failed when this application's leadership of role \"" + role
-                        + "\" ended", e);
-            } finally {
-                Releases.release(role, held::close);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        term = null;
+        boolean lost = !held.isHeld();
+        // The listeners stop their work before the next leader starts.
+        events.revoke();
+        if (Thread.interrupted()) {
+            retired.set(held);
+            if (handedOver) {
+                // The listeners took longer than the context's stop.
+                handOver();
             }
+            throw new InterruptedException();
+        }
+        try {
+            if (lost) {
+                // A job that asked isLeader() just before needs time to notice.
+                Thread.sleep(noticeMillis);
+            }
+        } finally {
+            Releases.release(role, held::close);
+        }
+        if (events.hasFailed()) {
+            Thread.sleep(RETRY_MILLIS);
+        }
+    }
+
+    /** Lets the next leader begin, after the campaign has ended. */
+    void handOver() {
+        handedOver = true;
+        HeldLock held = retired.getAndSet(null);
+        if (held != null) {
+            Releases.release(role, held::close);
+        }
+    }
+
+    /** Like {@link #handOver}, but first waits for the jobs that have seen this instance as the leader. */
+    void finish(Shutdown shutdown) {
+        HeldLock held = retired.get();
+        if (held == null || shutdown.awaitEnd(askers, shutdown::runsJobs)) {
+            handOver();
+        } else {
+            held.letExpire();
+            LOG.warn("The application is stopping, but a job of the leader for role \"" + role
+                    + "\" is still running. The leadership will expire after canvass.lock.ttl.");
         }
     }
 }

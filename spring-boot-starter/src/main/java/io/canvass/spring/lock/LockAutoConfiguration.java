@@ -7,6 +7,9 @@ import io.canvass.spring.BackgroundTasks;
 import io.canvass.spring.CanvassAutoConfiguration;
 import io.canvass.spring.ConditionalOnCanvassEnabled;
 import net.javacrumbs.shedlock.core.LockProvider;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -14,8 +17,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Role;
 import org.springframework.core.env.Environment;
 import org.springframework.integration.support.locks.LockRegistry;
 import org.springframework.util.Assert;
@@ -30,6 +35,12 @@ public final class LockAutoConfiguration {
 
     private LockAutoConfiguration() {}
 
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static Shutdown canvassShutdown(ConfigurableApplicationContext context) {
+        return new Shutdown(context);
+    }
+
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(LockRegistry.class)
     static class ForIntegration {
@@ -41,16 +52,24 @@ public final class LockAutoConfiguration {
 
         @Bean
         @ConditionalOnProperty(ROLE)
-        Leadership canvassLeadership(CanvassClient client, LockProperties properties, ApplicationContext context) {
+        Leadership canvassLeadership(CanvassClient client, LockProperties properties, ApplicationContext context, Shutdown shutdown) {
             String role = context.getEnvironment().getRequiredProperty(ROLE);
             Assert.hasText(role, ROLE + " must not be empty");
-            return new Leadership(client.election(properties.prefix() + role).ttl(properties.ttl()), role, context);
+            Leadership leadership = new Leadership(client.election(properties.name("", role)), properties.ttl(), role, context);
+            shutdown.afterJobs(() -> leadership.finish(shutdown));
+            return leadership;
         }
 
         @Bean
         @ConditionalOnProperty(ROLE)
         BackgroundTasks canvassCampaign(Leadership leadership) {
             return new BackgroundTasks("canvass-leader", List.<Runnable>of(leadership::campaign));
+        }
+
+        @Bean
+        @ConditionalOnProperty(ROLE)
+        Handover canvassHandover(Leadership leadership, ConfigurableApplicationContext context) {
+            return new Handover(leadership, context);
         }
     }
 
@@ -62,6 +81,12 @@ public final class LockAutoConfiguration {
         CanvassLockProvider canvassLockProvider(CanvassClient client, LockProperties properties, Environment environment) {
             return new CanvassLockProvider(
                     client, properties, environment.getProperty("canvass.shedlock.hold-while-running", Boolean.class, false));
+        }
+
+        /** Includes providers that the application defines. */
+        @Bean
+        SmartInitializingSingleton canvassShedLockShutdown(ObjectProvider<CanvassLockProvider> providers, Shutdown shutdown) {
+            return () -> providers.forEach(provider -> shutdown.afterJobs(() -> provider.finish(shutdown)));
         }
     }
 }

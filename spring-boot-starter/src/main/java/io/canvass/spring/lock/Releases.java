@@ -4,22 +4,17 @@ import io.canvass.client.CanvassException;
 import org.apache.commons.logging.Log;
 import org.apache.commons.logging.LogFactory;
 
-/** Releases locks, even on an interrupted thread. A failure is only logged: the protected work is done, and the lock expires. */
+/** Releases locks. A failure is only logged: the protected work is done, and the lock expires. */
 final class Releases {
     private static final Log LOG = LogFactory.getLog(Releases.class);
 
     private Releases() {}
 
     static void release(String name, Runnable release) {
-        boolean interrupted = Thread.interrupted();
         try {
             release.run();
         } catch (CanvassException e) {
             LOG.warn("Could not release the lock \"" + name + "\". It will expire by itself. " + e.getMessage());
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
         }
     }
 }
