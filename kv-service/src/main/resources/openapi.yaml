@@ -10,6 +10,9 @@ info:
     A request may set its own ID in `X-Request-Id`: 1 to 128 letters, digits and `. _ ~ : + / = @ -`. The response returns
     the ID in `X-Request-Id` and `Kv-Request-Id`. It also appears in problems, the audit log, and the logs of the node
     and the leader. An invalid ID is replaced with a generated one.
+
+    Responses name their cluster in `Kv-Cluster-Id`. Any request may send that header back. A node of another cluster then
+    returns 412 `cluster-changed` and does nothing.
   version: v1
   license:
     name: Apache 2.0

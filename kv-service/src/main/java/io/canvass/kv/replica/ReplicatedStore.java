@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 /** Implements {@link Replication} with the local replica, forwarding to the leader when necessary. */
 final class ReplicatedStore implements Replication {
     private final WriteAttempt.Context context;
+    private final String clusterId;
     private final Map<String, String> httpUrls;
     private final int maxInFlight;
     private final WriteOutcomes outcomes;
@@ -38,6 +39,7 @@ final class ReplicatedStore implements Replication {
             SpaceGuard space,
             AppliedRevisions revisions) {
         this.context = context;
+        this.clusterId = context.raft().status().clusterId().toString();
         this.httpUrls = Map.copyOf(httpUrls);
         this.maxInFlight = maxInFlight;
         this.outcomes = outcomes;
@@ -108,7 +110,7 @@ final class ReplicatedStore implements Replication {
     public ClusterView view() {
         Leadership leadership = context.raft().leadership();
         String leaderId = leadership.leader().nodeId();
-        return new ClusterView(context.nodeId(), leaderId, urlOf(leaderId), leadership.epoch());
+        return new ClusterView(context.nodeId(), leaderId, urlOf(leaderId), leadership.epoch(), clusterId);
     }
 
     /** Prefers the URL in the configuration, because the settings cover only the initial members. Empty if unknown. */

@@ -74,7 +74,7 @@ public interface Replication {
      * @param leaderId the leader; empty if unknown
      * @param leaderUrl the base URL of the leader's HTTP API; empty if unknown
      */
-    record ClusterView(String nodeId, String leaderId, String leaderUrl, long epoch) {}
+    record ClusterView(String nodeId, String leaderId, String leaderUrl, long epoch, String clusterId) {}
 
     /** @param reachable includes this node */
     record VotersSeen(int all, int reachable, int needed) {}

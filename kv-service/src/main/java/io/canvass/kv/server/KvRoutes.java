@@ -166,6 +166,7 @@ final class KvRoutes implements PendingReply.Handler {
             if (!endpoint.isControl()) {
                 takeThread.accept(admitted);
             }
+            ExpectedCluster.require(request, reads);
             if (endpoint.isControl() || Routing.takes(request, response, reads)) {
                 reply = handler instanceof PendingReply.Handler staged
                         ? admitted.run(() -> staged.begin(request, response))

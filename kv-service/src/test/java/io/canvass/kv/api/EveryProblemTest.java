@@ -126,6 +126,7 @@ class EveryProblemTest extends ApiTest {
             case SNAPSHOT_TOO_LARGE -> http.call("POST", "/v1/snapshot/verify", Copies.announcing(1L << 40));
             case UNSUPPORTED_MEDIA_TYPE -> http.put(KEY, "1", "Content-Encoding: gzip");
             case EXPECTATION_FAILED -> http.raw("PUT /v1/kv/a HTTP/1.1\r\nHost: t\r\nExpect: tea\r\nContent-Length: 0\r\n\r\n");
+            case CLUSTER_CHANGED -> http.put(KEY, "1", "Kv-Cluster-Id: 00000000-0000-0000-0000-000000000001");
             case NOT_LEADER -> http.put(KEY, "1", "Kv-Routing: local");
             case IDEMPOTENCY_KEY_REUSED -> after(http.put(KEY, "1", "Idempotency-Key: k"), http.put(KEY, "2", "Idempotency-Key: k"));
             case IDEMPOTENCY_EXPIRED -> refused(Refused.Reason.DEADLINE_PASSED, "PUT", KEY, "1");

@@ -53,8 +53,9 @@ import org.springframework.util.FileSystemUtils;
 
 /** A real on-disk store without a cluster. Writes are applied at once, and hooks inject failures. */
 public final class LocalStore implements Replication, KvQueries, AutoCloseable {
-    public static final ClusterView HEALTHY = new ClusterView("kv-1", "kv-2", "http://kv-2.kv-headless:8080", 7);
-    public static final ClusterView ALONE = new ClusterView("kv-1", "", "", 8);
+    public static final String CLUSTER_ID = "6f1d2c3a-8b47-3e05-9a1c-52d7e0b4f968";
+    public static final ClusterView HEALTHY = new ClusterView("kv-1", "kv-2", "http://kv-2.kv-headless:8080", 7, CLUSTER_ID);
+    public static final ClusterView ALONE = new ClusterView("kv-1", "", "", 8, CLUSTER_ID);
     public static final Staleness FRESH = new Staleness(OptionalLong.of(41), OptionalLong.of(0));
     static final long START_MILLIS = 1_800_000_000_000L;
 

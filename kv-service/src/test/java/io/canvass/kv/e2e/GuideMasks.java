@@ -7,6 +7,7 @@ import java.util.regex.Pattern;
 final class GuideMasks {
     private static final List<Pattern> MASKS = List.of(
             mask("(Kv-Request-Id: )[0-9A-Z]{26}\\b"),
+            mask("(Kv-Cluster-Id: |\"clusterId\":\")[0-9a-f-]{36}"),
             mask("(Kv-Leader: kv-)[1-3]"),
             mask("(Kv-Epoch: )\\d+"),
             mask("(connected kv-[1-3] epoch )\\d+"),

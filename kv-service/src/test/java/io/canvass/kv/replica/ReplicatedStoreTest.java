@@ -298,9 +298,9 @@ class ReplicatedStoreTest {
     void theViewNamesTheLeaderAndItsUrl() {
         raft.status(Statuses.follower());
         assertThat(store.view())
-                .isEqualTo(new Replication.ClusterView("kv-1", "kv-0", "http://kv-0:8080", 7));
+                .isEqualTo(new Replication.ClusterView("kv-1", "kv-0", "http://kv-0:8080", 7, raft.status().clusterId().toString()));
         raft.status(Statuses.follower().noLeader(5000));
-        assertThat(store.view()).isEqualTo(new Replication.ClusterView("kv-1", "", "", 7));
+        assertThat(store.view()).isEqualTo(new Replication.ClusterView("kv-1", "", "", 7, raft.status().clusterId().toString()));
     }
 
     @Test

@@ -115,7 +115,8 @@ class WatchStreamsTest {
         assertThat(stream.header("Content-Type")).startsWith("application/x-ndjson");
         long before = store.revision();
         assertThat(stream.line()).contains(
-                "{\"event\":\"connected\",\"node\":\"kv-1\",\"epoch\":7,\"revision\":" + before + "}");
+                "{\"event\":\"connected\",\"node\":\"kv-1\",\"epoch\":7,\"revision\":" + before
+                        + ",\"clusterId\":\"" + LocalStore.CLUSTER_ID + "\"}");
         long after = put("line", "x");
         assertThat(stream.nextLine()).isEqualTo("{\"event\":\"change\",\"revision\":" + after
                 + ",\"changes\":[{\"type\":\"put\",\"key\":\"line\",\"value\":\"x\",\"createRevision\":" + after

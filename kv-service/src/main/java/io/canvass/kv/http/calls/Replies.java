@@ -20,17 +20,20 @@ import tools.jackson.core.JsonGenerator;
 
 /** Writes the standard response headers and bodies. */
 public final class Replies {
+    public static final String CLUSTER_ID = "Kv-Cluster-Id";
+
     /** A longer JSON body is not kept in memory. */
     private static final int MAX_BUFFERED_BYTES = 32 << 10;
 
     private Replies() {}
 
     /**
-     * Sets the headers that identify the request, this node and the leader. {@code Kv-Leader} is a node ID, and is absent
+     * Sets the headers that identify the request, the cluster, this node and the leader. {@code Kv-Leader} is a node ID, and is absent
      * while no leader is known.
      */
     public static void stamp(HttpServletRequest request, HttpServletResponse response, ClusterView view) {
         stamp(request, response);
+        response.setHeader(CLUSTER_ID, view.clusterId());
         response.setHeader("Kv-Served-By", view.nodeId());
         if (!view.leaderId().isEmpty()) {
             response.setHeader("Kv-Leader", view.leaderId());

@@ -150,6 +150,11 @@ public enum ProblemType {
     PRECONDITION_FAILED("precondition-failed", 412, "The precondition failed", Outcome.NOT_APPLIED, false,
             "The key does not satisfy If-Match or If-None-Match. 'current' and the ETag header show its current state.",
             "Read the key again, and retry with its current ETag."),
+    CLUSTER_CHANGED("cluster-changed", 412, "The request is for another cluster", Outcome.NOT_APPLIED, false,
+            "The request's Kv-Cluster-Id is not the ID of this node's cluster. The cluster was replaced, restored or recovered,"
+                    + " or the URL leads to another one.",
+            "Discard the revisions, cursors, leases and lock tokens of the earlier cluster, and read again. The response's"
+                    + " Kv-Cluster-Id is the new ID."),
     VALUE_TOO_LARGE("value-too-large", 413, "The value is too large", Outcome.NOT_APPLIED, false,
             "The value exceeds the size limit. 'limit' is the maximum in bytes, 'actual' is the size sent (if known), and"
                     + " 'property' is the setting.",

@@ -53,6 +53,7 @@ public abstract class EventWriter implements StreamEvents {
                 json.writeStringProperty("node", view.nodeId());
                 json.writeNumberProperty("epoch", view.epoch());
                 id.ifPresent(revision -> json.writeNumberProperty("revision", revision));
+                json.writeStringProperty("clusterId", view.clusterId());
             });
         }
         flush();

@@ -90,7 +90,7 @@ class PutOptionsTest extends ApiTest {
         assertProblem(http.json("/v1/txn", "{}", "Kv-Routing: local"), 421, "not-leader");
         assertThat(store.commands()).isEmpty();
 
-        store.seeCluster(new Replication.ClusterView("kv-1", "kv-1", "", 7));
+        store.seeCluster(new Replication.ClusterView("kv-1", "kv-1", "", 7, LocalStore.CLUSTER_ID));
         assertThat(http.put("/v1/kv/a", "1", "Kv-Routing: local").status()).isEqualTo(201);
         assertThat(http.put("/v1/kv/a", "1", "Kv-Routing: redirect").status()).isEqualTo(200);
         store.seeCluster(LocalStore.ALONE);

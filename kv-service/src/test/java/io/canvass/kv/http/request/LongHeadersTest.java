@@ -23,7 +23,7 @@ class LongHeadersTest extends ApiTest {
     @ValueSource(
             strings = {
                 "Accept", "Authorization", "Content-Encoding", "Content-Type", "Forwarded", "Idempotency-Key", "If-Match",
-                "If-None-Match", "Kv-Routing", "Last-Event-ID", "Origin", "Prefer", "Range", "Repr-Digest", "X-Forwarded-For",
+                "If-None-Match", "Kv-Cluster-Id", "Kv-Routing", "Last-Event-ID", "Origin", "Prefer", "Range", "Repr-Digest", "X-Forwarded-For",
                 "X-Request-Id", "traceparent", "Cookie"
             })
     void aLongHeaderCausesNoServerError(String header) {

@@ -3,6 +3,8 @@ package io.canvass.kv.server.fast;
 import java.util.List;
 import java.util.Random;
 
+import io.canvass.kv.api.LocalStore;
+
 /** Generates raw requests at and near the limits of what the fast path accepts. Each character represents one byte. */
 final class RandomRequests {
     private static final List<String> ODD_KEYS = List.of(
@@ -14,6 +16,7 @@ final class RandomRequests {
             "If-Match: *", "If-Match: \"3\"", "If-Match: x", "If-None-Match: *", "if-none-match:\"2\"  ", "Accept: text/html", "Accept: */*",
             "Accept: ;", "Idempotency-Key: one", "Idempotency-Key: \"", "X-Request-Id: mine", "X-Request-Id: a b", "Connection: close",
             "Connection: Keep-Alive", "Connection: upgrade", "Kv-Routing: local", "Kv-Routing: redirect", "Kv-Routing: x",
+            "Kv-Cluster-Id: " + LocalStore.CLUSTER_ID, "Kv-Cluster-Id: 00000000-0000-0000-0000-000000000001", "Kv-Cluster-Id: x",
             "Prefer: return=minimal", "Content-Encoding: gzip", "Content-Range: bytes 0-1/2", "Content-Length: 3", "Content-Length: +3",
             "Content-Type: multipart/form-data; boundary=x", "Content-Type: application/x-www-form-urlencoded", "Host: second",
             "Transfer-Encoding: chunked", "Expect: 100-continue", "Expect: x", "Accept-Encoding: gzip", "Origin: http://a", "Range: bytes=0-1",
