@@ -4,7 +4,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
-/** Non-blocking versions of the {@link CanvassClient} calls. A failed call completes with a {@link CanvassException}. Thread-safe. */
+/**
+ * Non-blocking versions of the {@link CanvassClient} calls. A failed call completes with a {@link CanvassException}. Cancelling a
+ * result, or a future derived from it, ends the call: nothing more is sent. Thread-safe.
+ */
 public final class AsyncCanvassClient {
     private final Calls calls;
 

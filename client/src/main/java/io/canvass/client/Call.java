@@ -4,13 +4,12 @@ import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpConnectTimeoutException;
 import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
@@ -20,24 +19,23 @@ import javax.net.ssl.SSLHandshakeException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One request and all its attempts. If a node fails or is slow, the next node is tried immediately, and the first result is
- * used. This is safe because every write has an idempotency key and a deadline, see {@link ClusterTime}. Each node has at most
- * one attempt in flight, so attempts cannot pile up on a hung node.
+ * One request and all its attempts. If an attempt fails or is slow, the next one begins immediately, and the first result is
+ * used. This is safe because every write has an idempotency key and a deadline, see {@link ClusterTime}. Both are valid in only one
+ * cluster, so a write also names that cluster.
  */
 // Callbacks complete the result, so their own futures are not needed.
 @SuppressWarnings("FutureReturnValueIgnored")
 final class Call {
-    /** How often to check that a node is alive while a request waits there. */
-    private static final Duration CHECK = Duration.ofSeconds(3);
-
     /** The error type used when a waiting request fails but may still be queued at a node. */
     static final String WAIT_BROKEN = "wait-broken";
 
     private static final String SINCE_UNKNOWN = "idempotency-since-unknown";
 
     /** Refusals that depend on the node or a proxy, and so say nothing about an attempt at another node. */
-    private static final Pattern LOCAL_REFUSAL =
-            Pattern.compile("http-.*|not-found|value-too-large|body-too-large|too-many-operations|precondition-required|idempotency-.*");
+    private static final Pattern LOCAL_REFUSAL = Pattern.compile(
+            "http-.*|not-found|value-too-large|body-too-large|too-many-operations|precondition-required|idempotency-.*|cluster-changed");
+
+    private static final Future<?> NO_TIMER = CompletableFuture.completedFuture(true);
 
     static final long FIRST_PAUSE_MILLIS = 50;
     private static final long MAX_PAUSE_MILLIS = 1000;
@@ -47,17 +45,20 @@ final class Call {
     private final long deadlineNanos;
     private final Duration patience;
     private final ClusterTime.Moment started = ClusterTime.Moment.now();
-    private final CompletableFuture<Reply> result = new CompletableFuture<>();
+    private final CompletableFuture<Reply> result = new CallFuture<>();
     // Guarded by this.
-    /** The nodes without an attempt in flight, in the order they will be tried. */
-    private final Deque<URI> idle;
+    private final Attempts attempts;
     private final Set<URI> untrusted = new HashSet<>();
-    /** The nodes that have failed since the last pause. */
-    private final Set<URI> failedSincePause = new HashSet<>();
+    private Future<?> timeLimit = NO_TIMER;
+    /** The timer for the next attempt or check. */
+    private Future<?> next = NO_TIMER;
+    private Runnable leaveLane = () -> {};
+    private Optional<String> cluster = Optional.empty();
+    private boolean clusterReplaced;
     /** The cluster's time before the first attempt that could be applied. Raising it would allow a second application. */
     private long sinceMillis;
-    private int attempts;
-    private boolean givenUp;
+    private int failures;
+    private boolean over;
     private boolean mayBeApplied;
     private String lastFailure = "no node answered.";
     private @Nullable Throwable cause;
@@ -67,108 +68,180 @@ final class Call {
         this.request = request;
         this.deadlineNanos = System.nanoTime() + within.toNanos();
         this.patience = calls.nodes().patience(within);
-        this.idle = new ArrayDeque<>(calls.nodes().inOrder());
-        this.sinceMillis = calls.clusterTime().recent(started);
+        this.attempts = new Attempts(calls);
     }
 
-    CompletableFuture<Reply> start() {
-        after(leftNanos(), this::timedOut);
-        attempt();
+    /** Cancelling the result closes the call's connections, and no further attempt begins. */
+    synchronized CompletableFuture<Reply> start() {
+        result.whenComplete((reply, failure) -> stop());
+        timeLimit = after(leftNanos(), this::timedOut);
+        if (request.expected().size() > 1) {
+            giveUp(new CanvassException(
+                    CanvassException.CLUSTER_CHANGED,
+                    "The request combines leases or revisions of the clusters " + request.expected() + ".",
+                    CanvassException.Outcome.NOT_APPLIED,
+                    null));
+        } else if (!over) {
+            // Chosen now, because a queued call's revisions belong to the cluster that its caller has seen.
+            cluster = request.expected().stream().findAny().or(() -> request.isRead() && !request.hasRevision() ? Optional.empty() : calls.cluster());
+            enter(Lanes.Lane.of(request));
+        }
         return result;
+    }
+
+    private void enter(Lanes.Lane lane) {
+        Lanes.Place place = calls.lanes().place(lane, () -> admitted(lane));
+        leaveLane = place::leave;
+        place.enter();
+        if (lane == Lanes.Lane.WAIT && !over && attempts.isUnused()) {
+            schedule(Nodes.PATIENCE.toNanos(), this::tryWithoutWaiting);
+        }
+    }
+
+    private synchronized void admitted(Lanes.Lane lane) {
+        if (lane != Lanes.Lane.WAIT || isWait()) {
+            sinceMillis = calls.clusterTime().recent(started);
+            attempt();
+        }
+    }
+
+    /** The other waits may last for minutes, and this one may be for a free lock. If the lock is held, the caller asks again. */
+    private synchronized void tryWithoutWaiting() {
+        if (!over && attempts.isUnused()) {
+            request.waiting(Duration.ZERO);
+            leaveLane.run();
+            enter(Lanes.Lane.POLL);
+        }
+    }
+
+    private boolean isWait() {
+        return !request.longestWait().isZero();
     }
 
     private long leftNanos() {
         return deadlineNanos - System.nanoTime();
     }
 
-    private void after(long nanos, Runnable task) {
+    private Future<?> after(long nanos, Runnable task) {
         try {
-            var scheduled = calls.timer().schedule(task, nanos, TimeUnit.NANOSECONDS);
-            result.whenComplete((reply, failure) -> scheduled.cancel(false));
+            return calls.timer().schedule(task, nanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException e) {
             clientClosed();
+            return NO_TIMER;
         }
+    }
+
+    private void schedule(long nanos, Runnable task) {
+        next.cancel(false);
+        next = after(nanos, task);
     }
 
     private synchronized void attempt() {
-        long left = leftNanos();
-        if (givenUp || result.isDone() || left <= 0 || idle.isEmpty()) {
+        if (over || result.isDone() || leftNanos() <= 0) {
             return;
         }
-        URI node = idle.element();
-        long since = sinceMillis;
-        if (!request.isRead()) {
-            request.header("Idempotency-Since", Long.toString(since));
+        mayBeApplied |= attempts.makeRoom();
+        Attempts.Attempt attempt = attempts.begin();
+        if (!isWait() && !request.isOnce()) {
+            schedule(patience.toNanos(), () -> slow(attempt));
         }
-        CompletableFuture<Reply> exchange;
-        try {
-            exchange = calls.exchange(node, request, Duration.ofNanos(left));
-        } catch (CanvassException e) {
-            giveUp(withOutcome(e));
-            return;
-        }
-        idle.remove();
-        attempts++;
-        result.whenComplete((reply, failure) -> exchange.cancel(true));
-        if (request.longestWait().isZero()) {
-            after(patience.toNanos(), () -> tryAnother(node, exchange));
-        } else {
-            after(patience.toNanos(), () -> check(node, exchange));
-        }
-        exchange.whenCompleteAsync((reply, failure) -> finished(node, since, reply, failure), calls::execute);
+        CompletableFuture<String> secret = calls.tokens().next(request);
+        secret.whenComplete((value, failure) -> send(attempt, secret));
     }
 
-    private void tryAnother(URI node, CompletableFuture<?> exchange) {
-        if (!exchange.isDone()) {
-            calls.nodes().failed(node);
+    private synchronized void send(Attempts.Attempt attempt, CompletableFuture<String> secret) {
+        if (over || result.isDone() || leftNanos() <= 0 || !attempts.isOpen(attempt)) {
+            return;
+        }
+        long since = sinceMillis;
+        if (request.needsKey()) {
+            request.header("Idempotency-Since", Long.toString(since));
+        }
+        cluster.ifPresent(identity -> request.header(Request.CLUSTER, identity));
+        try {
+            attempts.send(attempt, Calls.request(attempt.route(), request, secret.join()).build())
+                    .whenCompleteAsync((reply, thrown) -> finished(attempt, since, reply, thrown), calls::execute);
+        } catch (RuntimeException e) {
+            notSent(attempt, Results.reason(e));
+            return;
+        }
+        if (isWait()) {
+            schedule(patience.toNanos(), () -> check(attempt));
+        }
+    }
+
+    /** An earlier attempt may still answer. */
+    private void notSent(Attempts.Attempt attempt, CanvassException reason) {
+        attempts.end(attempt);
+        if (!attempts.isInFlight()) {
+            giveUp(withOutcome(reason));
+        }
+    }
+
+    private synchronized void slow(Attempts.Attempt attempt) {
+        if (attempts.isOpen(attempt)) {
+            attempts.suspect(attempt);
+            failures++;
             attempt();
         }
     }
 
     /** Checks that the node where a request is waiting is still alive. If it does not answer, the attempt fails. */
-    private void check(URI node, CompletableFuture<?> exchange) {
-        if (exchange.isDone()) {
-            return;
-        }
-        calls.exchange(node, Request.of("GET", "/livez"), CHECK).whenComplete((reply, failure) -> {
-            if (failure == null) {
-                after(CHECK.toNanos(), () -> check(node, exchange));
-            } else {
-                exchange.cancel(true);
-            }
-        });
+    private void check(Attempts.Attempt attempt) {
+        calls.probes().isAlive(attempt.route()).thenAccept(alive -> checked(attempt, alive));
     }
 
-    private void finished(URI node, long since, @Nullable Reply reply, @Nullable Throwable failure) {
-        if (result.isDone()) {
+    private synchronized void checked(Attempts.Attempt attempt, boolean alive) {
+        if (over || !attempts.isOpen(attempt)) {
             return;
         }
+        if (alive) {
+            schedule(Probes.INTERVAL.toNanos(), () -> check(attempt));
+        } else {
+            attempt.cancel();
+        }
+    }
+
+    private void finished(Attempts.Attempt attempt, long since, @Nullable Reply reply, @Nullable Throwable failure) {
+        // The caller's callbacks run without this call's lock.
+        if (take(attempt, since, reply, failure) && reply != null) {
+            result.complete(reply);
+        }
+    }
+
+    /** Returns whether the reply is the call's result. */
+    private synchronized boolean take(Attempts.Attempt attempt, long since, @Nullable Reply reply, @Nullable Throwable failure) {
+        if (over || !attempts.end(attempt)) {
+            return false;
+        }
         if (reply == null) {
-            failed(node, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
-            return;
+            failed(attempt, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
+            return false;
         }
         reply.cluster().ifPresent(calls::answeredBy);
         Optional<Long> time = reply.clusterTime();
         time.ifPresent(millis -> calls.clusterTime().seen(millis, started));
+        if (cluster.isEmpty() && !request.isRead()) {
+            cluster = reply.cluster();
+        }
         if (reply.status() < 300) {
-            succeeded(node, reply);
-        } else if (time.isPresent() && replaces(time.get(), since) && CanvassException.of(reply).type().equals(SINCE_UNKNOWN)) {
-            repeatWithTime(node, time.get());
+            attempts.answered(attempt);
+            stop();
+            return true;
+        }
+        CanvassException refusal = CanvassException.of(reply);
+        if (time.isPresent() && replaces(time.get(), since) && refusal.type().equals(SINCE_UNKNOWN)) {
+            sinceMillis = replaces(time.get(), sinceMillis) ? time.get() : sinceMillis;
+            repeat(attempt);
+        } else if (refusal.type().equals(CanvassException.CLUSTER_CHANGED) && suitsAnyCluster() && reply.cluster().isPresent()) {
+            cluster = reply.cluster();
+            clusterReplaced = true;
+            sinceMillis = ClusterTime.UNKNOWN;
+            repeat(attempt);
         } else {
-            refused(node, reply);
+            refused(attempt, reply, refusal);
         }
-    }
-
-    private void succeeded(URI node, Reply reply) {
-        // A node that waited for an election was passed over as slow, and the next in line may be the hung leader.
-        if (hasTriedSeveral()) {
-            calls.nodes().prefer(node);
-        }
-        result.complete(reply);
-    }
-
-    private synchronized boolean hasTriedSeveral() {
-        return attempts > 1;
+        return false;
     }
 
     /** Whether the cluster applies no attempt with this time: it is unknown, or from before the cluster was restored. */
@@ -176,43 +249,52 @@ final class Call {
         return clusterMillis > ClusterTime.UNKNOWN && (since == ClusterTime.UNKNOWN || since > clusterMillis);
     }
 
+    /** Whether nothing in the request comes from the earlier cluster, and that cluster cannot have applied it. */
+    private boolean suitsAnyCluster() {
+        return !clusterReplaced && request.expected().isEmpty() && !request.hasRevision() && outcome() == CanvassException.Outcome.NOT_APPLIED;
+    }
+
     /** The node has not failed, so it gets the next attempt at once. */
-    private synchronized void repeatWithTime(URI node, long clusterMillis) {
-        if (replaces(clusterMillis, sinceMillis)) {
-            sinceMillis = clusterMillis;
-        }
-        idle.addFirst(node);
-        attempts--;
+    private void repeat(Attempts.Attempt attempt) {
+        attempts.again(attempt);
         attempt();
     }
 
-    private synchronized void failed(URI node, @Nullable Throwable failure) {
-        idle.add(node);
-        cause = failure;
-        lastFailure = Hints.describe(node, failure);
-        mayBeApplied |= !(failure instanceof ConnectException
-                || failure instanceof HttpConnectTimeoutException
-                || failure instanceof SSLHandshakeException);
-        if (Hints.isUntrusted(failure) && untrusted.add(node) && untrusted.size() == calls.nodes().size()) {
+    private void failed(Attempts.Attempt attempt, @Nullable Throwable failure) {
+        boolean unreached = failure instanceof ConnectException || failure instanceof HttpConnectTimeoutException;
+        // A name's other address, such as an unused IPv6 address, must not hide why its first one failed.
+        if (!unreached || calls.nodes().isUrl(attempt.route())) {
+            cause = failure;
+            lastFailure = Hints.describe(attempt.route(), failure);
+        }
+        if (!unreached && !(failure instanceof SSLHandshakeException)) {
+            mayBeApplied = true;
+            attempts.suspect(attempt);
+        } else {
+            request.attemptUnsent();
+        }
+        if (Hints.isUntrusted(failure) && untrusted.add(attempt.route()) && calls.nodes().areAllAmong(untrusted)) {
             giveUp(new UnavailableException("untrusted-certificate", lastFailure, outcome(), failure));
         } else {
-            next(node, Optional.empty());
+            next(attempt, Optional.empty());
         }
     }
 
-    private synchronized void refused(URI node, Reply reply) {
-        idle.add(node);
-        CanvassException refusal = CanvassException.of(reply);
+    private void refused(Attempts.Attempt attempt, Reply reply, CanvassException refusal) {
         int status = reply.status();
         if (isTemporary(status, refusal)) {
             // Status 409 means that another attempt of this request is in flight.
             mayBeApplied |= refusal.outcome() == CanvassException.Outcome.UNKNOWN || status == 409 || status == 502 || status == 504;
-            lastFailure = node + ": " + refusal.getMessage();
-            next(node, Optional.of(reply));
+            lastFailure = attempt.route() + ": " + refusal.getMessage();
+            next(attempt, Optional.of(reply));
+        } else if (calls.nodes().isMisdirected(attempt.route(), refusal)) {
+            mayBeApplied |= refusal.outcome() == CanvassException.Outcome.UNKNOWN;
+            next(attempt, Optional.of(reply));
         } else if (refusal instanceof DeniedException || status >= 500 || LOCAL_REFUSAL.matcher(refusal.type()).matches()) {
             // These errors are not stored under the idempotency key, so an earlier attempt may still have been applied.
             giveUp(withOutcome(refusal));
         } else {
+            attempts.answered(attempt);
             giveUp(refusal);
         }
     }
@@ -226,42 +308,51 @@ final class Call {
     }
 
     /**
-     * Tries the next node immediately until all nodes have failed. From then on, it pauses after each refusal, and whenever the
-     * next node has already failed since the last pause.
+     * Tries again immediately until a whole round has failed. From then on, it pauses after each refusal, and whenever the next
+     * route has already failed since the last pause.
      *
      * @param refusal empty if the connection failed
      */
-    private void next(URI failed, Optional<Reply> refusal) {
-        calls.nodes().failed(failed);
-        failedSincePause.add(failed);
-        if (mayBeApplied && !request.longestWait().isZero()) {
-            // A waiting request that may have been applied is not safe to repeat: see Acquisition.leaveQueue.
+    private void next(Attempts.Attempt failed, Optional<Reply> refusal) {
+        attempts.failed(failed);
+        if (mayBeApplied && isWait()) {
+            // A waiting request that may have been applied is not safe to repeat: see Acquisition.
             giveUp(new UnavailableException(WAIT_BROKEN, lastFailure, outcome(), cause));
             return;
         }
-        int rounds = attempts / calls.nodes().size();
-        if (rounds == 0 || (refusal.isEmpty() && !failedSincePause.contains(idle.element()))) {
+        if (mayBeApplied && request.isOnce()) {
+            giveUp(new UnavailableException("unavailable", "The change may have been applied, and is not repeated. " + lastFailure, outcome(), cause));
+            return;
+        }
+        int rounds = ++failures / calls.nodes().round();
+        // With a single route, these refusals would most likely come again.
+        boolean toldToWait = calls.nodes().size() == 1 && refusal.filter(reply -> reply.status() == 409 || reply.status() == 429).isPresent();
+        if (!toldToWait && (rounds == 0 || (refusal.isEmpty() && attempts.isNextUntriedSincePause()))) {
             attempt();
             return;
         }
-        failedSincePause.clear();
+        attempts.paused();
         long growing = Math.min(MAX_PAUSE_MILLIS, FIRST_PAUSE_MILLIS << Math.min(rounds, 10));
         long asked = refusal.flatMap(Reply::retryAfter).map(Duration::toMillis).orElse(0L);
         long pause = TimeUnit.MILLISECONDS.toNanos(calls.pauseMillis(Math.max(growing, Math.min(asked, MAX_PAUSE_MILLIS))));
-        if (!isInFlight() && pause >= leftNanos()) {
+        if (!attempts.isInFlight() && pause >= leftNanos()) {
             // There is no time for another attempt.
             timedOut();
         } else {
-            after(pause, this::attempt);
+            schedule(pause, this::attempt);
         }
     }
 
     private synchronized void timedOut() {
-        giveUp(new UnavailableException(
-                "unavailable",
-                "None of the nodes " + calls.nodes() + " served the request in time. The last failure: " + lastFailure,
-                outcome(),
-                cause));
+        String message;
+        if (attempts.isUnused()) {
+            message = "The request was not sent in time, because the client's earlier calls were still in flight at " + calls.nodes() + ".";
+        } else if (attempts.awaitsOnlyTokens()) {
+            message = "The token supplier did not return in time." + Hints.TOKEN;
+        } else {
+            message = "None of the nodes " + calls.nodes() + " served the request in time. The last failure: " + lastFailure;
+        }
+        giveUp(new UnavailableException("unavailable", message, outcome(), cause));
     }
 
     synchronized void clientClosed() {
@@ -270,18 +361,24 @@ final class Call {
 
     /** The caller's callbacks must not run on the timer thread, which renews locks. */
     private void giveUp(CanvassException reason) {
-        if (!givenUp) {
-            givenUp = true;
+        if (!over) {
+            stop();
             calls.execute(() -> result.completeExceptionally(reason));
         }
     }
 
-    private boolean isInFlight() {
-        return idle.size() < calls.nodes().size();
+    private synchronized void stop() {
+        if (!over) {
+            over = true;
+            timeLimit.cancel(false);
+            next.cancel(false);
+            attempts.cancelAll();
+            leaveLane.run();
+        }
     }
 
     private CanvassException.Outcome outcome() {
-        return !request.isRead() && (mayBeApplied || isInFlight())
+        return !request.isRead() && (mayBeApplied || attempts.isInFlight())
                 ? CanvassException.Outcome.UNKNOWN
                 : CanvassException.Outcome.NOT_APPLIED;
     }

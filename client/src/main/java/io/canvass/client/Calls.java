@@ -3,7 +3,6 @@ package io.canvass.client;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
@@ -14,28 +13,26 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.LongUnaryOperator;
 import java.util.function.Supplier;
-import java.util.regex.Pattern;
-
-import org.jspecify.annotations.Nullable;
 
 /** Sends requests with failover, and owns the client's threads. Thread-safe. */
 final class Calls implements AutoCloseable {
     private static final Duration HOLDER_LIMIT = Duration.ofSeconds(2);
 
-    private static final Pattern TOKEN = Pattern.compile("[ -~]*");
-
-    /** Set to null on close, because Java 17 stops an HTTP client's selector thread only after garbage collection. */
-    private volatile @Nullable HttpClient http;
+    private final Connections connections;
+    private final Lanes lanes = new Lanes(this::execute);
+    private final Probes probes = new Probes(this);
+    private final AtomicInteger watchesInOutage = new AtomicInteger();
     private volatile Optional<String> cluster = Optional.empty();
     private final CallObserver observer;
     private final ExecutorService workers = Executors.newCachedThreadPool(task -> daemon("canvass-client-worker", task));
     private final Set<Call> inFlight = ConcurrentHashMap.newKeySet();
     private final ClusterTime clusterTime = new ClusterTime();
     private final Nodes nodes;
-    private final Supplier<String> token;
+    private final Tokens tokens;
     private final Duration timeout;
     private final LongUnaryOperator pauses;
     private final ScheduledThreadPoolExecutor timer;
@@ -54,10 +51,10 @@ final class Calls implements AutoCloseable {
     /** @param pauses sees each pause between attempts, in milliseconds, and returns its actual length */
     Calls(HttpClient.Builder http, Nodes nodes, Supplier<String> token, Duration timeout, CallObserver observer, LongUnaryOperator pauses) {
         this.pauses = pauses;
-        this.http = http.executor(this::execute).build();
+        this.connections = new Connections(http.executor(this::execute));
         this.observer = observer;
         this.nodes = nodes;
-        this.token = token;
+        this.tokens = new Tokens(this, token);
         this.timeout = timeout;
         this.timer = new GuardedTimer();
         timer.setRemoveOnCancelPolicy(true);
@@ -86,7 +83,7 @@ final class Calls implements AutoCloseable {
 
     /** Like {@link #send(Request)}, with the given timeout. */
     CompletableFuture<Reply> send(Request request, Duration within) {
-        if (!request.isRead()) {
+        if (request.needsKey()) {
             // Ensures that a retried write is applied only once, on any node.
             request.header("Idempotency-Key", UUID.randomUUID().toString());
         }
@@ -101,58 +98,46 @@ final class Calls implements AutoCloseable {
         return result;
     }
 
-    /** One attempt. Cancelling the result closes the connection. */
-    @SuppressWarnings("FutureReturnValueIgnored")
-    CompletableFuture<Reply> exchange(URI node, Request request, Duration within) {
-        CompletableFuture<Reply> reply = new CompletableFuture<>();
-        // The JDK completes its own future in the common pool. An application that keeps that pool busy would lose its locks.
-        CompletableFuture<?> sent = http().sendAsync(to(node, request, within), response -> HttpResponse.BodySubscribers.mapping(
-                HttpResponse.BodySubscribers.ofByteArray(),
-                body -> reply.complete(new Reply(response.statusCode(), response.headers(), body))));
-        sent.whenComplete((response, failure) -> {
-            if (failure != null) {
-                reply.completeExceptionally(failure);
-            }
-        });
-        reply.whenComplete((response, failure) -> {
-            if (reply.isCancelled()) {
-                sent.cancel(true);
-            }
-        });
-        return reply;
-    }
-
-    private String secret() {
-        String secret;
-        try {
-            secret = token.get().strip();
-        } catch (RuntimeException e) {
-            throw new CanvassException("invalid-token", "The token could not be read." + Hints.TOKEN, CanvassException.Outcome.NOT_APPLIED, e);
-        }
-        if (!TOKEN.matcher(secret).matches()) {
-            // Checked here, because the JDK's error for an invalid header would reveal the token.
-            throw new DeniedException("invalid-token", "The token has characters that are not printable ASCII." + Hints.TOKEN);
-        }
-        return secret;
-    }
-
+    /** The request for a transfer that makes its own attempts. It calls the token supplier on this thread. */
     HttpRequest to(URI node, Request request, Duration within) {
+        return request(node, request, tokens.now()).timeout(within).build();
+    }
+
+    /** One attempt's request, without a timeout. */
+    static HttpRequest.Builder request(URI node, Request request, String secret) {
         request.beginAttempt();
-        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(node + request.target())).timeout(within);
+        HttpRequest.Builder builder = HttpRequest.newBuilder(URI.create(node + request.target()));
         request.headers().forEach(builder::header);
-        String secret = secret();
+        request.expected().forEach(identity -> builder.setHeader(Request.CLUSTER, identity));
         if (!secret.isEmpty()) {
             builder.header("Authorization", "Bearer " + secret);
         }
-        return builder.method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body())).build();
+        return builder.method(request.method(), HttpRequest.BodyPublishers.ofByteArray(request.body()));
     }
 
     HttpClient http() {
-        HttpClient current = http;
-        if (current == null) {
-            throw CanvassException.closed(CanvassException.Outcome.NOT_APPLIED);
-        }
-        return current;
+        return connections.http();
+    }
+
+    Connections connections() {
+        return connections;
+    }
+
+    Tokens tokens() {
+        return tokens;
+    }
+
+    Lanes lanes() {
+        return lanes;
+    }
+
+    Probes probes() {
+        return probes;
+    }
+
+    /** An outage is logged once, however many watches it affects. */
+    AtomicInteger watchesInOutage() {
+        return watchesInOutage;
     }
 
     Nodes nodes() {
@@ -164,7 +149,10 @@ final class Calls implements AutoCloseable {
     }
 
     void answeredBy(String identity) {
-        cluster = Optional.of(identity);
+        if (!identity.equals(cluster.orElse(null))) {
+            cluster.ifPresent(earlier -> clusterTime.forget());
+            cluster = Optional.of(identity);
+        }
     }
 
     ClusterTime clusterTime() {
@@ -209,8 +197,7 @@ final class Calls implements AutoCloseable {
 
     /** @param wait the time that the holders of locks and leases get to stop */
     synchronized void close(Duration wait, Holdings.Busy busy) {
-        HttpClient closing = http;
-        if (closing == null) {
+        if (timer.isShutdown()) {
             return;
         }
         holdings.beginClosing();
@@ -219,12 +206,7 @@ final class Calls implements AutoCloseable {
         timer.shutdownNow();
         holdings.loseAll();
         inFlight.forEach(Call::clientClosed);
-        http = null;
-        try {
-            HttpClient.class.getMethod("shutdownNow").invoke(closing);
-        } catch (ReflectiveOperationException e) {
-            // HttpClient.shutdownNow does not exist before Java 21.
-        }
+        connections.close();
         workers.shutdown();
     }
 }

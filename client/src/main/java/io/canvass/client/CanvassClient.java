@@ -50,7 +50,7 @@ public final class CanvassClient implements AutoCloseable {
     /** The settings of a client. */
     public static final class Builder {
         private List<String> nodes = List.of();
-        private Supplier<String> token = () -> "";
+        private Supplier<String> token = new Tokens.Fixed("");
         private Duration timeout = Duration.ofSeconds(10);
         private CallObserver observer = CallObserver.NONE;
         private @Nullable SSLContext sslContext;
@@ -65,10 +65,10 @@ public final class CanvassClient implements AutoCloseable {
 
         /** The secret of a token, for a cluster with authentication. */
         public Builder token(String secret) {
-            return token(() -> secret);
+            return token(new Tokens.Fixed(secret));
         }
 
-        /** Supplies a token that is rotated. The supplier is called for each request. */
+        /** Supplies a token that is rotated. The supplier is called for each request, on one of the client's threads. */
         public Builder token(Supplier<String> secret) {
             token = secret;
             return this;
@@ -103,9 +103,9 @@ public final class CanvassClient implements AutoCloseable {
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(Nodes.PATIENCE.multipliedBy(2));
             Nodes cluster = new Nodes(nodes);
-            if (sslContext != null) {
-                http.sslContext(sslContext);
-            } else if (!cluster.anyUsesHttps()) {
+            if (cluster.anyUsesHttps()) {
+                http.sslContext(DeferredTls.withNames(sslContext, cluster.addresses()));
+            } else {
                 DeferredTls.applyTo(http);
             }
             return new CanvassClient(new Calls(http, cluster, token, timeout, observer));
@@ -188,12 +188,17 @@ public final class CanvassClient implements AutoCloseable {
 
     /** Reports all later changes of keys that begin with the prefix. */
     public Watch watch(String prefix, WatchListener listener) {
-        return new Watch(calls, "prefix64", prefix, false, listener).start(calls.timeout());
+        return watch(WatchTarget.prefix(prefix), listener);
     }
 
     /** Reports the existing keys, then all changes. {@link WatchListener#initial} is called before this method returns. */
     public Watch watchWithInitial(String prefix, WatchListener listener) {
-        return new Watch(calls, "prefix64", prefix, true, listener).start(calls.timeout());
+        return watch(WatchTarget.prefix(prefix).withInitial(), listener);
+    }
+
+    /** Watches one key or a prefix, from now on, with the existing keys, or from an earlier revision. */
+    public Watch watch(WatchTarget target, WatchListener listener) {
+        return Watch.ofKeys(calls, target, listener);
     }
 
     /**

@@ -73,6 +73,11 @@ public final class CanvassLock {
         return Results.await(holderAsync());
     }
 
+    /** Reports the holder or leader before this method returns, and then each change of it. */
+    public Watch watchHolder(HolderListener listener) {
+        return Watch.ofHolder(calls, new HolderFeed(path(), kind.member, this::holder, listener));
+    }
+
     CompletableFuture<Optional<String>> holderAsync() {
         return queue(calls.timeout()).thenApply(queue -> queue.string(kind.member));
     }

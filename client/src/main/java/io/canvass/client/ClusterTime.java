@@ -36,6 +36,11 @@ final class ClusterTime {
         last = new Seen(clusterMillis, asked);
     }
 
+    /** The time belonged to a cluster that has been replaced. */
+    void forget() {
+        last = null;
+    }
+
     /** The time to send with a new write, or {@link #UNKNOWN}. */
     long recent(Moment now) {
         Seen seen = last;

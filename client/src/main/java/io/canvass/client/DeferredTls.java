@@ -3,6 +3,8 @@ package io.canvass.client;
 import java.net.http.HttpClient;
 import java.security.NoSuchAlgorithmException;
 import java.security.SecureRandom;
+import java.util.function.BiFunction;
+import java.util.function.Supplier;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLContext;
@@ -14,19 +16,33 @@ import javax.net.ssl.SSLSessionContext;
 import javax.net.ssl.SSLSocketFactory;
 import javax.net.ssl.TrustManager;
 
+import org.jspecify.annotations.Nullable;
+
 /**
- * The JVM's default TLS context, loaded at its first use. The JDK's HTTP client would load it at once, even for plain HTTP. That takes
- * more than half of the time to create a client.
+ * A TLS context that is loaded at its first use. The JDK's HTTP client would load the JVM's default at once, even for plain HTTP. That
+ * takes more than half of the time to create a client. It also checks each of a name's {@link Addresses} against that name.
  */
 final class DeferredTls extends SSLContextSpi {
-    private DeferredTls() {}
+    private final Supplier<SSLContext> context;
+    private final BiFunction<String, Integer, String> names;
+
+    private DeferredTls(Supplier<SSLContext> context, BiFunction<String, Integer, String> names) {
+        this.context = context;
+        this.names = names;
+    }
+
+    /** @param context null for the JVM's default */
+    static SSLContext withNames(@Nullable SSLContext context, Addresses addresses) {
+        SSLContext actual = context == null ? jvmDefault() : context;
+        return new SSLContext(new DeferredTls(() -> actual, addresses::nameOf), actual.getProvider(), actual.getProtocol()) {};
+    }
 
     /** Use this only if no node has an HTTPS URL, because it also replaces the default TLS parameters. */
     static void applyTo(HttpClient.Builder http) {
-        http.sslContext(new SSLContext(new DeferredTls(), null, "TLS") {}).sslParameters(new SSLParameters());
+        http.sslContext(new SSLContext(new DeferredTls(DeferredTls::jvmDefault, (host, port) -> host), null, "TLS") {}).sslParameters(new SSLParameters());
     }
 
-    private static SSLContext context() {
+    private static SSLContext jvmDefault() {
         try {
             return SSLContext.getDefault();
         } catch (NoSuchAlgorithmException e) {
@@ -41,31 +57,41 @@ final class DeferredTls extends SSLContextSpi {
 
     @Override
     protected SSLSocketFactory engineGetSocketFactory() {
-        return context().getSocketFactory();
+        return context.get().getSocketFactory();
     }
 
     @Override
     protected SSLServerSocketFactory engineGetServerSocketFactory() {
-        return context().getServerSocketFactory();
+        return context.get().getServerSocketFactory();
     }
 
     @Override
     protected SSLEngine engineCreateSSLEngine() {
-        return context().createSSLEngine();
+        return context.get().createSSLEngine();
     }
 
     @Override
     protected SSLEngine engineCreateSSLEngine(String host, int port) {
-        return context().createSSLEngine(host, port);
+        return context.get().createSSLEngine(names.apply(host, port), port);
     }
 
     @Override
     protected SSLSessionContext engineGetServerSessionContext() {
-        return context().getServerSessionContext();
+        return context.get().getServerSessionContext();
     }
 
     @Override
     protected SSLSessionContext engineGetClientSessionContext() {
-        return context().getClientSessionContext();
+        return context.get().getClientSessionContext();
+    }
+
+    @Override
+    protected SSLParameters engineGetDefaultSSLParameters() {
+        return context.get().getDefaultSSLParameters();
+    }
+
+    @Override
+    protected SSLParameters engineGetSupportedSSLParameters() {
+        return context.get().getSupportedSSLParameters();
     }
 }

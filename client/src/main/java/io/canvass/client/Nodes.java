@@ -1,14 +1,16 @@
 package io.canvass.client;
 
+import java.net.InetAddress;
 import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
-/** The cluster's nodes. Requests go to one of them until it fails. Thread-safe. */
+/** The routes to the cluster: its URLs, and their further {@link Addresses}. Requests take one route until it fails. Thread-safe. */
 final class Nodes {
     /** Time without a response after which the next node is tried. */
     static final Duration PATIENCE = Duration.ofSeconds(1);
@@ -17,7 +19,8 @@ final class Nodes {
 
     private final List<URI> urls;
     private final Duration longestPatience;
-    private final AtomicInteger preferred;
+    private final Addresses addresses;
+    private final AtomicReference<URI> preferred;
 
     /** @throws IllegalArgumentException if a URL is not a valid HTTP or HTTPS URL */
     Nodes(List<String> urls) {
@@ -25,13 +28,18 @@ final class Nodes {
     }
 
     Nodes(List<String> urls, Duration longestPatience) {
+        this(urls, longestPatience, InetAddress::getAllByName);
+    }
+
+    Nodes(List<String> urls, Duration longestPatience, Addresses.Resolver resolver) {
         this.longestPatience = longestPatience;
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("CanvassClient needs the URL of at least one node." + Hints.NODES);
         }
         this.urls = urls.stream().map(Nodes::parse).distinct().toList();
         // Each client starts with a random node, so that the nodes share the load.
-        this.preferred = new AtomicInteger(ThreadLocalRandom.current().nextInt(this.urls.size()));
+        this.preferred = new AtomicReference<>(this.urls.get(ThreadLocalRandom.current().nextInt(this.urls.size())));
+        this.addresses = new Addresses(resolver, this.urls);
     }
 
     private static URI parse(String url) {
@@ -55,6 +63,10 @@ final class Nodes {
     }
 
     private static String refusal(String url) {
+        if (url.strip().matches("https?://[^/]*_.*")) {
+            return "The host in \"" + url + "\" has an underscore, which Java's HTTP client does not accept. Use a name without one, such as a"
+                    + " network alias, or an IP address." + Hints.NODES;
+        }
         return "\"" + url + "\" is not a valid node URL. Use a URL such as http://kv-1:8080." + Hints.NODES;
     }
 
@@ -71,30 +83,55 @@ final class Nodes {
         return urls.stream().anyMatch(url -> url.getScheme().equals("https"));
     }
 
-    /** All nodes, the preferred one first. */
-    List<URI> inOrder() {
-        List<URI> ordered = new ArrayList<>(urls);
-        Collections.rotate(ordered, -Math.floorMod(preferred.get(), urls.size()));
-        return ordered;
+    Addresses addresses() {
+        return addresses;
     }
 
-    /** How long to wait for one node, so that every node can be tried within the timeout. */
+    /** Whether the route is a configured URL, and not a further address of one. */
+    boolean isUrl(URI route) {
+        return urls.contains(route);
+    }
+
+    boolean areAllAmong(Set<URI> routes) {
+        return routes.containsAll(urls);
+    }
+
+    /** A request to a further address lacks the host's name, so a proxy that routes by name does not pass it on. */
+    boolean isMisdirected(URI route, CanvassException refusal) {
+        return !isUrl(route) && refusal.type().startsWith("http-");
+    }
+
+    /** All routes, the preferred one first. */
+    List<URI> inOrder() {
+        List<URI> routes = new ArrayList<>(urls);
+        for (URI url : urls) {
+            addresses.others(url).stream().filter(other -> !routes.contains(other)).forEach(routes::add);
+        }
+        Collections.rotate(routes, -Math.max(0, routes.indexOf(preferred.get())));
+        return routes;
+    }
+
+    /** How long to wait for one attempt, so that a whole round can be tried within the timeout. */
     Duration patience(Duration timeout) {
-        Duration share = timeout.dividedBy(urls.size());
+        Duration share = timeout.dividedBy(round());
         return share.compareTo(longestPatience) < 0 ? share : longestPatience;
     }
 
-    /** Later requests begin with the next node. */
-    void failed(URI node) {
-        int current = preferred.get();
-        if (urls.get(Math.floorMod(current, urls.size())).equals(node)) {
-            preferred.compareAndSet(current, current + 1);
+    /** Later requests begin with the next route. */
+    void failed(URI route) {
+        if (isUrl(route)) {
+            addresses.failed(route);
+        }
+        URI current = preferred.get();
+        List<URI> routes = inOrder();
+        if (routes.get(0).equals(route)) {
+            preferred.compareAndSet(current, routes.get(1 % routes.size()));
         }
     }
 
-    /** Later requests begin with this node. */
-    void prefer(URI node) {
-        preferred.set(urls.indexOf(node));
+    /** Later requests begin with this route. */
+    void prefer(URI route) {
+        preferred.set(route);
     }
 
     @Override

@@ -8,8 +8,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Pattern;
@@ -25,6 +23,7 @@ final class Request {
     private final String path;
     private final StringBuilder query = new StringBuilder();
     private final Map<String, String> headers = new LinkedHashMap<>();
+    private Repetition repetition = Repetition.KEYED;
     private byte[] body = {};
     private Duration wait = Duration.ZERO;
     private long waitEndNanos;
@@ -33,7 +32,12 @@ final class Request {
     private boolean urgent;
     private boolean withRevision;
     private final Set<String> expected = new HashSet<>();
-    private Future<?> wanted = new CompletableFuture<>();
+
+    private enum Repetition {
+        KEYED,
+        SERIES,
+        NONE
+    }
 
     private Request(String method, String path) {
         this.method = method;
@@ -93,6 +97,14 @@ final class Request {
         return this;
     }
 
+    /** @throws IllegalArgumentException if the text cannot be the ID of a cluster */
+    static String clusterId(String text) {
+        if (!text.matches("[\\w-]{1,64}")) {
+            throw new IllegalArgumentException("The cluster ID is malformed. Use a value of CanvassClient.clusterId.");
+        }
+        return text;
+    }
+
     /** Makes the nodes of any other cluster refuse this request. */
     Request expecting(Optional<String> cluster) {
         cluster.ifPresent(expected::add);
@@ -114,20 +126,31 @@ final class Request {
         return withRevision;
     }
 
-    /** Allows no new attempt once the future is done. Unlike cancelling, this lets the attempts in flight answer. */
-    Request until(Future<?> done) {
-        wanted = done;
-        return this;
-    }
-
-    boolean isAbandoned() {
-        return wanted.isDone();
-    }
-
     /** Marks a renewal or a release, which must not wait for the application's other calls. */
     Request urgent() {
         urgent = true;
         return this;
+    }
+
+    /** Marks a batch, which has this idempotency key and no deadline. */
+    Request series(String key) {
+        repetition = Repetition.SERIES;
+        return header("Idempotency-Key", key);
+    }
+
+    /** Marks a write that accepts no idempotency key. It is not repeated once an attempt may have been applied. */
+    Request once() {
+        repetition = Repetition.NONE;
+        return this;
+    }
+
+    /** Whether each attempt needs the same new idempotency key and a deadline. */
+    boolean needsKey() {
+        return !isRead() && repetition == Repetition.KEYED;
+    }
+
+    boolean isOnce() {
+        return repetition == Repetition.NONE;
     }
 
     boolean isUrgent() {
@@ -147,16 +170,17 @@ final class Request {
         stopped = true;
     }
 
+    /** Takes back an attempt that reached no node. */
+    void attemptUnsent() {
+        attempts.decrementAndGet();
+    }
+
     int attempts() {
         return attempts.get();
     }
 
     String method() {
         return method;
-    }
-
-    String path() {
-        return path;
     }
 
     String target() {

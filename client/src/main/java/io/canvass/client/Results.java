@@ -4,6 +4,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /** Waits for the results of asynchronous calls. */
 final class Results {
@@ -24,6 +25,15 @@ final class Results {
             throw new CanvassException(
                     "interrupted", "The thread was interrupted while it waited for the result", CanvassException.Outcome.UNKNOWN, e);
         }
+    }
+
+    /** Like {@link #await(CompletableFuture)}, but a thread that is already interrupted does not start the call. */
+    static <T> T await(Supplier<CompletableFuture<T>> call) {
+        if (Thread.currentThread().isInterrupted()) {
+            throw new CanvassException(
+                    "interrupted", "The thread was interrupted before the call", CanvassException.Outcome.NOT_APPLIED, new InterruptedException());
+        }
+        return await(call.get());
     }
 
     /** @param dispose cleans up a result that the caller will not receive because it was interrupted */

@@ -6,14 +6,18 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.InterruptedIOException;
 import java.net.URI;
+import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -23,44 +27,54 @@ import java.util.concurrent.TimeoutException;
  * notifies the {@link WatchListener}.
  */
 public final class Watch implements AutoCloseable, Open {
-    private static final Duration PROGRESS = Duration.ofSeconds(2);
-    /** Time without an event after which the connection is considered dead. */
-    private static final long SILENCE_NANOS = PROGRESS.multipliedBy(5).dividedBy(2).toNanos();
     private static final long MAX_PAUSE_MILLIS = 1000;
     private static final int MAX_ROUNDS = 5;
-    private static final long UNKNOWN = -1;
+    private static final int MAX_REFUSAL_BYTES = 1 << 16;
 
     private final Calls calls;
-    private final String what;
-    private final String name;
-    private final boolean withInitial;
+    private final Feed feed;
     private final WatchListener listener;
-    private final CompletableFuture<Void> connected = new CompletableFuture<>();
+    private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
-    /** The last revision that was reported completely. */
-    private volatile long revision = UNKNOWN;
-    private volatile long lastEventNanos;
-    /** Whether the current connection has reported progress. Used only by the watch's thread. */
-    private boolean progressed;
     private volatile String lastFailure = "no node answered.";
-    /** The response body of the current connection. */
-    private volatile InputStream stream = InputStream.nullInputStream();
+    /** Whether the watch's thread is busy with an event, which takes long only in the listener. */
+    private volatile boolean reporting;
+    /** Closes the current connection. */
+    private volatile Runnable disconnect = () -> {};
+    // Used only by the watch's thread.
+    private final Map<URI, Connections.Pool> suspects = new HashMap<>();
+    /** Whether the current connection has reported progress. */
+    private boolean progressed;
+    /** The number of attempts since a node last accepted the watch. */
+    private int unaccepted;
+    private boolean inOutage;
 
-    /** @param what the parameter that selects the keys: {@code key64} or {@code prefix64} */
-    Watch(Calls calls, String what, String name, boolean withInitial, WatchListener listener) {
+    private record Response(HttpResponse.ResponseInfo info, InputStream body) {
+        Reply reply(byte[] content) {
+            return new Reply(info.statusCode(), info.headers(), content);
+        }
+    }
+
+    private Watch(Calls calls, Feed feed, WatchListener listener) {
         this.calls = calls;
-        this.what = what;
-        this.name = name;
-        this.withInitial = withInitial;
+        this.feed = feed;
         this.listener = listener;
     }
 
+    static Watch ofKeys(Calls calls, WatchTarget target, WatchListener listener) {
+        return new Watch(calls, new KeyFeed(target, listener, calls.cluster()), listener).start();
+    }
+
+    static Watch ofHolder(Calls calls, HolderFeed feed) {
+        return new Watch(calls, feed, feed.lifecycle()).start();
+    }
+
     /** Returns when a node has begun to report changes. */
-    Watch start(Duration timeout) {
+    private Watch start() {
         calls.opened(this);
-        Calls.daemon("canvass-watch " + name, this::run).start();
+        Calls.daemon("canvass-watch", this::run).start();
         try {
-            connected.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
+            begun.get(calls.timeout().toMillis(), TimeUnit.MILLISECONDS);
             return this;
         } catch (ExecutionException e) {
             throw Results.reason(e);
@@ -70,26 +84,27 @@ public final class Watch implements AutoCloseable, Open {
             throw new CanvassException(
                     "interrupted", "The thread was interrupted before the watch began", CanvassException.Outcome.NOT_APPLIED, e);
         } catch (TimeoutException e) {
+            String message = reporting && feed instanceof KeyFeed
+                    ? "The watch's listener " + listener.getClass().getName() + " did not return within the client's timeout."
+                            + " Move slow work out of its method initial, or raise CanvassClient.Builder.timeout."
+                    : "None of the nodes " + calls.nodes() + " started the watch in time. The last failure: " + lastFailure;
             close();
-            throw new UnavailableException(
-                    "unavailable",
-                    "None of the nodes " + calls.nodes() + " started the watch in time. The last failure: " + lastFailure,
-                    CanvassException.Outcome.NOT_APPLIED,
-                    e);
+            throw new UnavailableException("unavailable", message, CanvassException.Outcome.NOT_APPLIED, e);
         }
     }
 
     /** The revision up to which all changes have been reported, or -1 before the first event. */
     public long revision() {
-        return revision;
+        return feed.revision();
     }
 
     /** Ends the watch. The listener may still be called once. */
     @Override
     public void close() {
         closed.complete(null);
+        begun.completeExceptionally(CanvassException.closed(CanvassException.Outcome.NOT_APPLIED));
         calls.ended(this);
-        closeQuietly(stream);
+        disconnect.run();
     }
 
     /** Like {@link #close}, without blocking. */
@@ -100,189 +115,208 @@ public final class Watch implements AutoCloseable, Open {
     }
 
     private void run() {
+        try {
+            followAnyNode();
+        } catch (CanvassException e) {
+            end(e);
+        } catch (RuntimeException | Error e) {
+            // The listener most likely threw this exception.
+            end(new CanvassException("client-error", "The watch failed: " + e, CanvassException.Outcome.NOT_APPLIED, e));
+        } finally {
+            if (inOutage) {
+                calls.watchesInOutage().decrementAndGet();
+            }
+        }
+    }
+
+    private void followAnyNode() {
+        Deque<URI> tried = new ArrayDeque<>();
         int failures = 0;
-        List<URI> nodes = calls.nodes().inOrder();
-        for (int turn = 0; !closed.isDone(); turn = (turn + 1) % nodes.size()) {
-            URI node = nodes.get(turn);
-            long before = revision;
+        while (!closed.isDone()) {
+            URI route = nextRoute(tried);
+            long before = feed.revision();
             progressed = false;
+            unaccepted++;
             try {
                 // Each round waits longer, in case all nodes are slow.
-                follow(node, calls.nodes().patience(calls.timeout()).multipliedBy(Math.min(MAX_ROUNDS, 1 + failures / nodes.size())));
+                follow(route, calls.nodes().patience(calls.timeout()).multipliedBy(Math.min(MAX_ROUNDS, 1 + failures / calls.nodes().round())));
             } catch (IOException e) {
-                lastFailure = Hints.describe(node, e);
-                if (!closed.isDone()) {
-                    calls.nodes().failed(node);
-                }
-            } catch (RevisionCompactedException e) {
-                if (!withInitial) {
-                    end(e);
-                    return;
-                }
-                revision = UNKNOWN;
+                failed(route, e);
             } catch (CanvassException e) {
-                end(e);
-                return;
-            } catch (RuntimeException | Error e) {
-                // The listener most likely threw this exception.
-                end(new CanvassException("client-error", "The watch failed: " + e, CanvassException.Outcome.NOT_APPLIED, e));
-                return;
+                feed.recover(e);
+                unaccepted = 0;
+            } finally {
+                reporting = false;
             }
             // A connection to an idle cluster worked too, although the revision has not changed.
-            failures = revision != before ? 0 : progressed ? 1 : failures + 1;
+            failures = feed.revision() != before ? 0 : progressed ? 1 : failures + 1;
             pause(failures);
+        }
+    }
+
+    /** The route that was tried longest ago. */
+    private URI nextRoute(Deque<URI> tried) {
+        var routes = calls.nodes().inOrder();
+        tried.retainAll(routes);
+        suspects.keySet().retainAll(routes);
+        URI next = routes.stream().filter(route -> !tried.contains(route)).findFirst().orElseGet(tried::remove);
+        tried.add(next);
+        return next;
+    }
+
+    private void failed(URI route, IOException failure) {
+        if (closed.isDone()) {
+            return;
+        }
+        if (calls.nodes().isUrl(route)) {
+            lastFailure = Hints.describe(route, failure);
+        }
+        calls.nodes().failed(route);
+        if (feed.hasBegun() && !inOutage && unaccepted >= calls.nodes().round()) {
+            String message = "None of the nodes " + calls.nodes() + " serves watches, so changes are delayed. The client keeps trying."
+                    + " The last failure: " + lastFailure;
+            inOutage = true;
+            if (calls.watchesInOutage().getAndIncrement() == 0) {
+                System.getLogger(Watch.class.getName()).log(System.Logger.Level.WARNING, message);
+            }
+            listener.disconnected(new UnavailableException("unavailable", message, CanvassException.Outcome.NOT_APPLIED, failure));
         }
     }
 
     private void end(CanvassException reason) {
         calls.ended(this);
         // If the watch has not started yet, the exception goes to the caller.
-        boolean begun = !connected.completeExceptionally(reason);
-        if (closed.complete(null) && begun) {
+        boolean started = !begun.completeExceptionally(reason);
+        if (closed.complete(null) && started) {
             listener.ended(reason);
         }
     }
 
     /** Pauses each time that all nodes have been tried. */
     private void pause(int failures) {
-        if (failures == 0 || failures % calls.nodes().size() != 0) {
+        if (failures == 0 || failures % calls.nodes().round() != 0) {
             return;
         }
         try {
             closed.get(calls.pauseMillis(Math.min(MAX_PAUSE_MILLIS, 50L * failures)), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
-            end(new CanvassException("interrupted", "The watch's thread was interrupted", CanvassException.Outcome.NOT_APPLIED, e));
+            throw new CanvassException("interrupted", "The watch's thread was interrupted", CanvassException.Outcome.NOT_APPLIED, e);
         } catch (ExecutionException | TimeoutException e) {
             // Continue with the next attempt.
         }
     }
 
-    private Request request() {
-        Request request = Request.of("GET", "/v1/watch")
-                .query(what, Request.base64(name))
-                .query("progress", PROGRESS.toSeconds() + "s")
+    /** @throws IOException when the stream should be resumed */
+    private void follow(URI route, Duration patience) throws IOException {
+        Response response = open(route, patience);
+        try (InputStream raw = response.body(); WatchStream body = new WatchStream(raw, calls.timer())) {
+            onClose(body::close);
+            response.reply(new byte[0]).cluster().ifPresent(calls::answeredBy);
+            if (response.info().statusCode() != 200) {
+                throw refused(route, response.reply(body.readNBytes(MAX_REFUSAL_BYTES)));
+            }
+            BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
+            for (String line = lines.readLine(); line != null && !closed.isDone(); line = lines.readLine()) {
+                JsonObject event = parse(line);
+                reporting = true;
+                if (unaccepted > 0) {
+                    accepted(response.reply(new byte[0]).cluster());
+                }
+                take(event);
+                reporting = false;
+            }
+            throw new IOException("The stream ended");
+        }
+    }
+
+    private void onClose(Runnable action) {
+        disconnect = action;
+        if (closed.isDone()) {
+            action.run();
+        }
+    }
+
+    /** The request has no timeout of its own, because from Java 26 that would also end the stream. */
+    private Response open(URI route, Duration patience) throws IOException {
+        Request request = feed.request()
+                .query("progress", WatchStream.PROGRESS.toSeconds() + "s")
                 // Without this, a partitioned node would keep reporting progress while it misses changes.
                 .query("require-leader", "true")
                 .header("Accept", "application/x-ndjson");
-        if (revision != UNKNOWN) {
-            return request.header("Last-Event-ID", Long.toString(revision));
+        String earlierFailure = lastFailure;
+        lastFailure = "the token supplier did not return." + Hints.TOKEN;
+        HttpRequest built = Calls.request(route, request, calls.tokens().now()).build();
+        lastFailure = earlierFailure;
+        if (closed.isDone()) {
+            throw new IOException("The watch is closed");
         }
-        request.query("consistency", "linearizable");
-        return withInitial ? request.query("initial", "true") : request;
+        Optional.ofNullable(suspects.remove(route)).ifPresent(calls.connections()::distrust);
+        Connections.Exchange<Response> exchange = calls.connections().send(built, HttpResponse.BodySubscribers::ofInputStream, Response::new);
+        onClose(() -> exchange.response().cancel(true));
+        try {
+            return await(exchange.response(), patience);
+        } catch (IOException e) {
+            suspects.put(route, exchange.pool());
+            throw e;
+        }
     }
 
-    /** @throws IOException when the stream should be resumed */
-    private void follow(URI node, Duration patience) throws IOException {
-        HttpResponse<InputStream> response;
+    private static Response await(CompletableFuture<Response> response, Duration patience) throws IOException {
         try {
-            response = calls.http().send(calls.to(node, request(), patience), HttpResponse.BodyHandlers.ofInputStream());
+            return response.get(patience.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (TimeoutException e) {
+            if (!response.cancel(true)) {
+                return await(response, patience);
+            }
+            throw new IOException("No response within " + patience.toMillis() + " ms", e);
+        } catch (ExecutionException e) {
+            throw e.getCause() instanceof IOException cause ? cause : new IOException(e.getCause());
+        } catch (CancellationException e) {
+            throw new IOException(e);
         } catch (InterruptedException e) {
+            response.cancel(true);
             throw new InterruptedIOException();
         }
-        try (InputStream body = response.body()) {
-            if (response.statusCode() != 200) {
-                throw refused(response, body);
-            }
-            lastEventNanos = System.nanoTime();
-            ScheduledFuture<?> check = calls.timer().scheduleWithFixedDelay(
-                    () -> endSilence(body), SILENCE_NANOS / 5, SILENCE_NANOS / 5, TimeUnit.NANOSECONDS);
-            stream = body;
-            try {
-                new Events().read(new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8)));
-            } finally {
-                check.cancel(false);
-            }
-        }
     }
 
-    private static IOException refused(HttpResponse<InputStream> response, InputStream body) throws IOException {
-        CanvassException refusal = CanvassException.of(new Reply(response.statusCode(), response.headers(), body.readAllBytes()));
-        if (refusal instanceof UnavailableException || response.statusCode() == 429) {
+    private IOException refused(URI route, Reply reply) {
+        CanvassException refusal = CanvassException.of(reply);
+        if (refusal instanceof UnavailableException || reply.status() == 408 || reply.status() == 429 || calls.nodes().isMisdirected(route, refusal)) {
             return new IOException(refusal);
         }
         throw refusal;
     }
 
-    private void endSilence(InputStream body) {
-        if (System.nanoTime() - lastEventNanos > SILENCE_NANOS) {
-            closeQuietly(body);
-        }
-    }
-
-    private static void closeQuietly(InputStream body) {
+    /** A broken connection can truncate a line. */
+    private static JsonObject parse(String line) throws IOException {
         try {
-            body.close();
-        } catch (IOException e) {
-            // The reading thread handles a broken stream.
+            return JsonObject.of(Json.read(line));
+        } catch (IllegalArgumentException e) {
+            throw new IOException("The connection was lost in the middle of an event", e);
         }
     }
 
-    /** The events of one connection. */
-    private final class Events {
-        private final List<Entry> initial = new ArrayList<>();
-        /** Collects the changes of a large revision, which arrive in several events. */
-        private final List<Change> parts = new ArrayList<>();
-
-        void read(BufferedReader lines) throws IOException {
-            for (String line = lines.readLine(); line != null && !closed.isDone(); line = lines.readLine()) {
-                JsonObject event = parse(line);
-                take(event.string("event").orElse(""), event);
-                // Set after the listener returns, so that a slow listener is not mistaken for a dead connection.
-                lastEventNanos = System.nanoTime();
-            }
-            throw new IOException("The stream ended");
-        }
-
-        /** A broken connection can truncate a line. */
-        private static JsonObject parse(String line) throws IOException {
-            try {
-                return JsonObject.of(Json.read(line));
-            } catch (IllegalArgumentException e) {
-                throw new IOException("The connection was lost in the middle of an event", e);
+    private void accepted(Optional<String> cluster) throws IOException {
+        feed.accepted(cluster);
+        unaccepted = 0;
+        if (inOutage) {
+            inOutage = false;
+            if (calls.watchesInOutage().decrementAndGet() == 0) {
+                System.getLogger(Watch.class.getName()).log(System.Logger.Level.INFO, "The nodes " + calls.nodes() + " serve watches again");
             }
         }
+        listener.connected(cluster);
+    }
 
-        private void take(String kind, JsonObject event) throws IOException {
-            long at = event.number("revision");
-            switch (kind) {
-                case "connected" -> connected(event);
-                case "item" -> initial.add(Entry.of(event, at));
-                case "synced" -> {
-                    listener.initial(List.copyOf(initial), at);
-                    initial.clear();
-                    revision = at;
-                    connected.complete(null);
-                }
-                case "change" -> changed(at, event);
-                case "progress" -> {
-                    revision = at;
-                    progressed = true;
-                }
-                case "compacted" -> throw new RevisionCompactedException(
-                        "revision-compacted",
-                        "The changes after revision " + revision + " have been compacted and are no longer available",
-                        event.number("compactRevision"));
-                case "lagging", "goodbye" -> throw new IOException(kind);
-                default -> {
-                    // Ignore event types from newer servers.
-                }
-            }
+    private void take(JsonObject event) throws IOException {
+        String kind = event.string("event").orElse("");
+        if (kind.equals("lagging") || kind.equals("goodbye")) {
+            throw new IOException(kind);
         }
-
-        private void connected(JsonObject event) {
-            if (revision != UNKNOWN || !withInitial) {
-                revision = event.has("revision") ? event.number("revision") : revision;
-                connected.complete(null);
-            }
-        }
-
-        private void changed(long at, JsonObject event) {
-            event.objects("changes").forEach(change -> parts.add(Change.of(change, at)));
-            if (!event.isTrue("more")) {
-                listener.changed(at, List.copyOf(parts));
-                parts.clear();
-                revision = at;
-            }
+        feed.take(kind, event);
+        progressed |= kind.equals("progress");
+        if (feed.hasBegun()) {
+            begun.complete(null);
         }
     }
 }

@@ -7,7 +7,7 @@ import java.util.Optional;
 public interface WatchListener {
     /**
      * Receives the existing keys, if the watch requested them. Called at the start, and again if compaction caused the watch to
-     * miss changes. The entries replace all earlier ones.
+     * miss changes, or if the cluster was replaced. The entries replace all earlier ones.
      */
     default void initial(List<Entry> entries, long revision) {}
 

@@ -50,6 +50,15 @@ final class FakeNode implements AutoCloseable {
         };
     }
 
+    /** Sends the text, and keeps the response open. */
+    static Behaviour streams(String text) {
+        return exchange -> {
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(text.getBytes(StandardCharsets.UTF_8));
+            exchange.getResponseBody().flush();
+        };
+    }
+
     /** The connection stays open without an answer. */
     static Behaviour hangs() {
         return exchange -> {};

@@ -1,18 +1,24 @@
 package io.canvass.client;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 
 import com.sun.net.httpserver.HttpExchange;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** A watch never ends without notifying its listener. */
 @Timeout(60)
@@ -100,5 +106,102 @@ class WatchTest {
             assertThat(next()).startsWith("ended").contains("broken");
             assertThat(watch.revision()).isEqualTo(4);
         }
+    }
+
+    @Test
+    void aWatchOfOneKeyBeginsAfterARevision() throws Exception {
+        try (FakeNode node = new FakeNode(exchange -> {
+                    seen.add(exchange.getRequestURI().getQuery() + " " + exchange.getRequestHeaders().getFirst("Last-Event-ID"));
+                    send(exchange, CONNECTED + CHANGE);
+                });
+                CanvassClient client = CanvassClient.of(node.url())) {
+            client.watch(WatchTarget.key("k").after(4), listener(() -> {}));
+            assertThat(next()).startsWith("key64=aw&").endsWith(" 4");
+            assertThat(next()).isEqualTo("changed 5");
+        }
+    }
+
+    @Test
+    void aSlowInitialListenerIsNamed() throws Exception {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        class Slow implements WatchListener {
+            @Override
+            public void initial(List<Entry> entries, long revision) {
+                released.join();
+            }
+
+            @Override
+            public void changed(long revision, List<Change> changes) {}
+        }
+        try (FakeNode node = new FakeNode(exchange -> send(exchange, CONNECTED + "{\"event\":\"synced\",\"revision\":4}\n"));
+                CanvassClient client = CanvassClient.builder().nodes(node.url()).timeout(Duration.ofSeconds(3)).build()) {
+            // The first request loads many classes, which must not use up the timeout.
+            try (CanvassClient patient = CanvassClient.of(node.url())) {
+                patient.watch("k", listener(() -> {}));
+            }
+            assertThatThrownBy(() -> client.watchWithInitial("k", new Slow())).hasMessageContaining(Slow.class.getName());
+        } finally {
+            released.complete(true);
+        }
+    }
+
+    @Test
+    void anOutageIsReportedAndLoggedOnce() throws Exception {
+        AtomicInteger connections = new AtomicInteger();
+        Logger log = Logger.getLogger(Watch.class.getName());
+        try (FakeNode node = new FakeNode(exchange -> {
+                    int number = connections.incrementAndGet();
+                    if (number > 1 && number < 8) {
+                        FakeNode.answers(503, "{}").answer(exchange);
+                    } else {
+                        (number == 1 ? FakeNode.answers(200, CONNECTED) : FakeNode.streams(CONNECTED + CHANGE)).answer(exchange);
+                    }
+                });
+                CanvassClient client = CanvassClient.of(node.url())) {
+            log.setFilter(line -> line.getMessage().contains(node.url()) && !seen.add(line.getLevel().getName()));
+            client.watch("k", new WatchListener() {
+                @Override
+                public void connected(Optional<String> clusterId) {
+                    seen.add("connected");
+                }
+
+                @Override
+                public void disconnected(CanvassException reason) {
+                    seen.add("disconnected");
+                }
+
+                @Override
+                public void changed(long revision, List<Change> changes) {
+                    seen.add("changed");
+                }
+            });
+            assertThat(List.of(next(), next(), next(), next(), next(), next()))
+                    .containsExactly("connected", "WARNING", "disconnected", "INFO", "connected", "changed");
+        } finally {
+            log.setFilter(null);
+        }
+    }
+
+    @Test
+    void aHolderWatchDoesNotReportTheStaleStateOfANode() throws Exception {
+        AtomicInteger reads = new AtomicInteger();
+        String holder = "{\"event\":\"change\",\"holder\":{\"candidate\":\"%s\"}}\n";
+        try (FakeNode node = new FakeNode(exchange -> {
+                    if (exchange.getRequestURI().getPath().equals("/v1/elections/e/watch")) {
+                        send(exchange, CONNECTED + holder.replace("%s", "a") + holder.replace("%s", "b") + holder.replace("%s", "c"));
+                    } else {
+                        FakeNode.answers(200, reads.incrementAndGet() <= 2 ? "{\"candidate\":\"b\"}" : "{\"candidate\":\"c\"}").answer(exchange);
+                    }
+                });
+                CanvassClient client = CanvassClient.of(node.url())) {
+            client.election("e").watchHolder(leader -> seen.add(leader.orElse("")));
+            assertThat(List.of(next(), next())).containsExactly("b", "c");
+        }
+    }
+
+    /** From Java 26, the JDK applies a request's timeout to the response's body too. */
+    @Test
+    void theRequestForAStreamHasNoTimeout() {
+        assertThat(Calls.request(URI.create("http://kv-1"), WatchTarget.prefix("").request(), "").build().timeout()).isEmpty();
     }
 }

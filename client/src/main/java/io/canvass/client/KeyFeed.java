@@ -1,0 +1,119 @@
+package io.canvass.client;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Reports the changes of keys. Its position is a revision of one cluster. */
+final class KeyFeed implements Feed {
+    private final WatchTarget target;
+    private final WatchListener listener;
+    private final List<Entry> initial = new ArrayList<>();
+    /** Collects the changes of a large revision, which arrive in several events. */
+    private final List<Change> parts = new ArrayList<>();
+    /** The last revision that was reported completely. */
+    private volatile long revision;
+    private Optional<String> cluster;
+    private boolean begun;
+
+    /** @param current the cluster that answered the client last */
+    KeyFeed(WatchTarget target, WatchListener listener, Optional<String> current) {
+        this.target = target;
+        this.listener = listener;
+        this.revision = target.revision();
+        this.cluster = revision == UNKNOWN ? target.cluster() : target.cluster().or(() -> current);
+    }
+
+    @Override
+    public Request request() {
+        // A node without a majority refuses a linearizable start, so an accepted watch is current.
+        Request request = target.request().query("consistency", "linearizable").expecting(cluster);
+        if (revision != UNKNOWN) {
+            return request.header("Last-Event-ID", Long.toString(revision));
+        }
+        return target.hasInitial() ? request.query("initial", "true") : request;
+    }
+
+    @Override
+    public void accepted(Optional<String> answering) {
+        if (cluster.isPresent() && answering.isPresent() && !cluster.equals(answering)) {
+            // A proxy has dropped the request's header.
+            throw changed();
+        }
+        if (answering.isPresent()) {
+            cluster = answering;
+        }
+        initial.clear();
+        parts.clear();
+    }
+
+    private static CanvassException changed() {
+        return new CanvassException(
+                CanvassException.CLUSTER_CHANGED,
+                "The cluster was replaced, restored or recovered, so the watch's revision is void. Read the keys again.",
+                CanvassException.Outcome.NOT_APPLIED,
+                null);
+    }
+
+    @Override
+    public void take(String kind, JsonObject event) {
+        long at = event.number("revision");
+        switch (kind) {
+            case "connected" -> {
+                if (revision != UNKNOWN || !target.hasInitial()) {
+                    revision = event.has("revision") ? at : revision;
+                    begun = true;
+                }
+            }
+            case "item" -> initial.add(Entry.of(event, at));
+            case "synced" -> {
+                listener.initial(List.copyOf(initial), at);
+                initial.clear();
+                revision = at;
+                begun = true;
+            }
+            case "change" -> change(at, event);
+            case "progress" -> revision = at;
+            case "compacted" -> throw new RevisionCompactedException(
+                    "revision-compacted",
+                    "The changes after revision " + revision + " have been compacted and are no longer available",
+                    event.number("compactRevision"));
+            default -> {
+                // Ignore event types from newer servers.
+            }
+        }
+    }
+
+    private void change(long at, JsonObject event) {
+        event.objects("changes").forEach(change -> parts.add(Change.of(change, at)));
+        if (!event.isTrue("more")) {
+            listener.changed(at, List.copyOf(parts));
+            parts.clear();
+            revision = at;
+        }
+    }
+
+    @Override
+    public boolean hasBegun() {
+        return begun;
+    }
+
+    @Override
+    public void recover(CanvassException refusal) {
+        // A cluster without an identity, or with a reused one, is recognized if it has not reached a revision that it reported.
+        boolean replaced = refusal.type().equals(CanvassException.CLUSTER_CHANGED) || (begun && refusal.type().equals("revision-in-future"));
+        if (target.hasInitial() && replaced && (begun || target.cluster().isEmpty())) {
+            cluster = Optional.empty();
+        } else if (replaced) {
+            throw begun ? changed() : refusal;
+        } else if (!target.hasInitial() || !(refusal instanceof RevisionCompactedException)) {
+            throw refusal;
+        }
+        revision = UNKNOWN;
+    }
+
+    @Override
+    public long revision() {
+        return revision;
+    }
+}

@@ -1,0 +1,88 @@
+package io.canvass.client;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.regex.Pattern;
+
+import org.jspecify.annotations.Nullable;
+
+/** Gets the token for each attempt. The application's supplier may block, so it runs on a worker. Thread-safe. */
+final class Tokens {
+    /** How long a renewal or release waits for the supplier before it uses the previous token. */
+    private static final long URGENT_MILLIS = 100;
+    private static final int MAX_BLOCKED_THREADS = 1024;
+    private static final Pattern TOKEN = Pattern.compile("[ -~]*");
+
+    private final Calls calls;
+    private final Supplier<String> supplier;
+    private final Semaphore threads = new Semaphore(MAX_BLOCKED_THREADS);
+    private volatile @Nullable String previous;
+
+    /** A supplier that cannot block. */
+    record Fixed(String secret) implements Supplier<String> {
+        @Override
+        public String get() {
+            return secret;
+        }
+
+        @Override
+        public String toString() {
+            return "a token";
+        }
+    }
+
+    Tokens(Calls calls, Supplier<String> supplier) {
+        this.calls = calls;
+        this.supplier = supplier;
+    }
+
+    /** The result fails with a {@link CanvassException}. It may never complete. An empty token is not sent. */
+    CompletableFuture<String> next(Request request) {
+        CompletableFuture<String> secret = new CompletableFuture<>();
+        if (supplier instanceof Fixed) {
+            supply(secret);
+            return secret;
+        }
+        String fallback = previous;
+        if (request.isUrgent() && fallback != null && !calls.timer().isShutdown()) {
+            Future<?> unused = calls.timer().schedule(() -> secret.complete(fallback), URGENT_MILLIS, TimeUnit.MILLISECONDS);
+        }
+        if (threads.tryAcquire()) {
+            calls.execute(() -> {
+                try {
+                    supply(secret);
+                } finally {
+                    threads.release();
+                }
+            });
+        }
+        return secret;
+    }
+
+    private void supply(CompletableFuture<String> secret) {
+        try {
+            secret.complete(now());
+        } catch (CanvassException e) {
+            secret.completeExceptionally(e);
+        }
+    }
+
+    /** Calls the supplier on this thread. */
+    String now() {
+        String secret;
+        try {
+            secret = supplier.get().strip();
+        } catch (RuntimeException | Error e) {
+            throw new CanvassException("invalid-token", "The token could not be read." + Hints.TOKEN, CanvassException.Outcome.NOT_APPLIED, e);
+        }
+        if (!TOKEN.matcher(secret).matches()) {
+            // Checked here, because the JDK's error for an invalid header would reveal the token.
+            throw new DeniedException("invalid-token", "The token has characters that are not printable ASCII." + Hints.TOKEN);
+        }
+        previous = secret;
+        return secret;
+    }
+}
