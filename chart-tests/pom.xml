@@ -63,6 +63,13 @@
       <scope>test</scope>
     </dependency>
     <dependency>
+      <!-- Role and RoleBinding -->
+      <groupId>io.fabric8</groupId>
+      <artifactId>kubernetes-model-rbac</artifactId>
+      <version>${fabric8.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
       <!-- ServiceMonitor and PrometheusRule (Prometheus operator) -->
       <groupId>io.fabric8</groupId>
       <artifactId>openshift-model-monitoring</artifactId>

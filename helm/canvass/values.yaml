@@ -98,12 +98,17 @@ probes:
 updateStrategy:
   type: RollingUpdate
   partition: 0
+  permanent: false
+once:
+  canary: ""
+  onDelete: ""
 minReadySeconds: 10
 terminationGracePeriodSeconds: 60
 preStopSleepSeconds: 5
 
 preflight:
   enabled: true
+  repair: true
   url: ""
   version: ""
   maxLag: 1000

@@ -20,11 +20,17 @@ save_image() {
 current_image() {
     local name=$REPOSITORY:$VERSION jar=kv-service/target/canvass-kv-service.jar
     if [ -n "${CANVASS_IMAGE:-}" ]; then
+        if [ "$CANVASS_IMAGE" = "$name" ]; then
+            docker save -o "$DIR/images/current.tar" "$name"
+            return
+        fi
         docker tag "$CANVASS_IMAGE" "$name"
     else
         if [ ! -r "$ROOT/$jar" ]; then
             require_command mvn "Install Maven 3.8 or newer."
-            (cd "$ROOT" && mvn -q -B -DskipTests -pl kv-service -am package) || fail "the build of the jar failed"
+            # The other tiers run the checks of the source.
+            (cd "$ROOT" && mvn -q -B -DskipTests -Dspotless.check.skip '-P!checked-java' -pl kv-service -am package) ||
+                fail "the build of the jar failed"
         fi
         build_image "$ROOT" "$jar" "$name"
     fi

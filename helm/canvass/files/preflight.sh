@@ -39,4 +39,4 @@ case $INSTALLED_VOTERS in *=http://*) PLAIN=true ;; esac
 [ -z "${PLAIN:-}" ] || urls=${urls:+$urls,}http://$service
 export KVCTL_SERVICE_URLS="$urls" KVCTL_CURRENT_REPLICAS="${INSTALLED_REPLICAS:-${RENDERED_REPLICAS:-0}}"
 kvctl "$@" ||
-  refuse "If this change repairs a pod that is down, add --set updateStrategy.type=OnDelete, then delete that pod."
+  refuse "See the FAILED lines. To replace a broken pod yourself, upgrade with --set once.onDelete=\`date +%s\`."

@@ -52,6 +52,7 @@
 {{- fail (printf "nameOverride and fullnameOverride cannot change, because the nodes of %s and their disks are named after them. Restore the earlier values. Nothing was changed." .metadata.name) }}
 {{- end }}
 {{- include "canvass.checkDisks" (dict "root" $ "live" (first .spec.volumeClaimTemplates)) }}
+{{- include "canvass.checkHeldBack" (dict "root" $ "live" .) }}
 {{- /* During a rollout, the StatefulSet does not show what the working pods run, and the change may be a correction. */}}
 {{- if and (gt (int (.status).readyReplicas) 1) (eq (.status).currentRevision (.status).updateRevision) (not (include "canvass.onDelete" $)) }}
 {{- include "canvass.checkPeers" (dict "root" $ "live" .) }}

@@ -90,11 +90,6 @@ helm.sh/chart: {{ printf "%s-%s" .Chart.Name .Chart.Version | replace "+" "_" | 
 {{- join "," $voters -}}
 {{- end -}}
 
-{{/* Not empty if Kubernetes replaces no pod by itself. */}}
-{{- define "canvass.onDelete" -}}
-{{- if or (.Values.maintenance).enabled (eq (toString .Values.updateStrategy.type) "OnDelete") }}true{{ end -}}
-{{- end -}}
-
 {{/* A Kubernetes quantity such as 1.5Gi, in bytes. */}}
 {{- define "canvass.bytes" -}}
 {{- $text := include "canvass.scalar" . -}}

@@ -18,6 +18,20 @@ canvass.io/maintenance: "true"
 {{- toJson $parts | sha256sum | trunc 16 -}}
 {{- end -}}
 
+{{- define "canvass.podTemplate" -}}
+metadata:
+  labels:
+    {{- include "canvass.podLabels" . | nindent 4 }}
+  annotations:
+    canvass.io/revision: {{ include "canvass.revision" . | quote }}
+    {{- include "canvass.settingsAnnotation" . | nindent 4 }}
+    {{- with .Values.podAnnotations }}
+    {{- toYaml . | nindent 4 }}
+    {{- end }}
+spec:
+  {{- include "canvass.podSpec" . | nindent 2 }}
+{{- end -}}
+
 {{- define "canvass.podSpec" -}}
 {{- $tls := .Values.tls }}
 {{- $scheme := include "canvass.scheme" . | upper -}}

@@ -46,7 +46,52 @@ change that follows the preflight may create it.
 {{- range $volumes }}
 {{- include "canvass.optional" . }}
 {{- end }}
+{{- if include "canvass.mayRepair" . }}
+{{- $volumes = append $volumes (include "canvass.repairVolume" . | fromYaml) }}
+{{- $mounts = append $mounts (dict "name" "canvass-repair" "mountPath" "/etc/canvass/repair" "readOnly" true) }}
+{{- end }}
 {{- toYaml (dict "env" $env "envFrom" $envFrom "mayChangeHeap" $mayChangeHeap "volumes" $volumes "volumeMounts" $mounts) }}
+{{- end -}}
+
+{{/* A rollback runs the hook of the revision that it returns to, however that revision was installed. */}}
+{{- define "canvass.preflightEvents" -}}
+{{ if .Values.preflight.enabled }}pre-install,pre-upgrade,{{ end }}pre-rollback
+{{- end -}}
+
+{{- define "canvass.preflightAnnotations" -}}
+{{ include "canvass.settingsAnnotation" . }}
+{{- if include "canvass.mayRepair" . }}
+canvass.io/url: https://kubernetes.default.svc
+canvass.io/template: {{ include "canvass.podTemplate" . | fromYaml | toJson | quote }}
+{{- end }}
+{{- end -}}
+
+{{/* The folder of kvctl preflight --repair. */}}
+{{- define "canvass.repairVolume" -}}
+name: canvass-repair
+projected:
+  sources:
+    - serviceAccountToken: {path: token}
+    - configMap: {name: kube-root-ca.crt, optional: true, items: [{key: ca.crt, path: ca.crt}]}
+    - downwardAPI:
+        items:
+          - {path: namespace, fieldRef: {fieldPath: metadata.namespace}}
+          - {path: job, fieldRef: {fieldPath: "metadata.labels['job-name']"}}
+          - {path: url, fieldRef: {fieldPath: "metadata.annotations['canvass.io/url']"}}
+          - {path: template, fieldRef: {fieldPath: "metadata.annotations['canvass.io/template']"}}
+{{- end -}}
+
+{{/* The metadata of the preflight's account and role. Takes the root context and the hook's events. */}}
+{{- define "canvass.preflightRights" -}}
+metadata:
+  name: {{ include "canvass.fullname" .root }}-preflight
+  namespace: {{ .root.Release.Namespace }}
+  labels:
+    {{- include "canvass.labels" .root | nindent 4 }}
+  annotations:
+    helm.sh/hook: {{ .events }}
+    helm.sh/hook-weight: "-6"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
 {{- end -}}
 
 {{- define "canvass.optional" -}}

@@ -17,9 +17,15 @@ data:
   # because `helm template` (and so Argo CD) cannot distinguish an installation from an upgrade.
   new: "true"
   {{- end }}
-  # Read by the preflight of the next upgrade or rollback.
+  # Read by the next upgrade or rollback.
   replicas: {{ .Values.replicas | toString | quote }}
   port: {{ .Values.service.port | toString | quote }}
+  {{- include "canvass.checkedSince" . | nindent 2 }}
+  {{- range $key, $value := .Values.once }}
+  {{- if $value }}
+  once.{{ $key }}: {{ include "canvass.scalar" $value | quote }}
+  {{- end }}
+  {{- end }}
   {{- /* Pods of earlier charts mount this key. It stays as it is until the last of them is replaced. */}}
   {{- $mounted := get (default dict (lookup "v1" "ConfigMap" $.Release.Namespace $name).data) "application.yaml" }}
   {{- if not $nodes }}

@@ -13,8 +13,7 @@ metadata:
     {{- include "canvass.labels" . | nindent 4 }}
     app.kubernetes.io/component: preflight
   annotations:
-    {{- /* A rollback runs the hook of the revision that it returns to, however that revision was installed. */}}
-    helm.sh/hook: {{ if .Values.preflight.enabled }}pre-install,pre-upgrade,{{ end }}pre-rollback
+    helm.sh/hook: {{ include "canvass.preflightEvents" . }}
     helm.sh/hook-weight: "-5"
     # Keep a failed Job until the next upgrade, so that its log can be read.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
@@ -25,9 +24,12 @@ spec:
   activeDeadlineSeconds: {{ .Values.preflight.deadlineSeconds }}
   template:
     metadata:
-      {{- include "canvass.toolMetadata" (dict "root" . "component" "preflight" "annotations" (include "canvass.settingsAnnotation" . | fromYaml)) | nindent 6 }}
+      {{- include "canvass.toolMetadata" (dict "root" . "component" "preflight" "annotations" (include "canvass.preflightAnnotations" . | fromYaml)) | nindent 6 }}
     spec:
       {{- include "canvass.toolPod" . | nindent 6 }}
+      {{- if include "canvass.mayRepair" . }}
+      serviceAccountName: {{ $name }}-preflight
+      {{- end }}
       containers:
         - name: preflight
           image: {{ include "canvass.image" . }}
@@ -59,7 +61,11 @@ spec:
             - name: KVCTL_REVISION
               value: {{ include "canvass.revision" . | quote }}
             - name: KVCTL_PARTITION
-              value: {{ ternary .Values.replicas .Values.updateStrategy.partition (ne (include "canvass.onDelete" .) "") | toString | quote }}
+              value: {{ include "canvass.partition" . | quote }}
+            {{- if include "canvass.mayRepair" . }}
+            - name: KVCTL_REPAIR
+              value: /etc/canvass/repair
+            {{- end }}
             {{- if and ((.Values.resources).limits).memory (not $extras.mayChangeHeap) }}
             - name: KVCTL_MEMORY
               value: {{ include "canvass.bytes" .Values.resources.limits.memory | quote }}

@@ -17,7 +17,7 @@ spec:
     {{- else }}
     type: RollingUpdate
     rollingUpdate:
-      partition: {{ .Values.updateStrategy.partition }}
+      partition: {{ include "canvass.partition" . }}
     {{- end }}
   minReadySeconds: {{ .Values.minReadySeconds }}
   revisionHistoryLimit: 10
@@ -29,17 +29,7 @@ spec:
     matchLabels:
       {{- include "canvass.nodeLabels" . | nindent 6 }}
   template:
-    metadata:
-      labels:
-        {{- include "canvass.podLabels" . | nindent 8 }}
-      annotations:
-        canvass.io/revision: {{ include "canvass.revision" . | quote }}
-        {{- include "canvass.settingsAnnotation" . | nindent 8 }}
-        {{- with .Values.podAnnotations }}
-        {{- toYaml . | nindent 8 }}
-        {{- end }}
-    spec:
-      {{- include "canvass.podSpec" . | nindent 6 }}
+    {{- include "canvass.podTemplate" . | nindent 4 }}
   volumeClaimTemplates:
     - apiVersion: v1
       kind: PersistentVolumeClaim

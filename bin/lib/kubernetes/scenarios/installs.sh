@@ -14,7 +14,9 @@ scenario_upgrade() {
     before=$(pod_ids)
     say "Installed $(k get statefulset kv-canvass -o jsonpath='{.spec.template.spec.containers[0].image}')."
     start_writer
+    (cd "$WORK/released" && refused "is still a member" upgrade --set replicas=1)
     guide Upgrade
+    refused "release has no 2 version" helm rollback kv -n stores
     same "replaced pods" "kv-canvass-0 kv-canvass-1 kv-canvass-2" "$(restarted_since "$before")"
     same "the pods' images" "$IMAGE $IMAGE $IMAGE" "$(k get pods -l "$NODE_PODS" -o jsonpath='{.items[*].spec.containers[0].image}')"
     helm test kv -n stores
@@ -22,7 +24,14 @@ scenario_upgrade() {
     stop_writer planned
 }
 
+# bind_role ROLE: Helm runs with these rights in the namespace, and no others.
+bind_role() {
+    k create rolebinding "operator-$1" --clusterrole="$1" --user=operator
+    export HELM_KUBEASUSER=operator
+}
+
 scenario_helm3() {
+    local before
     if [ -z "$HELM3" ]; then
         say "SKIPPED: set CANVASS_HELM3."
         return 0
@@ -33,11 +42,19 @@ scenario_helm3() {
     retire_release
     helm test kv -n stores --logs
     say "With Helm $(helm version --short), 'helm test --logs' passed twice."
+    before=$(pod_ids)
     start_writer
+    bind_role edit
     guide Backups
-    say "An upgrade with backups and --wait succeeded."
+    say "With the namespace's role 'edit', an upgrade with backups and --wait succeeded."
     refused "is still a member" upgrade --set replicas=1
+    break_middle_pod
+    bind_role admin
+    upgrade --set-json 'extraEnv=[]'
+    check_corrected "$before"
     stop_writer planned
+    helm uninstall kv -n stores --wait
+    say "The namespace's role 'admin' made the correction, and uninstalled the release."
 }
 
 scenario_slow_start() {

@@ -56,6 +56,25 @@ spec:
       app.kubernetes.io/instance: kv
       app.kubernetes.io/component: node
 ---
+# Source: canvass/templates/preflight-rights.yaml
+# These exist only while the preflight runs. They let it replace a broken pod before the running ones.
+apiVersion: v1
+kind: ServiceAccount
+metadata:
+  name: kv-canvass-preflight
+  namespace: stores
+  labels:
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade,pre-rollback
+    helm.sh/hook-weight: "-6"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+automountServiceAccountToken: false
+---
 # Source: canvass/templates/serviceaccount.yaml
 apiVersion: v1
 kind: ServiceAccount
@@ -70,6 +89,28 @@ metadata:
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
 # Nodes do not use the Kubernetes API.
 automountServiceAccountToken: false
+---
+# Source: canvass/templates/checked.yaml
+# Helm creates this after the preflight has passed. The policy in files/replicas-policy.yaml reads it.
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: kv-canvass-checked
+  namespace: stores
+  labels:
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+    canvass.io/checked-replicas: "true"
+  annotations:
+    helm.sh/hook: pre-install,pre-upgrade,pre-rollback
+    helm.sh/hook-weight: "-4"
+    helm.sh/hook-delete-policy: before-hook-creation
+data:
+  statefulSet: kv-canvass
+  replicas: "3"
 ---
 # Source: canvass/templates/configmap.yaml
 apiVersion: v1
@@ -86,14 +127,71 @@ metadata:
 data:
   # The initial voters. Changing them does not restart any pod.
   voters: "kv-canvass-0@kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-0.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-1@kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-1.kv-canvass-headless.stores.svc.cluster.local:8080,kv-canvass-2@kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:9080=http://kv-canvass-2.kv-canvass-headless.stores.svc.cluster.local:8080"
-  # Read by the preflight of the next upgrade or rollback.
+  # Read by the next upgrade or rollback.
   replicas: "3"
   port: "8080"
+  checkedSince: "1"
+  replicasBefore: "3"
   application.yaml: |
     # Not read by this chart's pods. Their settings are in the annotation canvass.io/application.yaml.
     server.address: "0.0.0.0"
     kv.security.authentication: "true"
     kv.security.admin-token-file: "/etc/canvass/admin/token"
+---
+# Source: canvass/templates/preflight-rights.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: Role
+metadata:
+  name: kv-canvass-preflight
+  namespace: stores
+  labels:
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-weight: "-6"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+rules:
+  - apiGroups: [apps]
+    resources: [statefulsets]
+    resourceNames: [kv-canvass]
+    verbs: [get, patch]
+  - apiGroups: [""]
+    resources: [pods]
+    resourceNames: [kv-canvass-0, kv-canvass-1, kv-canvass-2]
+    verbs: [get, delete]
+  - apiGroups: [batch]
+    resources: [jobs]
+    resourceNames: [kv-canvass-preflight]
+    verbs: [get, patch]
+---
+# Source: canvass/templates/preflight-rights.yaml
+apiVersion: rbac.authorization.k8s.io/v1
+kind: RoleBinding
+metadata:
+  name: kv-canvass-preflight
+  namespace: stores
+  labels:
+    app.kubernetes.io/name: canvass
+    app.kubernetes.io/instance: kv
+    app.kubernetes.io/version: "0.1.0-SNAPSHOT"
+    app.kubernetes.io/managed-by: Helm
+    helm.sh/chart: canvass-0.1.0-SNAPSHOT
+  annotations:
+    helm.sh/hook: pre-rollback
+    helm.sh/hook-weight: "-6"
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+roleRef:
+  apiGroup: rbac.authorization.k8s.io
+  kind: Role
+  name: kv-canvass-preflight
+subjects:
+  - kind: ServiceAccount
+    name: kv-canvass-preflight
+    namespace: stores
 ---
 # Source: canvass/templates/services.yaml
 # Gives every pod a DNS name, even if it is not ready. Used for peer traffic, local reads and debugging.
@@ -505,10 +603,14 @@ spec:
         app.kubernetes.io/instance: kv
         app.kubernetes.io/component: preflight
       annotations:
-        canvass.io/application.yaml: |-
+        canvass.io/application.yaml: |
           server.address: "0.0.0.0"
           kv.security.authentication: "true"
           kv.security.admin-token-file: "/etc/canvass/admin/token"
+        canvass.io/template: '{"metadata":{"annotations":{"canvass.io/application.yaml":"server.address:
+          \"0.0.0.0\"\nkv.security.authentication: \"true\"\nkv.security.admin-token-file:
+          \"/etc/canvass/admin/token\"\n","canvass.io/revision":"3bfbe3c64af01d0d"},"labels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"spec":{"affinity":{"podAntiAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"podAffinityTerm":{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"topologyKey":"kubernetes.io/hostname"},"weight":100}]}},"automountServiceAccountToken":false,"containers":[{"env":[{"name":"KV_NODE_ID","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}},{"name":"KV_CLUSTER_VOTERS","valueFrom":{"configMapKeyRef":{"key":"voters","name":"kv-canvass"}}},{"name":"KV_CLUSTER_CONFIRMNEW","valueFrom":{"configMapKeyRef":{"key":"new","name":"kv-canvass","optional":true}}},{"name":"KV_NODE_URL","value":"http://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"},{"name":"KV_PEER_ADVERTISE","value":"$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"},{"name":"KV_DATADIR","value":"/data/node"},{"name":"SERVER_PORT","value":"8080"},{"name":"KVCTL_URL","value":"$(KV_NODE_URL)"},{"name":"KVCTL_TOKEN_FILE","value":"/etc/canvass/admin/token"},{"name":"SPRING_CONFIG_ADDITIONALLOCATION","value":"file:/etc/canvass/config/"},{"name":"MANAGEMENT_INFO_ENV_ENABLED","value":"true"},{"name":"INFO_POD_REVISION","valueFrom":{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/revision'']"}}}],"image":"canvass:0.1.0-SNAPSHOT","imagePullPolicy":"IfNotPresent","lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","ports":[{"containerPort":8080,"name":"http","protocol":"TCP"},{"containerPort":9080,"name":"peer","protocol":"TCP"}],"readinessProbe":{"failureThreshold":3,"httpGet":{"path":"/readyz","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"2Gi"}},"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true},"startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTP"},"periodSeconds":5,"timeoutSeconds":2},"volumeMounts":[{"mountPath":"/data","name":"data"},{"mountPath":"/tmp","name":"tmp"},{"mountPath":"/etc/canvass/config","name":"config","readOnly":true},{"mountPath":"/etc/canvass/admin","name":"admin-token","readOnly":true}]}],"enableServiceLinks":false,"securityContext":{"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}},"serviceAccountName":"kv-canvass","terminationGracePeriodSeconds":60,"topologySpreadConstraints":[{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}],"volumes":[{"emptyDir":{"sizeLimit":"1Gi"},"name":"tmp"},{"downwardAPI":{"items":[{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/application.yaml'']"},"path":"application.yaml"}]},"name":"config"},{"name":"admin-token","secret":{"defaultMode":288,"items":[{"key":"token","path":"token"}],"secretName":"canvass-admin"}}]}}'
+        canvass.io/url: https://kubernetes.default.svc
     spec:
       restartPolicy: Never
       automountServiceAccountToken: false
@@ -521,6 +623,7 @@ spec:
         runAsUser: 10001
         seccompProfile:
           type: RuntimeDefault
+      serviceAccountName: kv-canvass-preflight
       containers:
         - name: preflight
           image: canvass:0.1.0-SNAPSHOT
@@ -570,7 +673,7 @@ spec:
               [ -z "${PLAIN:-}" ] || urls=${urls:+$urls,}http://$service
               export KVCTL_SERVICE_URLS="$urls" KVCTL_CURRENT_REPLICAS="${INSTALLED_REPLICAS:-${RENDERED_REPLICAS:-0}}"
               kvctl "$@" ||
-                refuse "If this change repairs a pod that is down, add --set updateStrategy.type=OnDelete, then delete that pod."
+                refuse "See the FAILED lines. To replace a broken pod yourself, upgrade with --set once.onDelete=\`date +%s\`."
             - kvctl
           args:
             - preflight
@@ -606,6 +709,8 @@ spec:
               value: "3bfbe3c64af01d0d"
             - name: KVCTL_PARTITION
               value: "0"
+            - name: KVCTL_REPAIR
+              value: /etc/canvass/repair
             - name: KVCTL_MEMORY
               value: "2147483648"
             - name: KVCTL_HEAP_PERCENT
@@ -658,6 +763,9 @@ spec:
             - mountPath: /etc/canvass/config
               name: config
               readOnly: true
+            - mountPath: /etc/canvass/repair
+              name: canvass-repair
+              readOnly: true
       volumes:
         - emptyDir:
             sizeLimit: 1Gi
@@ -676,3 +784,28 @@ spec:
                 fieldPath: metadata.annotations['canvass.io/application.yaml']
               path: application.yaml
           name: config
+        - name: canvass-repair
+          projected:
+            sources:
+            - serviceAccountToken:
+                path: token
+            - configMap:
+                items:
+                - key: ca.crt
+                  path: ca.crt
+                name: kube-root-ca.crt
+                optional: true
+            - downwardAPI:
+                items:
+                - fieldRef:
+                    fieldPath: metadata.namespace
+                  path: namespace
+                - fieldRef:
+                    fieldPath: metadata.labels['job-name']
+                  path: job
+                - fieldRef:
+                    fieldPath: metadata.annotations['canvass.io/url']
+                  path: url
+                - fieldRef:
+                    fieldPath: metadata.annotations['canvass.io/template']
+                  path: template

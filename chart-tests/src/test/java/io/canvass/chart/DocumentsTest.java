@@ -70,10 +70,10 @@ class DocumentsTest {
 
     /** Helm reuses values, and a rollback without a revision may return to one that failed. */
     @ParameterizedTest
-    @ValueSource(strings = {"docs/helm.md", "helm/canvass/templates/NOTES.txt"})
+    @ValueSource(strings = {"docs/helm.md", "helm/canvass/templates/NOTES.txt", "helm/canvass/files/preflight.sh"})
     void noCommandLeavesACheckOffOrRollsBackBlindly(String page) {
         assertThat(Chart.text(Chart.repository().resolve(page)))
-                .doesNotContain("--set preflight.enabled=false", "--set preflight.url", "--set preflight.version")
+                .doesNotContain("--set preflight.enabled=false", "--set preflight.url", "--set preflight.version", "--set updateStrategy")
                 .doesNotContainPattern("helm rollback (kv|\\{\\{[^}]*}}) -n");
     }
 

@@ -98,7 +98,7 @@ class PreflightJobTest {
         Map<String, String> claim = Map.of("extraVolumes[0].name", "logs", "extraVolumes[0].persistentVolumeClaim.claimName", "logs",
                 "extraVolumeMounts[0].name", "logs", "extraVolumeMounts[0].mountPath", "/logs", "tls.enabled", "false");
         List<Volume> volumes = pod(Manifests.of("tls-by-secret", claim)).getVolumes();
-        assertThat(volumes).extracting(Volume::getName).containsExactlyInAnyOrder("tmp", "config", "admin-token", "tls");
+        assertThat(volumes).extracting(Volume::getName).containsExactlyInAnyOrder("tmp", "config", "admin-token", "tls", "canvass-repair");
         assertThat(volumes).filteredOn(volume -> volume.getSecret() != null)
                 .allMatch(volume -> volume.getSecret().getOptional())
                 .flatExtracting(volume -> volume.getSecret().getItems().stream().map(KeyToPath::getKey).toList())

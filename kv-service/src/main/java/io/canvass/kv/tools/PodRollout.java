@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 
 import io.canvass.kv.tools.Preflight.Check;
@@ -21,7 +22,8 @@ import tools.jackson.databind.JsonNode;
  * that a correction is not refused because of the mistake that it corrects.
  *
  * <p>Kubernetes replaces pods from the highest ordinal down, and waits while a higher pod is not ready. A member that is
- * down is therefore harmless if no running pod above it is replaced. Single-use and not thread-safe.
+ * down is therefore harmless if no running pod above it is replaced. Otherwise its pod is replaced here first.
+ * Single-use and not thread-safe.
  */
 final class PodRollout {
     /** A Service picks a pod for each connection, and during a rollout its pods may differ in their scheme. */
@@ -42,11 +44,15 @@ final class PodRollout {
      * @param partition the lowest ordinal that Kubernetes replaces
      * @param currentReplicas the number of pods before the change, or 0 if it is unknown
      * @param service the URLs of the Service that routes to the ready pods
+     * @param repair empty if no pod may be replaced
      */
-    record Plan(String revision, int partition, int currentReplicas, List<URI> service) {}
+    record Plan(String revision, int partition, int currentReplicas, List<URI> service, Optional<PodRepair> repair) {}
 
     /** @param ordinal -1 if the member is not one of the pods */
-    private record Pod(String id, int ordinal, boolean ready, boolean restarts) {}
+    private record Pod(String id, int ordinal, boolean voter, boolean ready, boolean restarts) {}
+
+    /** @param broken the pods that cause all failed checks, if the cluster can spare them */
+    private record Result(List<Check> checks, List<String> broken) {}
 
     PodRollout(NodeStates nodes, Preflight preflight, Preflight.Limits limits, Plan plan) {
         this.nodes = nodes;
@@ -60,6 +66,25 @@ final class PodRollout {
      * @throws ToolException if pods may be serving, but none returns the members
      */
     List<Check> run(URI first) throws InterruptedException {
+        Result result = inspect(first);
+        if (result.broken().isEmpty() || plan.repair().isEmpty()) {
+            return result.checks();
+        }
+        List<Check> checks = new ArrayList<>(result.checks());
+        try {
+            plan.repair().get().replace(result.broken(), () -> {
+                checks.clear();
+                checks.addAll(inspect(first).checks());
+                return checks.stream().noneMatch(Check::failed);
+            });
+            checks.add(new Check(Verdict.OK, "repair", "replaced first: " + String.join(", ", result.broken()), Subject.PLAN));
+        } catch (IOException e) {
+            checks.add(new Check(Verdict.FAILED, "repair", String.valueOf(e.getMessage()), Subject.PLAN));
+        }
+        return checks;
+    }
+
+    private Result inspect(URI first) throws InterruptedException {
         Set<String> failures = new LinkedHashSet<>();
         int refusals = 0;
         int attempts = plan.service().isEmpty() ? 0 : MAX_ATTEMPTS;
@@ -88,16 +113,16 @@ final class PodRollout {
                 && !(NestedExceptionUtils.getMostSpecificCause(failure) instanceof UnresolvedAddressException);
     }
 
-    private List<Check> withoutMembers(String why) {
+    private Result withoutMembers(String why) {
         boolean keepsAll = plan.currentReplicas() > 0 && limits.replicas() >= plan.currentReplicas();
         Check replicas = keepsAll
                 ? new Check(Verdict.OK, "replicas", limits.replicas() + " planned; no pod is deleted", Subject.PLAN)
                 : new Check(Verdict.FAILED, "replicas", limits.replicas() + " planned, but the members are unknown, so a"
                         + " member's pod could be deleted. Keep the number of replicas until the cluster works", Subject.PLAN);
-        return List.of(new Check(Verdict.WARNING, "cluster", why, Subject.HEALTH), replicas);
+        return new Result(List.of(new Check(Verdict.WARNING, "cluster", why, Subject.HEALTH), replicas), List.of());
     }
 
-    private List<Check> check(JsonNode cluster) throws InterruptedException {
+    private Result check(JsonNode cluster) throws InterruptedException {
         List<Pod> pods = new ArrayList<>();
         for (JsonNode member : cluster.path("members")) {
             pods.add(pod(member, cluster.path("source").path("id").asString("")));
@@ -108,12 +133,22 @@ final class PodRollout {
                 .toList();
         List<Check> checks = new ArrayList<>();
         for (Check check : preflight.check(cluster)) {
-            boolean excused = check.verdict() == Verdict.FAILED && isHarmless(check, pods, restarting);
+            boolean excused = check.failed() && isHarmless(check, pods, restarting);
             checks.add(excused ? new Check(Verdict.WARNING, check.name(), check.detail(), check.subject()) : check);
         }
         String which = restarting.isEmpty() ? "no running member" : String.join(", ", restarting.stream().map(Pod::id).toList());
         checks.add(new Check(Verdict.OK, "restarts", which, Subject.PLAN));
-        return checks;
+        return new Result(checks, broken(checks.stream().filter(Check::failed).toList(), pods));
+    }
+
+    private List<String> broken(List<Check> failed, List<Pod> pods) {
+        List<String> down = pods.stream()
+                .filter(pod -> !pod.ready() && pod.ordinal() >= plan.partition() && pod.ordinal() < limits.replicas())
+                .map(Pod::id)
+                .toList();
+        boolean majority = 2 * pods.stream().filter(pod -> pod.voter() && pod.ready()).count() > pods.stream().filter(Pod::voter).count();
+        boolean onlyCause = failed.stream().allMatch(check -> check.subject() == Subject.HEALTH && down.contains(check.name()));
+        return majority && onlyCause ? failed.stream().map(Check::name).distinct().toList() : List.of();
     }
 
     private static boolean isHarmless(Check check, List<Pod> pods, List<Pod> restarting) {
@@ -142,6 +177,6 @@ final class PodRollout {
         }
         int ordinal = limits.ordinal(id);
         boolean replaced = ordinal >= plan.partition() && ordinal < limits.replicas() && !revision.equals(plan.revision());
-        return new Pod(id, ordinal, ready, running && replaced);
+        return new Pod(id, ordinal, member.path("voter").asBoolean(true), ready, running && replaced);
     }
 }

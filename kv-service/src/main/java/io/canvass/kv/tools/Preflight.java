@@ -23,8 +23,7 @@ import org.jspecify.annotations.Nullable;
 import tools.jackson.databind.JsonNode;
 
 /**
- * Checks a cluster before a rollout, using the leader's view and each member's own report. Single-use and not
- * thread-safe.
+ * Checks a cluster before a rollout, using the leader's view and each member's own report. Not thread-safe.
  */
 final class Preflight {
     private static final String CLUSTER = "/v1/cluster";
@@ -66,7 +65,11 @@ final class Preflight {
         DISK_SPACE
     }
 
-    record Check(Verdict verdict, String name, String detail, Subject subject) {}
+    record Check(Verdict verdict, String name, String detail, Subject subject) {
+        boolean failed() {
+            return verdict == Verdict.FAILED;
+        }
+    }
 
     /** @throws ToolException if the version is invalid */
     Preflight(NodeStates nodes, Limits limits, Clock clock) {
@@ -98,7 +101,9 @@ final class Preflight {
             }
         }
         snapshot(cluster.path("clusterId").asString());
-        return List.copyOf(checks);
+        List<Check> result = List.copyOf(checks);
+        checks.clear();
+        return result;
     }
 
     /** @throws IOException if the node does not return the members; the message is part of a sentence */

@@ -7,6 +7,7 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 
 import org.jspecify.annotations.Nullable;
@@ -112,6 +113,14 @@ final class PreflightCommand implements Callable<Integer> {
                     + " connections, no pod is ready. Default: KVCTL_SERVICE_URLS, or none.")
     private String serviceUrls = "";
 
+    @Option(
+            names = "--repair",
+            paramLabel = "FOLDER",
+            defaultValue = "${env:KVCTL_REPAIR:-}",
+            description = "With --revision: the chart's folder with the new pod template and access to Kubernetes. If only"
+                    + " broken pods fail the check, they are replaced first. Default: KVCTL_REPAIR, or none.")
+    private String repair = "";
+
     @Mixin
     private AccessOptions access = new AccessOptions();
 
@@ -132,7 +141,7 @@ final class PreflightCommand implements Callable<Integer> {
                     revision.isEmpty() ? preflight.run(node) : new PodRollout(nodes, preflight, limits, plan()).run(node);
             checks.forEach(check -> Kvctl.out(spec)
                     .printf("%-9s %-10s %s%n", check.verdict(), check.name(), check.detail()));
-            boolean failed = checks.stream().anyMatch(check -> check.verdict() == Preflight.Verdict.FAILED);
+            boolean failed = checks.stream().anyMatch(Preflight.Check::failed);
             Kvctl.out(spec).println(failed ? "Do not begin the rollout." : "The rollout may begin.");
             return failed ? ExitStatus.REFUSED : ExitStatus.DONE;
         }
@@ -158,6 +167,7 @@ final class PreflightCommand implements Callable<Integer> {
             }
         }
         service.forEach(NodeUrls::require);
-        return new PodRollout.Plan(revision, partition, currentReplicas, service);
+        return new PodRollout.Plan(revision, partition, currentReplicas, service,
+                repair.isEmpty() ? Optional.empty() : Optional.of(new PodRepair(Path.of(repair), pods)));
     }
 }

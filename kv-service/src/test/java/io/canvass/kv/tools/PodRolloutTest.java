@@ -7,6 +7,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -105,6 +107,47 @@ class PodRolloutTest {
         cluster(pods);
         options.putAll(Map.of("--partition", partition, "--replicas", Integer.toString(pods.split(" ").length)));
         assertThat(preflight()).as("%s: %s", reason, out).isEqualTo(status);
+    }
+
+    @Test
+    void aBrokenPodBelowARunningOneIsReplacedFirst(@TempDir Path folder) throws IOException {
+        cluster("new down old");
+        try (FakeKubernetes kubernetes = new FakeKubernetes(folder, "old", 0, () -> cluster("new new old"))) {
+            options.put("--repair", folder.toString());
+            assertThat(preflight()).as("%s", out).isEqualTo(ExitStatus.DONE);
+            assertThat(kubernetes.changes()).containsExactly("deadline 480", "new OnDelete", "owners helm", "delete kv-1");
+            assertThat(out.toString()).contains("replaced first: kv-1").doesNotContain("FAILED");
+        }
+    }
+
+    @Test
+    void aChangeThatDoesNotRepairThePodIsTakenBack(@TempDir Path folder) throws IOException {
+        cluster("new down old");
+        try (FakeKubernetes kubernetes = new FakeKubernetes(folder, "old", 2, () -> {})) {
+            options.put("--repair", folder.toString());
+            assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
+            assertThat(kubernetes.changes()).endsWith("delete kv-1", "old RollingUpdate", "owners helm");
+            assertThat(out.toString()).contains("kv-1 fails with the new revision too");
+        }
+    }
+
+    @ParameterizedTest(name = "{3}")
+    @CsvSource(delimiter = '|', textBlock = """
+            new down old         | new | --partition=0   | the pod has the new revision
+            new down old         | old | --partition=2   | the pod is not part of the canary
+            new down old         | old | --version=2.0.0 | the version is refused
+            new:CORRUPT down old | old | --partition=0   | another check fails
+            hidden down old      | old | --partition=0   | the ready pods are no majority
+            """)
+    void noPodIsReplacedIfThatCannotHelp(String pods, String revision, String option, String reason, @TempDir Path folder)
+            throws IOException {
+        cluster(pods);
+        try (FakeKubernetes kubernetes = new FakeKubernetes(folder, revision, 0, () -> {})) {
+            int equals = option.indexOf('=');
+            options.putAll(Map.of("--repair", folder.toString(), option.substring(0, equals), option.substring(equals + 1)));
+            assertThat(preflight()).as("%s: %s", reason, out).isEqualTo(ExitStatus.REFUSED);
+            assertThat(kubernetes.changes()).isEmpty();
+        }
     }
 
     @Test

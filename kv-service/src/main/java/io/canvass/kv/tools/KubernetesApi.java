@@ -1,0 +1,102 @@
+package io.canvass.kv.tools;
+
+import java.io.IOException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+import org.springframework.boot.ssl.SslBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreBundle;
+import org.springframework.boot.ssl.pem.PemSslStoreDetails;
+import tools.jackson.core.JacksonException;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
+import tools.jackson.databind.node.MissingNode;
+
+/** The few requests that the preflight sends to Kubernetes, within one namespace. */
+final class KubernetesApi implements AutoCloseable {
+    private static final Duration TIMEOUT = Duration.ofSeconds(10);
+
+    private final String url;
+    private final String namespace;
+    private final Credentials access;
+    private final HttpClient client;
+
+    enum Kind {
+        POD("/api/v1", "pods"),
+        STATEFUL_SET("/apis/apps/v1", "statefulsets"),
+        JOB("/apis/batch/v1", "jobs");
+
+        private final String group;
+        private final String resource;
+
+        Kind(String group, String resource) {
+            this.group = group;
+            this.resource = resource;
+        }
+    }
+
+    /** @param folder has a service account's {@code token} and {@code namespace}, and {@code ca.crt} and {@code url} of the API */
+    KubernetesApi(Path folder) throws IOException {
+        url = Files.readString(folder.resolve("url")).strip();
+        namespace = Files.readString(folder.resolve("namespace")).strip();
+        Optional<String> ca = url.startsWith("https:") ? Optional.of(Files.readString(folder.resolve("ca.crt"))) : Optional.empty();
+        access = new Credentials(
+                ca.map(pem -> SslBundle.of(new PemSslStoreBundle(null, PemSslStoreDetails.forCertificates(pem))).createSslContext()),
+                Optional.of(Files.readString(folder.resolve("token")).strip()));
+        client = access.client().version(HttpClient.Version.HTTP_1_1).connectTimeout(TIMEOUT).build();
+    }
+
+    /** Returns a missing node if the object does not exist. */
+    JsonNode get(Kind kind, String name) throws IOException, InterruptedException {
+        return send("GET", kind, name, "");
+    }
+
+    void delete(Kind kind, String name) throws IOException, InterruptedException {
+        send("DELETE", kind, name, "");
+    }
+
+    /** Replaces fields, which are named by JSON pointers, and returns the changed object. */
+    JsonNode set(Kind kind, String name, Map<String, ?> fields) throws IOException, InterruptedException {
+        List<?> patch = fields.entrySet().stream()
+                .map(field -> Map.of("op", "add", "path", field.getKey(), "value", field.getValue()))
+                .toList();
+        return send("PATCH", kind, name, JsonMapper.shared().writeValueAsString(patch));
+    }
+
+    private JsonNode send(String method, Kind kind, String name, String patch) throws IOException, InterruptedException {
+        String what = method + " " + kind.resource + "/" + name;
+        HttpResponse<String> response;
+        JsonNode body;
+        try {
+            URI uri = URI.create(url + kind.group + "/namespaces/" + namespace + "/" + kind.resource + "/" + name);
+            HttpRequest.Builder request = access.request(uri).timeout(TIMEOUT).method(method, HttpRequest.BodyPublishers.ofString(patch));
+            if (!patch.isEmpty()) {
+                request.header("Content-Type", "application/json-patch+json");
+            }
+            response = client.send(request.build(), HttpResponse.BodyHandlers.ofString());
+            body = JsonMapper.shared().readTree(response.body());
+        } catch (IOException | JacksonException | ToolException e) {
+            throw new IOException("Kubernetes did not answer " + what + " (" + e + ")", e);
+        }
+        if (response.statusCode() == 404 && patch.isEmpty()) {
+            return MissingNode.getInstance();
+        }
+        if (response.statusCode() / 100 != 2) {
+            throw new IOException("Kubernetes refused " + what + ": " + body.path("message").asString("status " + response.statusCode()));
+        }
+        return body;
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
