@@ -4,6 +4,7 @@
 readonly GUIDE=docs/helm.md RUNBOOK=docs/runbooks/containers.md
 # This block needs the Prometheus operator.
 readonly NOT_RUN="$GUIDE: Monitoring: 1"
+readonly SHORT_PAUSES="--set minReadySeconds=1 --set probes.startup.periodSeconds=1 --set probes.startup.failureThreshold=600"
 
 # Prints each command line of a page after the name of its block and a tab. In a console block, "$ " starts a command and
 # "> " continues it.
@@ -24,10 +25,10 @@ block() {
 }
 
 # The only changes to the manual's commands: the namespace is marked as the test's and is restricted, five pods fit on
-# two cores, and a drain leaves other pods alone.
+# two cores, rollouts pause less, and a drain leaves other pods alone.
 adapt() {
     sed -e "s|^kubectl create namespace stores\$|&; kubectl label namespace stores $OWN_LABEL pod-security.kubernetes.io/enforce=restricted|" \
-        -e "s|^helm install .*|& --set resources.requests.cpu=100m ${INSTALL_OPTIONS:-}|" \
+        -e "s|^helm install .*|& --set resources.requests.cpu=100m ${INSTALL_OPTIONS-$SHORT_PAUSES}|" \
         -e "s|^kubectl drain .*|& --pod-selector=$NODE_PODS|"
 }
 

@@ -53,9 +53,14 @@ change that follows the preflight may create it.
 {{- toYaml (dict "env" $env "envFrom" $envFrom "mayChangeHeap" $mayChangeHeap "volumes" $volumes "volumeMounts" $mounts) }}
 {{- end -}}
 
-{{/* A rollback runs the hook of the revision that it returns to, however that revision was installed. */}}
+{{/*
+A rollback runs the hook of the revision that it returns to, however that revision was installed. Fewer replicas are
+always checked, because preflight.enabled=false may be left from a repair.
+*/}}
 {{- define "canvass.preflightEvents" -}}
-{{ if .Values.preflight.enabled }}pre-install,pre-upgrade,{{ end }}pre-rollback
+{{- $name := include "canvass.fullname" . }}
+{{- $nodes := lookup "apps/v1" "StatefulSet" $.Release.Namespace $name }}
+{{- if or .Values.preflight.enabled (lt (int .Values.replicas) (int ($nodes.spec).replicas)) }}pre-install,pre-upgrade,{{ end }}pre-rollback
 {{- end -}}
 
 {{- define "canvass.preflightAnnotations" -}}

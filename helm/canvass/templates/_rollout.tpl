@@ -94,16 +94,19 @@ replicasBefore: {{ coalesce $data.replicasBefore ($nodes.spec).replicas .Values.
 
 {{/*
 The Secrets and states of the revisions that a rollback must not reach. A revision of an earlier chart has no preflight
-for rollbacks. It is unsafe if it failed, perhaps because of its replicas, or if the cluster has grown since.
+for rollbacks. It is unsafe if it failed, perhaps because of its replicas, or if the cluster has grown since. Templates
+cannot read a revision, so a cluster above its initial size counts as grown since all revisions but the deployed one.
 */}}
 {{- define "canvass.unsafeRevisions" -}}
 {{- $checked := include "canvass.checkedSince" . | fromYaml }}
 {{- $since := int $checked.checkedSince }}
 {{- $grown := gt (int .Values.replicas) (int $checked.replicasBefore) }}
+{{- $grownBefore := gt (int $checked.replicasBefore) (int .Values.bootstrapReplicas) }}
 {{- if and (gt $since 1) (or $grown (eq $since (int .Release.Revision))) }}
 {{- range get (lookup "v1" "Secret" $.Release.Namespace "") "items" | default list }}
 {{- $labels := default dict .metadata.labels }}
-{{- if and (eq .type "helm.sh/release.v1") (eq (get $labels "name") $.Release.Name) (lt (int $labels.version) $since) (or $grown (eq $labels.status "failed")) }}
+{{- $unsafe := or $grown (eq (get $labels "status") "failed") (and $grownBefore (ne (get $labels "status") "deployed")) }}
+{{- if and (eq .type "helm.sh/release.v1") (eq (get $labels "name") $.Release.Name) (lt (int $labels.version) $since) $unsafe }}
 {{ .metadata.name }}: {{ $labels.status }}
 {{- end }}
 {{- end }}

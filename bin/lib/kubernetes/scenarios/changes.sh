@@ -88,14 +88,12 @@ scenario_settings() {
     start_writer
     after_block "2s 2s 2s" "Change a setting"
     after_block "2s 2s 1500ms" Canary
-    after_block "2s 2s 2s" "Roll back"
-    after_block "2s 2s 1500ms" Canary
     upgrade --set updateStrategy.partition=2
     refused "still holds back the previous change" upgrade --set config.kv.raft.election-timeout=3s
     upgrade --set config.kv.raft.election-timeout=3s --set updateStrategy.permanent=true --dry-run=server >/dev/null
     say "With updateStrategy.permanent, the chart accepts it."
     # Returns to the values of the canary, which must end by themselves.
-    guide "Roll back"
+    after_block "2s 2s 1500ms" "Roll back"
     after_block "1500ms 1500ms 1500ms" Canary 2
     after_block "1500ms 1500ms 1500ms" "Correct a bad change"
     stop_writer planned
@@ -128,6 +126,7 @@ scenario_token() {
 scenario_tls() {
     need_release
     retire_release
+    upgrade --set minReadySeconds=1 --no-hooks
     start_writer
     refused "tls.peerMode=accept first" upgrade --set tls.enabled=true --set tls.existingSecret=canvass-certificates
     guide TLS

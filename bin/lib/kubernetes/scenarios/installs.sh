@@ -10,7 +10,7 @@ scenario_install() {
 
 scenario_upgrade() {
     local before
-    install_release "$WORK/released"
+    INSTALL_OPTIONS="" install_release "$WORK/released"
     before=$(pod_ids)
     say "Installed $(k get statefulset kv-canvass -o jsonpath='{.spec.template.spec.containers[0].image}')."
     start_writer

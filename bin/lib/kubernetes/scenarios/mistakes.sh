@@ -100,8 +100,10 @@ scenario_skipped() {
     say "After an upgrade with --no-hooks:"
     refused "is still a member" upgrade --set replicas=1
     upgrade --set preflight.enabled=false
-    guide Upgrade
-    say "After preflight.enabled=false and the manual's upgrade:"
+    say "After preflight.enabled=false:"
     refused "is still a member" upgrade --set replicas=1
+    guide Upgrade
+    say "After the manual's upgrade:"
+    refused "There is no setting" upgrade --set "$MISSPELT=2s"
     stop_writer planned
 }

@@ -140,6 +140,12 @@ class RolloutTest {
         }
     }
 
+    @Test
+    void fewerReplicasAreCheckedEvenIfThePreflightWasLeftOff() {
+        assertThat(hook(upgrade(OLD, "new new new", "preflight.enabled=false").preflight())).isEqualTo("pre-rollback");
+        assertThat(hook(upgrade(OLD, "new new new", "preflight.enabled=false replicas=1").preflight())).contains("pre-upgrade");
+    }
+
     private void addRevision(String release, int revision, String status) {
         secrets.add(Map.of("type", "helm.sh/release.v1", "metadata", Map.of("name", "sh.helm.release.v1." + release + ".v" + revision,
                 "labels", Map.of("name", release, "version", Integer.toString(revision), "status", status))));
