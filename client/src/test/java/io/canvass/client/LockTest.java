@@ -1,12 +1,15 @@
 package io.canvass.client;
 
 import java.lang.ref.WeakReference;
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -18,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 @Timeout(60)
 class LockTest {
@@ -120,7 +124,7 @@ class LockTest {
     @Test
     void aLossIsReportedWhileTheStoreStillKeepsTheLock() throws Exception {
         Duration ttl = Duration.ofHours(1);
-        try (Calls calls = new Calls(java.net.http.HttpClient.newBuilder(), new Nodes(List.of("http://127.0.0.1:1")), () -> "", LONG, CallObserver.NONE)) {
+        try (FakeNode node = new FakeNode(FakeNode.hangs()); Calls calls = calls(node)) {
             long renewedNanos = System.nanoTime() - ttl.minusMinutes(11).toNanos();
             Renewal renewal = new Renewal(calls, ttl, renewedNanos, left -> new CompletableFuture<>()).start();
             CountDownLatch lost = new CountDownLatch(1);
@@ -128,5 +132,74 @@ class LockTest {
             assertThat(renewal.isValid()).isFalse();
             lost.await();
         }
+    }
+
+    private static Calls calls(FakeNode node) {
+        return new Calls(HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1), new Nodes(List.of(node.url())), () -> "", LONG, CallObserver.NONE);
+    }
+
+    @Test
+    void nothingStaysInMemoryWhenTheWaitersHaveLeft() {
+        FakeNode.Behaviour held = exchange -> (exchange.getRequestMethod().equals("PUT") ? FakeNode.hangs() : GRANTS).answer(exchange);
+        try (FakeNode node = new FakeNode(held); Calls calls = calls(node)) {
+            CanvassClient client = new CanvassClient(calls);
+            List<CompletableFuture<?>> waiters = new ArrayList<>();
+            for (int i = 0; i < 11_000; i++) {
+                waiters.add(client.async().acquire(client.lock("l" + i % 3), LONG));
+            }
+            assertThat(calls.localQueues().size()).isEqualTo(3);
+            assertThat(client.lock("l0").tryAcquire()).as("ahead of the waiters").isEmpty();
+            waiters.forEach(waiter -> waiter.cancel(true));
+            assertThat(calls.localQueues().size()).isZero();
+            assertThat(calls.timer().getQueue()).hasSizeLessThan(20);
+        }
+    }
+
+    @Test
+    void closingTheClientFailsItsWaiters() {
+        CanvassClient client = client(exchange -> (exchange.getRequestMethod().equals("PUT") ? FakeNode.hangs() : GRANTS).answer(exchange));
+        var waiters = List.of(client.async().acquire(client.lock("l"), LONG), client.async().acquire(client.lock("l"), LONG));
+        client.close();
+        for (var waiter : List.of(waiters.get(0), waiters.get(1), client.async().acquire(client.lock("l"), LONG))) {
+            assertThat(catchThrowableOfType(CanvassException.class, () -> Results.await(waiter)).type()).isEqualTo("client-closed");
+        }
+    }
+
+    @Test
+    void shutdownLeavesTheLockOfARunningThreadToExpire() throws Exception {
+        CanvassClient client = client(GRANTS);
+        ExecutorService job = Executors.newSingleThreadExecutor();
+        try {
+            HeldLock lock = job.submit(() -> client.lock("l").ttl(LONG).tryAcquire().orElseThrow()).get();
+            client.shutdown(Duration.ofMillis(50));
+            assertThat(lock.isHeld()).isFalse();
+            assertThat(lock.release()).isFalse();
+            assertThat(events).doesNotContain("DELETE");
+        } finally {
+            job.shutdown();
+        }
+    }
+
+    @Test
+    void aListenerThatBlocksOrThrowsDelaysNoOtherAndItsLockIsNotReleased() throws InterruptedException {
+        CanvassClient client = client(GRANTS);
+        HeldLock lock = client.lock("l").ttl(LONG).tryAcquire().orElseThrow();
+        CompletableFuture<Boolean> blocked = new CompletableFuture<>();
+        CountDownLatch told = new CountDownLatch(1);
+        lock.onLost(blocked::join);
+        lock.onLost(() -> {
+            throw new AssertionError("injected");
+        });
+        lock.onLost(told::countDown);
+        client.close();
+        told.await();
+        blocked.complete(true);
+        assertThat(events).doesNotContain("DELETE");
+    }
+
+    @Test
+    void aReleaseReportsALossWhenTheClusterWasReplaced() {
+        CanvassClient client = client(exchange -> (events.size() == 1 ? GRANTS : refuses(409, "cluster-changed", "")).answer(exchange));
+        assertThat(client.lock("l").ttl(LONG).tryAcquire().orElseThrow().release()).isFalse();
     }
 }

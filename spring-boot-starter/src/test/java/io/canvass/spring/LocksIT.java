@@ -14,6 +14,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassLock;
@@ -40,6 +41,7 @@ import org.springframework.context.event.EventListener;
 import org.springframework.integration.leader.event.AbstractLeaderEvent;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
+import org.springframework.integration.support.locks.DistributedLock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -176,6 +178,74 @@ class LocksIT {
         }
         assertThat(client.lock(name).holder()).isEmpty();
         assertThat(client.get(name)).isEmpty();
+    }
+
+    @Test
+    void unlockReportsNoLossIfOnlyTheResponseToItsReleaseWasLost() throws Exception {
+        try (var relay = io.canvass.spring.trials.Relay.to(CanvassServer.shared().url());
+                CanvassClient relayed = CanvassClient.builder().nodes(relay.url(), relay.url().replace("127.0.0.1", "localhost")).build()) {
+            FencedLock lock = new CanvassLockRegistry(relayed, properties).obtain(name);
+            assertThat(lock.tryLock()).isTrue();
+            AtomicInteger releases = new AtomicInteger();
+            relay.tap(sent -> {
+                if (sent.startsWith("DELETE") && releases.incrementAndGet() == 1) {
+                    relay.loseResponses();
+                }
+            });
+            lock.unlock();
+            assertThat(releases).hasValueGreaterThan(1);
+            assertThat(client.lock(name).holder()).isEmpty();
+        }
+    }
+
+    private long expiresInMinutes() throws Exception {
+        return Long.parseLong(send("locks", HttpRequest.newBuilder()).replaceAll(".*\"expiresInMs\":([0-9]+).*\\s*", "$1")) / 60_000;
+    }
+
+    @Test
+    void eachLockHasItsOwnTtl() throws Exception {
+        DistributedLock lock = (DistributedLock) registry.obtain(name);
+        lock.lock(Duration.ofDays(1));
+        assertThat(expiresInMinutes()).isBetween(1430L, 1440L);
+        lock.unlock();
+        assertThat(lock.tryLock(Duration.ofMinutes(1), Duration.ofHours(1))).isTrue();
+        assertThat(expiresInMinutes()).isBetween(50L, 60L);
+        lock.unlock();
+        assertThat(registry.executeLocked(name, Duration.ZERO, Duration.ofHours(2), this::expiresInMinutes)).isBetween(110L, 120L);
+        assertThatThrownBy(() -> lock.lock(Duration.ofMillis(999))).hasMessageContaining("between 1s and 1d");
+        assertThat(client.lock(name).holder()).isEmpty();
+    }
+
+    @Test
+    void aWaiterGetsItsOwnTtlInThePlaceOfAnotherWaiter() throws Exception {
+        HeldLock first = client.lock(name).ttl(properties.ttl()).tryAcquire().orElseThrow();
+        var cancelled = client.async().acquire(client.lock(name).ttl(Duration.ofHours(1)), Duration.ofHours(1));
+        var next = client.async().acquire(client.lock(name).ttl(Duration.ofHours(2)), Duration.ofHours(1));
+        awaitWaiters("locks", 1);
+        cancelled.cancel(true);
+        first.close();
+        assertThat(next.get()).isPresent();
+        assertThat(expiresInMinutes()).isBetween(110L, 120L);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {100, 1024})
+    void aNameOfAnyFormWorksEvenWithAPrefix(int bytes) throws Exception {
+        String start = "/" + name + "//../DOMAIN\\user?a=%2F#";
+        String odd = start + "x".repeat(bytes - start.length() - "/watch".length()) + "/watch";
+        try (var app = Applications.start(Candidate.class, "canvass.leader.role=" + odd, "canvass.lock.prefix=shop/", "canvass.lock.ttl=5m",
+                "canvass.shedlock.hold-while-running=true")) {
+            assertThat(nextEvent(app).getRole()).isEqualTo(odd);
+            FencedLock lock = app.getBean(CanvassLockRegistry.class).obtain(odd);
+            assertThat(lock.tryLock(1, TimeUnit.MINUTES)).isTrue();
+            assertThat(CompletableFuture.supplyAsync(lock::tryLock).get()).isFalse();
+            lock.unlock();
+            LockProvider provider = app.getBean(LockProvider.class);
+            LockConfiguration job = new LockConfiguration(Instant.now(), odd, Duration.ofHours(1), Duration.ZERO);
+            SimpleLock running = provider.lock(job).orElseThrow();
+            assertThat(provider.lock(job)).isEmpty();
+            running.unlock();
+        }
     }
 
     @Test
