@@ -2,10 +2,10 @@ package io.canvass.client;
 
 import java.time.Duration;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
@@ -27,7 +27,7 @@ final class Holdings {
     }
 
     private final Map<Renewal, Open> held = new ConcurrentHashMap<>();
-    private final Set<CompletableFuture<?>> releases = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger releases = new AtomicInteger();
     private volatile boolean closing;
 
     void add(Renewal renewal, Open resource) {
@@ -57,8 +57,8 @@ final class Holdings {
 
     /** Keeps the client open for this request, for at most {@link #RELEASE_LIMIT}. */
     void finishBeforeClose(CompletableFuture<?> request) {
-        releases.add(request);
-        CompletableFuture<?> unused = request.whenComplete((value, failure) -> releases.remove(request));
+        releases.incrementAndGet();
+        CompletableFuture<?> unused = request.whenComplete((value, failure) -> releases.decrementAndGet());
     }
 
     /** From now on, the client takes no lock and no lease. */
@@ -91,7 +91,7 @@ final class Holdings {
                         "The client is closing, but the holder of the " + resource + " has not stopped. It will expire after its TTL.");
             }
         });
-        await(RELEASE_LIMIT, releases::isEmpty);
+        await(RELEASE_LIMIT, () -> releases.get() == 0);
     }
 
     /** Reports the loss of whatever was granted during {@link #close}. */

@@ -126,13 +126,13 @@ final class LocalQueues {
         Turn turn = new Turn(new Acquisition(calls, first.lock(), alone ? first.left() : FOREVER), first, alone);
         queue.turn = turn;
         return () -> {
-            turn.acquisition().result().whenCompleteAsync((held, failure) -> ended(queue, turn, held, failure), calls::execute);
+            turn.acquisition().result().whenCompleteAsync(
+                    (held, failure) -> ended(queue, turn, failure == null ? held.orElse(null) : null, failure), calls::execute);
             turn.acquisition().start();
         };
     }
 
-    private void ended(Queue queue, Turn turn, @Nullable Optional<HeldLock> granted, @Nullable Throwable failure) {
-        HeldLock held = granted == null ? null : granted.orElse(null);
+    private void ended(Queue queue, Turn turn, @Nullable HeldLock held, @Nullable Throwable failure) {
         List<Waiter> served;
         Runnable next = () -> {};
         synchronized (this) {
