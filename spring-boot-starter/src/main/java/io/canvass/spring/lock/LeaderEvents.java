@@ -6,7 +6,6 @@ import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.event.SimpleApplicationEventMulticaster;
 import org.springframework.context.support.AbstractApplicationContext;
-import org.springframework.integration.leader.Context;
 import org.springframework.integration.leader.event.OnGrantedEvent;
 import org.springframework.integration.leader.event.OnRevokedEvent;
 
@@ -19,13 +18,13 @@ final class LeaderEvents {
     private static final long PATIENCE_MILLIS = 100;
 
     private final ApplicationEventPublisher publisher;
-    private final Context leadership;
+    private final Leadership leadership;
     private final Thread granting;
     private volatile boolean revoking;
     private volatile boolean failed;
 
     /** @param endTerm runs if a listener of {@link OnGrantedEvent} throws */
-    LeaderEvents(ApplicationEventPublisher publisher, Context leadership, Runnable endTerm) {
+    LeaderEvents(ApplicationEventPublisher publisher, Leadership leadership, Runnable endTerm) {
         this.publisher = publisher;
         this.leadership = leadership;
         this.granting = thread(() -> {
