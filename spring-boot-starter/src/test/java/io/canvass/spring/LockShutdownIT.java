@@ -176,11 +176,13 @@ class LockShutdownIT {
             assertThat(run(app, () -> {
                 CountDownLatch lost = new CountDownLatch(1);
                 lock.lock();
-                lock.held().onLost(lost::countDown);
-                started.countDown();
-                takenWhenStopped.complete(lost.await(20, TimeUnit.SECONDS) && work(Guard.LOCK));
-                lock.unlock();
-                return true;
+                try {
+                    lock.held().onLost(lost::countDown);
+                    started.countDown();
+                    return takenWhenStopped.complete(lost.await(20, TimeUnit.SECONDS) && work(Guard.LOCK));
+                } finally {
+                    lock.unlock();
+                }
             }).isCancelled()).isFalse();
             started.await();
         }

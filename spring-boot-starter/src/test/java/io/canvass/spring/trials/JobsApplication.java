@@ -90,7 +90,7 @@ class JobsApplication {
         return new SpringApplicationBuilder(JobsApplication.class)
                 .registerShutdownHook(false)
                 .initializers(context -> context.getBeanFactory().registerSingleton("output", new Output(lines)))
-                .properties("spring.main.banner-mode=off", "logging.level.root=warn", "canvass.timeout=5s")
+                .properties("spring.main.banner-mode=off", "logging.level.root=warn", "spring.docker.compose.enabled=false", "canvass.timeout=5s")
                 .properties("canvass.lock.prefix=locks-trial/", "canvass.lock.ttl=" + TTL, "canvass.leader.role=leader")
                 .run(arguments);
     }
