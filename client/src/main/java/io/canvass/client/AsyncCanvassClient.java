@@ -52,13 +52,13 @@ public final class AsyncCanvassClient {
      */
     public CompletableFuture<Page> page(String prefix, Optional<String> cursor) {
         Request request = Request.of("GET", "/v1/kv").query("prefix64", Request.base64(prefix)).query("limit", 1000);
-        cursor.ifPresent(value -> request.query("cursor", value));
-        return calls.send(request).thenApply(reply -> Page.of(reply.json()));
+        cursor.ifPresent(value -> Page.resume(request, value));
+        return calls.send(request).thenApply(Page::of);
     }
 
     /** @see Transaction#commit */
     public CompletableFuture<TransactionResult> commit(Transaction transaction) {
-        return calls.send(Request.of("POST", "/v1/txn").json(transaction.json()))
+        return calls.send(transaction.request())
                 .thenApply(reply -> TransactionResult.of(reply.json()));
     }
 

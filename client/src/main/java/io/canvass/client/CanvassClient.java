@@ -127,12 +127,12 @@ public final class CanvassClient implements AutoCloseable {
 
     /** Reads a key, and sees every write that was acknowledged earlier. The result is empty if the key does not exist. */
     public Optional<Entry> get(String key) {
-        return Results.await(async.get(key));
+        return Results.await(() -> async.get(key));
     }
 
     /** @throws PreconditionFailedException if a condition among the options does not hold */
     public Written put(String key, byte[] value, WriteOption... options) {
-        return Results.await(async.put(key, value, options));
+        return Results.await(() -> async.put(key, value, options));
     }
 
     /** Writes a text value as UTF-8. */
@@ -146,12 +146,12 @@ public final class CanvassClient implements AutoCloseable {
      * @throws PreconditionFailedException if a condition among the options does not hold
      */
     public boolean delete(String key, WriteOption... options) {
-        return Results.await(async.delete(key, options));
+        return Results.await(() -> async.delete(key, options));
     }
 
     /** Deletes all keys that begin with the prefix, in one revision, and returns how many were deleted. */
     public long deletePrefix(String prefix) {
-        return Results.await(async.deletePrefix(prefix));
+        return Results.await(() -> async.deletePrefix(prefix));
     }
 
     /** All keys that begin with the prefix, in order, at one revision. They are read page by page while the stream is consumed. */

@@ -99,10 +99,14 @@ final class Request {
 
     /** @throws IllegalArgumentException if the text cannot be the ID of a cluster */
     static String clusterId(String text) {
-        if (!text.matches("[\\w-]{1,64}")) {
+        if (!isClusterId(text)) {
             throw new IllegalArgumentException("The cluster ID is malformed. Use a value of CanvassClient.clusterId.");
         }
         return text;
+    }
+
+    static boolean isClusterId(String text) {
+        return text.matches("[\\w-]{1,64}");
     }
 
     /** Makes the nodes of any other cluster refuse this request. */

@@ -7,6 +7,7 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Applies several operations atomically, in one revision. If every {@link #when condition} holds, the operations before {@link
@@ -18,6 +19,8 @@ public final class Transaction {
     private final List<Map<String, Object>> then = new ArrayList<>();
     private final List<Map<String, Object>> alternative = new ArrayList<>();
     private List<Map<String, Object>> current = then;
+    /** The clusters of the transaction's leases and revisions. */
+    private final List<Optional<String>> clusters = new ArrayList<>();
 
     Transaction(CanvassClient client) {
         this.client = client;
@@ -49,6 +52,7 @@ public final class Transaction {
     public Transaction put(String key, byte[] value, Lease lease) {
         Map<String, Object> put = written(key, value);
         put.put("lease", lease.id());
+        clusters.add(lease.cluster());
         return add("put", put);
     }
 
@@ -67,16 +71,24 @@ public final class Transaction {
         return this;
     }
 
-    public TransactionResult commit() {
-        return Results.await(client.async().commit(this));
+    /** Like {@link WriteOption#inCluster}. */
+    public Transaction inCluster(String clusterId) {
+        clusters.add(Optional.of(Request.clusterId(clusterId)));
+        return this;
     }
 
-    Map<String, Object> json() {
+    public TransactionResult commit() {
+        return Results.await(() -> client.async().commit(this));
+    }
+
+    Request request() {
         Map<String, Object> json = new LinkedHashMap<>();
         json.put("if", conditions);
         json.put("then", then);
         json.put("else", alternative);
-        return json;
+        Request request = Request.of("POST", "/v1/txn").json(json);
+        clusters.forEach(request::expecting);
+        return conditions.stream().anyMatch(condition -> condition.containsKey("revision")) ? request.withRevision() : request;
     }
 
     static void putKey(Map<String, Object> json, String key) {

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -37,8 +38,7 @@ public final class Watch implements AutoCloseable, Open {
     private final CompletableFuture<Void> begun = new CompletableFuture<>();
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private volatile String lastFailure = "no node answered.";
-    /** Whether the watch's thread is busy with an event, which takes long only in the listener. */
-    private volatile boolean reporting;
+    private volatile boolean inInitial;
     /** Closes the current connection. */
     private volatile Runnable disconnect = () -> {};
     // Used only by the watch's thread.
@@ -84,7 +84,7 @@ public final class Watch implements AutoCloseable, Open {
             throw new CanvassException(
                     "interrupted", "The thread was interrupted before the watch began", CanvassException.Outcome.NOT_APPLIED, e);
         } catch (TimeoutException e) {
-            String message = reporting && feed instanceof KeyFeed
+            String message = inInitial
                     ? "The watch's listener " + listener.getClass().getName() + " did not return within the client's timeout."
                             + " Move slow work out of its method initial, or raise CanvassClient.Builder.timeout."
                     : "None of the nodes " + calls.nodes() + " started the watch in time. The last failure: " + lastFailure;
@@ -145,8 +145,6 @@ public final class Watch implements AutoCloseable, Open {
             } catch (CanvassException e) {
                 feed.recover(e);
                 unaccepted = 0;
-            } finally {
-                reporting = false;
             }
             // A connection to an idle cluster worked too, although the revision has not changed.
             failures = feed.revision() != before ? 0 : progressed ? 1 : failures + 1;
@@ -156,7 +154,7 @@ public final class Watch implements AutoCloseable, Open {
 
     /** The route that was tried longest ago. */
     private URI nextRoute(Deque<URI> tried) {
-        var routes = calls.nodes().inOrder();
+        List<URI> routes = calls.nodes().inOrder();
         tried.retainAll(routes);
         suspects.keySet().retainAll(routes);
         URI next = routes.stream().filter(route -> !tried.contains(route)).findFirst().orElseGet(tried::remove);
@@ -218,12 +216,10 @@ public final class Watch implements AutoCloseable, Open {
             BufferedReader lines = new BufferedReader(new InputStreamReader(body, StandardCharsets.UTF_8));
             for (String line = lines.readLine(); line != null && !closed.isDone(); line = lines.readLine()) {
                 JsonObject event = parse(line);
-                reporting = true;
                 if (unaccepted > 0) {
                     accepted(response.reply(new byte[0]).cluster());
                 }
                 take(event);
-                reporting = false;
             }
             throw new IOException("The stream ended");
         }
@@ -313,7 +309,9 @@ public final class Watch implements AutoCloseable, Open {
         if (kind.equals("lagging") || kind.equals("goodbye")) {
             throw new IOException(kind);
         }
+        inInitial = kind.equals("synced");
         feed.take(kind, event);
+        inInitial = false;
         progressed |= kind.equals("progress");
         if (feed.hasBegun()) {
             begun.complete(null);

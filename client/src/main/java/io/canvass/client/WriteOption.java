@@ -1,6 +1,7 @@
 package io.canvass.client;
 
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /** A condition, TTL or lease for a write. */
@@ -13,7 +14,7 @@ public final class WriteOption {
 
     /** Writes only if the key's last write has this revision; 0 means that the key must not exist. */
     public static WriteOption ifRevision(long revision) {
-        return revision == 0 ? ifAbsent() : new WriteOption(request -> request.header("If-Match", "\"" + revision + "\""));
+        return revision == 0 ? ifAbsent() : new WriteOption(request -> request.header("If-Match", "\"" + revision + "\"").withRevision());
     }
 
     /** Writes only if the key does not exist. */
@@ -33,7 +34,17 @@ public final class WriteOption {
 
     /** The key is deleted when the lease ends. Applies only to puts. */
     public static WriteOption lease(Lease lease) {
-        return new WriteOption(request -> request.query("lease", lease.id()));
+        return new WriteOption(request -> request.query("lease", lease.id()).expecting(lease.cluster()));
+    }
+
+    /**
+     * Writes only in this cluster, and otherwise fails with {@code cluster-changed}. Use it with a revision that you have stored.
+     *
+     * @param clusterId see {@link CanvassClient#clusterId}
+     */
+    public static WriteOption inCluster(String clusterId) {
+        Optional<String> cluster = Optional.of(Request.clusterId(clusterId));
+        return new WriteOption(request -> request.expecting(cluster));
     }
 
     static Request apply(Request request, WriteOption... options) {

@@ -144,6 +144,24 @@ class ConnectionsTest {
     }
 
     @Test
+    void aThreadThatIsAlreadyInterruptedSendsNothing() {
+        FakeNode node = node(OK);
+        CanvassClient client = client(LONG, node);
+        for (Runnable call : List.<Runnable>of(
+                () -> client.put("k", "v"),
+                () -> client.delete("k"),
+                () -> client.deletePrefix("k"),
+                () -> client.counter("k").add(1),
+                () -> client.transaction().put("k", "v").commit())) {
+            Thread.currentThread().interrupt();
+            CanvassException failure = catchThrowableOfType(CanvassException.class, call::run);
+            assertThat(Thread.interrupted()).isTrue();
+            assertThat(failure.outcome()).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
+        }
+        assertThat(node.requests()).isEmpty();
+    }
+
+    @Test
     void aBurstOfCallsHasBoundedConnectionsAndDoesNotDelayRenewals() throws InterruptedException {
         Set<String> begun = ConcurrentHashMap.newKeySet();
         CountDownLatch renewed = new CountDownLatch(1);

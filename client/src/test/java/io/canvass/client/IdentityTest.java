@@ -3,6 +3,7 @@ package io.canvass.client;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -149,5 +150,44 @@ class IdentityTest {
         assertThat(applied).containsExactly("a", "a");
         assertThat(failure.type()).isEqualTo("cluster-changed");
         assertThat(failure.outcome()).isEqualTo(CanvassException.Outcome.UNKNOWN);
+    }
+
+    @Test
+    void aRevisionInAConditionBelongsToTheClusterThatAnsweredLast() {
+        long written = client.put("k", "1").revision();
+        cluster = "b";
+        assertRefused(() -> client.put("k", "2", WriteOption.ifRevision(written)));
+        cluster = "c";
+        assertRefused(() -> client.transaction().when(Condition.revision("k", written)).put("k", "2").commit());
+    }
+
+    @Test
+    void aStoredRevisionCanNameItsCluster() {
+        client.put("k", "1");
+        String stored = client.clusterId().orElseThrow();
+        cluster = "b";
+        client.put("k", "2");
+        assertRefused(() -> client.put("k", "3", WriteOption.ifRevision(7), WriteOption.inCluster(stored)));
+        assertRefused(() -> client.put("k", "3", WriteOption.inCluster("b"), WriteOption.inCluster(stored)));
+        assertRefused(() -> client.transaction().inCluster(stored).put("k", "3").commit());
+        assertRefused(() -> client.watch(WatchTarget.key("k").after(2).inCluster(stored), listener));
+    }
+
+    @Test
+    void leasesAndCursorsStayWithTheirCluster() {
+        Lease lease = client.lease(Duration.ofHours(1));
+        Optional<String> cursor = client.async().page("", Optional.empty()).join().next();
+        cluster = "b";
+        client.put("k", "1");
+        assertRefused(() -> Results.await(client.async().page("", cursor)));
+        assertRefused(() -> client.put("k", "2", WriteOption.lease(lease)));
+        assertRefused(() -> client.transaction().put("k", new byte[0], lease).commit());
+    }
+
+    private void assertRefused(Runnable call) {
+        int before = applied.size();
+        CanvassException failure = catchThrowableOfType(CanvassException.class, call::run);
+        assertThat(applied).hasSize(before);
+        assertThat(failure.type()).isEqualTo("cluster-changed");
     }
 }

@@ -22,20 +22,20 @@ final class ExpectedCluster {
     static void require(HttpServletRequest request, ReadBarrier reads) {
         for (Enumeration<String> values = request.getHeaders(Replies.CLUSTER_ID); values.hasMoreElements(); ) {
             String expected = values.nextElement();
-            String actual = reads.view().clusterId();
-            if (!expected.equalsIgnoreCase(actual)) {
-                throw refusal(expected, actual);
+            if (!expected.equalsIgnoreCase(reads.view().clusterId())) {
+                throw refusal(expected);
             }
         }
     }
 
-    private static ProblemException refusal(String expected, String actual) {
+    /** The detail omits this cluster's ID, which only authenticated callers may learn. */
+    private static ProblemException refusal(String expected) {
         if (!ID.matcher(expected).matches()) {
             return QueryParameters.invalid("The header " + Replies.CLUSTER_ID + " is '" + Excerpt.of(expected)
                     + "'. Send the value of that header in an earlier response.");
         }
-        return Problem.of(ProblemType.CLUSTER_CHANGED, "The request is for cluster " + expected + ", but this node belongs to cluster "
-                        + actual + ". The cluster was replaced, restored or recovered, so earlier revisions, leases and locks are void.")
+        return Problem.of(ProblemType.CLUSTER_CHANGED, "The request is for cluster " + expected + ", but this node belongs to another"
+                        + " one. The cluster was replaced, restored or recovered, so earlier revisions, leases and locks are void.")
                 .asException();
     }
 }

@@ -35,9 +35,9 @@ class RandomTrialsIT {
     static {
         // TRIALS.put("configuration", ConfigurationTrial::new);
 
-        // TRIALS.put("connections", ConnectionsTrial::new);
+        TRIALS.put("connections", ConnectionsTrial::new);
 
-        // TRIALS.put("identity", IdentityTrial::new);
+        TRIALS.put("identity", IdentityTrial::new);
 
         // TRIALS.put("locks", LocksTrial::new);
     }
