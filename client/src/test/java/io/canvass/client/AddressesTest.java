@@ -23,7 +23,7 @@ class AddressesTest {
             : FakeNode.answers(200, "{\"revision\":7}")).answer(exchange);
 
     private static InetAddress[] twoAddresses(String name) throws UnknownHostException {
-        return new InetAddress[] {InetAddress.getByName("127.0.0.2"), InetAddress.getByName("127.0.0.1")};
+        return new InetAddress[] {InetAddress.getByAddress(new byte[] {127, 0, 0, 2}), InetAddress.getByAddress(new byte[] {127, 0, 0, 1})};
     }
 
     /** The name leads to the same node as its second address. The Host header tells the two routes apart. */

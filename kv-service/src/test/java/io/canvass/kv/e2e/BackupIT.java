@@ -86,6 +86,7 @@ class BackupIT {
             assertThat(items(newLeader)).hasSize((int) verified.path("keys").asLong() - counters(newLeader));
             Http.Reply written = write(newLeader, Keys.name("fixed", 0), "after");
             assertThat(revisionOf(written)).isGreaterThan(revision + RAISE);
+            requireRefusalOf(verified.path("clusterId").asString(), newLeader);
         } finally {
             restored.forEach(LocalNode::close);
         }
@@ -138,6 +139,9 @@ class BackupIT {
     @Test
     void oneSurvivorOfThreeCanBeRecovered() throws Exception {
         LocalNode survivor = survivor();
+        String earlier = await().atMost(PATIENCE)
+                .until(() -> survivor.http().get(survivor.url() + "/v1/cluster"), Http.Reply::isSuccess)
+                .json().path("clusterId").asString();
         cluster.others(survivor).forEach(LocalNode::kill);
         for (LocalNode lost : cluster.others(survivor).toList()) {
             FileSystemUtils.deleteRecursively(lost.settings().dataDir());
@@ -156,6 +160,13 @@ class BackupIT {
         requireWhatSurvived(survivor);
         assertThat(compactRevision(survivor)).isEqualTo(SURVIVED + RAISE);
         assertThat(revisionOf(write(survivor, Keys.name("fixed", 0), "after"))).isEqualTo(SURVIVED + RAISE + 1);
+        requireRefusalOf(earlier, survivor);
+    }
+
+    private static void requireRefusalOf(String earlierCluster, LocalNode node) {
+        Http.Reply reply = await().atMost(PATIENCE)
+                .until(() -> node.http().put(node.url() + "/v1/kv/stale", "", "Kv-Cluster-Id", earlierCluster), answer -> answer.status() >= 200);
+        assertThat(reply.body()).contains("cluster-changed");
     }
 
     @Test
