@@ -206,8 +206,11 @@ class LocksIT {
     void eachLockHasItsOwnTtl() throws Exception {
         DistributedLock lock = (DistributedLock) registry.obtain(name);
         lock.lock(Duration.ofDays(1));
-        assertThat(expiresInMinutes()).isBetween(1430L, 1440L);
-        lock.unlock();
+        try {
+            assertThat(expiresInMinutes()).isBetween(1430L, 1440L);
+        } finally {
+            lock.unlock();
+        }
         assertThat(lock.tryLock(Duration.ofMinutes(1), Duration.ofHours(1))).isTrue();
         assertThat(expiresInMinutes()).isBetween(50L, 60L);
         lock.unlock();
