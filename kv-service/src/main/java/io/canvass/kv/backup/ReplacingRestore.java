@@ -2,12 +2,9 @@ package io.canvass.kv.backup;
 
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.channels.FileChannel;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -18,6 +15,7 @@ import io.canvass.kv.config.DataPaths;
 import io.canvass.kv.store.StateCopies;
 import io.canvass.kv.store.StoreException;
 import io.canvass.raft.storage.Directories;
+import io.canvass.raft.storage.DirectoryLock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 
@@ -28,7 +26,6 @@ import org.springframework.util.FileSystemUtils;
 public final class ReplacingRestore {
     private static final String REPLACEMENT = "replacement";
     private static final String ASIDE = "before-restore-";
-    private static final String LOCK = "LOCK.canvass";
     /** One of these shows that the directory is a node's, and not a mistyped path. */
     private static final Set<String> OF_A_NODE = Set.of("raft", "state", "JOINING", "MEMBERSHIP", "MESSAGE-LIMIT");
 
@@ -59,8 +56,7 @@ public final class ReplacingRestore {
         requireNodeDirectory();
         Path replacement = dataDir.resolve(REPLACEMENT);
         Restore.Restored restored;
-        try (FileChannel lock = openLock()) {
-            requireStopped(lock);
+        try (DirectoryLock _ = lockLog()) {
             FileSystemUtils.deleteRecursively(replacement);
             restored = restoreInto.apply(replacement).run(snapshot);
             requireNewRevisions(restored, replacement);
@@ -86,23 +82,14 @@ public final class ReplacingRestore {
         }
     }
 
-    private @Nullable FileChannel openLock() throws IOException {
+    /** A directory without a log has no lock. */
+    private @Nullable DirectoryLock lockLog() throws IOException {
         Path log = DataPaths.raft(dataDir);
-        return Files.isDirectory(log)
-                ? FileChannel.open(log.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE)
-                : null;
-    }
-
-    /** Takes the lock, which is held until the channel is closed. A directory without a log has no lock. */
-    private void requireStopped(@Nullable FileChannel lock) throws IOException {
-        try {
-            if (lock == null || lock.tryLock() != null) {
-                return;
-            }
-        } catch (OverlappingFileLockException _) {
-            // A node in this JVM holds the lock.
+        if (!Files.isDirectory(log)) {
+            return null;
         }
-        throw new IOException("A running node uses " + dataDir + ". Nothing was changed. Stop the node first.");
+        return DirectoryLock.tryAcquire(log)
+                .orElseThrow(() -> new IOException("A running node uses " + dataDir + ". Nothing was changed. Stop the node first."));
     }
 
     /** A second restore of one snapshot would otherwise give the revisions of the first one's writes to other values. */

@@ -1,15 +1,12 @@
 package io.canvass.kv.tools;
 
 import java.io.IOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import io.canvass.raft.storage.DirectoryLock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.util.FileSystemUtils;
 import picocli.CommandLine.Command;
@@ -29,7 +26,6 @@ final class RejoinCommand implements Callable<Integer> {
      * starts on a half-deleted directory.
      */
     private static final List<String> REST = List.of("state", "snapshots", "JOINING", "MEMBERSHIP", "OUTSIDE", "COPIED", "LEASE-PROMISE", "MESSAGE-LIMIT");
-    private static final String LOCK = "LOCK.canvass";
 
     @Spec
     private @Nullable CommandSpec spec;
@@ -70,9 +66,7 @@ final class RejoinCommand implements Callable<Integer> {
     private void wipe(Path marker) throws IOException {
         Path log = directory.resolve(LOG);
         if (Files.isDirectory(log)) {
-            try (FileChannel channel = FileChannel.open(
-                            log.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.READ, StandardOpenOption.WRITE);
-                    FileLock _ = locked(channel)) {
+            try (DirectoryLock _ = DirectoryLock.tryAcquire(log).orElseThrow(this::running)) {
                 FileSystemUtils.deleteRecursively(log);
             }
         }
@@ -82,17 +76,8 @@ final class RejoinCommand implements Callable<Integer> {
         Files.delete(marker);
     }
 
-    /** @throws ToolException if a running node uses the directory */
-    private FileLock locked(FileChannel channel) throws IOException {
-        try {
-            FileLock lock = channel.tryLock();
-            if (lock != null) {
-                return lock;
-            }
-        } catch (OverlappingFileLockException _) {
-            // A node in this JVM holds the lock.
-        }
-        throw new ToolException(
+    private ToolException running() {
+        return new ToolException(
                 ExitStatus.REFUSED, "A running node uses " + directory + ". Nothing was deleted. Stop the node first, then"
                         + " try again.");
     }

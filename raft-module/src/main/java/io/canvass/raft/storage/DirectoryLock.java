@@ -6,11 +6,12 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /** Ensures that only one store uses a directory. It locks the file {@value #FILE} and writes the process ID to it. */
-final class DirectoryLock implements AutoCloseable {
+public final class DirectoryLock implements AutoCloseable {
     static final String FILE = "LOCK.canvass";
 
     private static final int MAX_CONTENT_BYTES = 64;
@@ -43,14 +44,46 @@ final class DirectoryLock implements AutoCloseable {
                     "Close the other store first, or give each node a directory of its own.");
         }
         try {
-            FileChannel channel = FileChannel.open(directory.resolve(FILE), StandardOpenOption.CREATE,
-                    StandardOpenOption.READ, StandardOpenOption.WRITE);
-            DirectoryLock lock = new DirectoryLock(real, channel);
+            DirectoryLock lock = open(real);
             lock.lock(directory);
             return lock;
         } catch (IOException e) {
-            HELD.remove(real);
             throw unlockable(directory, e);
+        }
+    }
+
+    /**
+     * Locks the directory of a stopped store, for a tool that moves or deletes it. The process ID is not written, so this
+     * also works on a full disk.
+     *
+     * @return empty if a store in this or another process holds the directory
+     */
+    public static Optional<DirectoryLock> tryAcquire(Path directory) throws IOException {
+        Path real = directory.toRealPath();
+        if (!HELD.add(real)) {
+            return Optional.empty();
+        }
+        DirectoryLock lock = open(real);
+        try {
+            if (lock.channel.tryLock() != null) {
+                return Optional.of(lock);
+            }
+        } catch (IOException | RuntimeException | Error e) {
+            lock.closeAfter(e);
+            throw e;
+        }
+        lock.close();
+        return Optional.empty();
+    }
+
+    /** The directory must be in {@link #HELD}, and is removed from it on failure. */
+    private static DirectoryLock open(Path real) throws IOException {
+        try {
+            return new DirectoryLock(real, FileChannel.open(real.resolve(FILE), StandardOpenOption.CREATE,
+                    StandardOpenOption.READ, StandardOpenOption.WRITE));
+        } catch (IOException e) {
+            HELD.remove(real);
+            throw e;
         }
     }
 
