@@ -1,6 +1,7 @@
 package io.canvass.kv.server.connection;
 
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
@@ -10,6 +11,8 @@ import org.apache.coyote.http11.Http11NioProtocol;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,39 +31,39 @@ class ConnectionTest {
         }
     }
 
-    @Test
-    void aConnectionWithUnreadInputIsNotIdle() throws Exception {
-        PausedEndpoint endpoint = new PausedEndpoint();
+    private final PausedEndpoint endpoint = new PausedEndpoint();
+    private final Socket client = new Socket();
+
+    @BeforeEach
+    void connect() throws Exception {
         Http11NioProtocol protocol = new Http11NioProtocol(endpoint);
         protocol.setAddress(InetAddress.getLoopbackAddress());
         protocol.setPort(0);
         endpoint.start();
-        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), endpoint.getLocalPort())) {
-            Clients.send(client, "G");
-            Connection connection = endpoint.readable.get();
-            assertThat(connection.closeIfIdle()).as("closed with input").isFalse();
+        client.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), endpoint.getLocalPort()));
+    }
 
-            assertThat(connection.channel().read(ByteBuffer.allocate(1))).isOne();
-            assertThat(connection.closeIfIdle()).as("closed without input").isTrue();
-            assertThat(Clients.readToEnd(client)).isZero();
-        } finally {
-            endpoint.stop();
-        }
+    @AfterEach
+    void stop() throws Exception {
+        client.close();
+        endpoint.stop();
+    }
+
+    @Test
+    void aConnectionWithUnreadInputIsNotIdle() throws Exception {
+        Clients.send(client, "G");
+        Connection connection = endpoint.readable.get();
+        assertThat(connection.closeIfIdle()).as("closed with input").isFalse();
+
+        assertThat(connection.channel().read(ByteBuffer.allocate(1))).isOne();
+        assertThat(connection.closeIfIdle()).as("closed without input").isTrue();
+        assertThat(Clients.readToEnd(client)).isZero();
     }
 
     @Test
     void theEndOfTheInputEndsTheDiscardingOfABody() throws Exception {
-        PausedEndpoint endpoint = new PausedEndpoint();
-        Http11NioProtocol protocol = new Http11NioProtocol(endpoint);
-        protocol.setAddress(InetAddress.getLoopbackAddress());
-        protocol.setPort(0);
-        endpoint.start();
-        try (Socket client = new Socket(InetAddress.getLoopbackAddress(), endpoint.getLocalPort())) {
-            client.shutdownOutput();
-            UnreadBody body = new UnreadBody(1, System.nanoTime() + TimeUnit.HOURS.toNanos(1), UnreadBody.Then.KEEP_ALIVE);
-            assertThat(body.discard(endpoint.readable.get().wrapper())).as("the connection stays open").isFalse();
-        } finally {
-            endpoint.stop();
-        }
+        client.shutdownOutput();
+        UnreadBody body = new UnreadBody(1, System.nanoTime() + TimeUnit.HOURS.toNanos(1), UnreadBody.Then.KEEP_ALIVE);
+        assertThat(body.discard(endpoint.readable.get().wrapper())).as("the connection stays open").isFalse();
     }
 }
