@@ -23,7 +23,8 @@ final class DelCommand extends StoreCommand {
 
     @Override
     int run(CanvassClient client) {
-        long deleted = prefix ? client.deletePrefix(key) : count(client.delete(key));
+        String text = Arguments.text("KEY", key);
+        long deleted = prefix ? client.deletePrefix(text) : count(client.delete(text));
         print("deleted " + deleted);
         return deleted > 0 ? ExitStatus.DONE : ExitStatus.REFUSED;
     }

@@ -1,7 +1,8 @@
 package io.canvass.kv.tools;
 
-import java.io.PrintStream;
 import java.io.PrintWriter;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Set;
 
@@ -12,6 +13,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.TypeConversionException;
 
 /** The root command. Register new subcommands here. */
 @Command(
@@ -44,7 +46,7 @@ import picocli.CommandLine.Model.CommandSpec;
             "1:refused, failed, or the answer is no; nothing was changed",
             "2:invalid usage",
             "3:node or cluster unavailable; nothing was changed",
-            "4:outcome unknown"
+            "4:outcome unknown, or the output could not be written"
         })
 public final class Kvctl {
     static final String NAME = "kvctl";
@@ -64,7 +66,12 @@ public final class Kvctl {
     public static int run(String... args) {
         // The stores' routine log output is noise in a command-line tool.
         LoggingSystem.get(Kvctl.class.getClassLoader()).setLogLevel(LoggingSystem.ROOT_LOGGER_NAME, LogLevel.WARN);
-        return run(writer(System.out), writer(System.err), args);
+        PrintWriter err = new Output(System.err);
+        try {
+            return run(new Output(System.out), err, Arguments.restore(args));
+        } catch (ToolException e) {
+            return failed(e, err);
+        }
     }
 
     static int run(PrintWriter out, PrintWriter err, String... args) {
@@ -74,17 +81,25 @@ public final class Kvctl {
             root.usage(err);
             return ExitStatus.USAGE;
         }
-        root.setExecutionExceptionHandler((failure, line, _) -> failed(failure, line));
-        return root.execute(command);
+        root.setExecutionExceptionHandler((failure, line, _) -> failed(failure, line.getErr()));
+        int status = root.execute(command);
+        return status == ExitStatus.DONE && out.checkError() ? failed(Output.failure(), err) : status;
     }
 
     static CommandLine commands() {
-        return new CommandLine(new Kvctl());
+        return new CommandLine(new Kvctl()).setExpandAtFiles(false).registerConverter(Path.class, Kvctl::path);
     }
 
-    /** Uses the terminal's charset. */
-    private static PrintWriter writer(PrintStream stream) {
-        return new PrintWriter(stream, true, stream.charset());
+    private static Path path(String argument) {
+        try {
+            return Path.of(argument);
+        } catch (InvalidPathException e) {
+            throw new TypeConversionException(unusable(e));
+        }
+    }
+
+    private static String unusable(InvalidPathException path) {
+        return "The file name '" + path.getInput() + "' cannot be used in this locale. " + Arguments.SET_LOCALE;
     }
 
     private static String[] withoutFirst(String... args) {
@@ -94,11 +109,14 @@ public final class Kvctl {
     }
 
     /** Prints the message for an expected failure, and a stack trace for a bug. */
-    private static int failed(Exception failure, CommandLine line) {
-        PrintWriter err = line.getErr();
+    private static int failed(Exception failure, PrintWriter err) {
         if (failure instanceof ToolException foreseen) {
             err.println(NAME + ": " + foreseen.getMessage());
             return foreseen.exitStatus();
+        }
+        if (failure instanceof InvalidPathException path) {
+            err.println(NAME + ": " + unusable(path));
+            return ExitStatus.USAGE;
         }
         failure.printStackTrace(err);
         return ExitStatus.REFUSED;

@@ -3,8 +3,11 @@ package io.canvass.kv.tools;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
 import io.canvass.client.HeldLock;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -13,8 +16,11 @@ import picocli.CommandLine.Parameters;
 /** {@code kvctl lock}. */
 @Command(
         name = "lock",
-        description = "Run a command while holding a lock. If the lock is lost, the command and its descendants get SIGTERM, and SIGKILL"
-                + " after 10 seconds. The fencing token is in CANVASS_FENCING_TOKEN. The exit status is that of the command.")
+        description = "Run a command while holding a lock. If the lock is lost, or a signal ends kvctl or the command, the command"
+                + " and all processes that it has started get SIGTERM, and SIGKILL after 10 seconds. If kvctl itself gets SIGKILL,"
+                + " they get only SIGTERM. If the command exits by itself, the lock is released, and its background processes keep"
+                + " running. The fencing token is in CANVASS_FENCING_TOKEN. The exit status is that of the command, or 4 if"
+                + " the lock was lost.")
 final class LockCommand extends StoreCommand {
     @Parameters(index = "0", paramLabel = "NAME")
     private String name = "";
@@ -40,41 +46,70 @@ final class LockCommand extends StoreCommand {
     private Duration wait = Duration.ZERO;
 
     @Override
+    void check() {
+        List<String> all = commandLine().getParseResult().originalArgs();
+        if (all.contains("--") && all.size() - all.indexOf("--") <= command.size()) {
+            throw new ToolException(ExitStatus.USAGE, "The command contains '--', which kvctl would remove. Nothing was run."
+                    + " Put '--' before the command: kvctl lock NAME -- COMMAND.");
+        }
+    }
+
+    @Override
     int run(CanvassClient client) throws InterruptedException {
-        HeldLock lock = client.lock(name)
+        ProcessBuilder builder = new ProcessBuilder(NativeCommand.of(command)).inheritIO();
+        HeldLock lock = client.lock(Arguments.text("NAME", name))
                 .ttl(ttl)
                 .acquire(wait)
                 .orElseThrow(() -> new ToolException(
                         ExitStatus.REFUSED, "Another owner holds the lock '" + name + "'. Use --wait to set how long to wait for it."));
-        ProcessBuilder builder = new ProcessBuilder(command).inheritIO();
         builder.environment().put("CANVASS_FENCING_TOKEN", Long.toString(lock.token()));
-        Process process = start(builder);
-        ProcessTree tree = new ProcessTree(process);
+        ProcessTree tree = new ProcessTree(builder);
         lock.onLost(tree::terminate);
-        // On Ctrl-C or SIGTERM, stop the command before releasing the lock.
-        Thread interrupted = new Thread(() -> {
+        CompletableFuture<Void> released = new CompletableFuture<>();
+        // On Ctrl-C or SIGTERM, the JVM runs until this thread has seen the command end and has released the lock.
+        Thread hook = new Thread(() -> {
             tree.terminate();
-            client.close();
+            released.join();
         });
-        Runtime.getRuntime().addShutdownHook(interrupted);
-        int status = process.waitFor();
-        // Returning releases the lock, so the children must have ended first.
-        boolean terminated = tree.wasTerminated();
-        if (!isStopping(interrupted) && terminated) {
-            throw new ToolException(ExitStatus.UNKNOWN, "The lock '" + name + "' was lost, and the command was ended.");
-        }
-        return status;
-    }
-
-    private static Process start(ProcessBuilder builder) {
+        Optional<Integer> status;
+        boolean stopping;
+        boolean lost;
         try {
-            return builder.start();
+            Runtime.getRuntime().addShutdownHook(hook);
+            status = tree.run();
         } catch (IOException e) {
             throw new ToolException(ExitStatus.USAGE, "The command could not be started: " + e.getMessage());
+        } finally {
+            try {
+                lost = !release(lock);
+            } finally {
+                stopping = isStopping(hook);
+                released.complete(null);
+            }
+        }
+        if (status.isEmpty() && !stopping) {
+            throw new ToolException(ExitStatus.UNKNOWN, "The lock '" + name + "' was lost, and the command was ended.");
+        }
+        if (lost && !stopping) {
+            throw new ToolException(ExitStatus.UNKNOWN, "The lock '" + name + "' was lost while the command ran. The command"
+                    + " exited with status " + status.orElseThrow() + ".");
+        }
+        // After a signal, the JVM sets the exit status.
+        return status.orElse(ExitStatus.UNKNOWN);
+    }
+
+    /** Returns false if the lock was lost. A failure to release it does not replace the command's exit status. */
+    private boolean release(HeldLock lock) {
+        boolean held = lock.isHeld();
+        try {
+            return lock.release();
+        } catch (CanvassException e) {
+            commandLine().getErr().println(Kvctl.NAME + ": The lock '" + name + "' could not be released, and will expire. " + e.getMessage());
+            return held;
         }
     }
 
-    /** Whether this process is shutting down. If so, the shutdown hook cleans up. */
+    /** Whether this process is shutting down. If not, the hook is removed. */
     private static boolean isStopping(Thread hook) {
         try {
             return !Runtime.getRuntime().removeShutdownHook(hook);

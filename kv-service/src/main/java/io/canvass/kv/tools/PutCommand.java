@@ -1,7 +1,7 @@
 package io.canvass.kv.tools;
 
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -11,6 +11,7 @@ import java.util.Optional;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.WriteOption;
+import org.springframework.util.StreamUtils;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -19,11 +20,13 @@ import picocli.CommandLine.Parameters;
 @Command(name = "put", description = "Write a key.")
 final class PutCommand extends StoreCommand {
     private static final Path STANDARD_INPUT = Path.of("-");
+    /** The highest setting of {@code kv.value.max-size}. */
+    private static final int MAX_VALUE_BYTES = 8 << 20;
 
     @Parameters(index = "0", paramLabel = "KEY")
     private String key = "";
 
-    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE")
+    @Parameters(index = "1", arity = "0..1", paramLabel = "VALUE", description = "Put '--' before it if it can begin with '-'.")
     private Optional<String> value = Optional.empty();
 
     @Option(
@@ -56,25 +59,28 @@ final class PutCommand extends StoreCommand {
     }
 
     @Override
-    int run(CanvassClient client) throws IOException {
-        byte[] bytes = value.isPresent() ? value.get().getBytes(StandardCharsets.UTF_8) : read(file.orElseThrow());
+    int run(CanvassClient client) {
+        byte[] bytes = value.isPresent() ? Arguments.bytes(value.get()) : read(file.orElseThrow());
         List<WriteOption> options = new ArrayList<>();
         ttl.ifPresent(time -> options.add(WriteOption.ttl(time)));
         ifRevision.ifPresent(revision -> options.add(WriteOption.ifRevision(revision)));
         if (ifAbsent) {
             options.add(WriteOption.ifAbsent());
         }
-        print("revision " + client.put(key, bytes, options.toArray(WriteOption[]::new)).revision());
+        print("revision " + client.put(Arguments.text("KEY", key), bytes, options.toArray(WriteOption[]::new)).revision());
         return ExitStatus.DONE;
     }
 
-    private static byte[] read(Path file) throws IOException {
-        if (file.equals(STANDARD_INPUT)) {
-            return System.in.readAllBytes();
-        }
-        if (!Files.isReadable(file) || Files.isDirectory(file)) {
+    private static byte[] read(Path file) {
+        try (InputStream in = file.equals(STANDARD_INPUT) ? StreamUtils.nonClosing(System.in) : Files.newInputStream(file)) {
+            byte[] bytes = in.readNBytes(MAX_VALUE_BYTES + 1);
+            if (bytes.length > MAX_VALUE_BYTES) {
+                throw new ToolException(ExitStatus.REFUSED, "The value is longer than " + MAX_VALUE_BYTES
+                        + " bytes, the highest setting of kv.value.max-size. Nothing was written.");
+            }
+            return bytes;
+        } catch (IOException _) {
             throw new ToolException(ExitStatus.USAGE, "The file " + file + " cannot be read.");
         }
-        return Files.readAllBytes(file);
     }
 }

@@ -1,10 +1,12 @@
 package io.canvass.kv.tools;
 
+import java.io.PrintWriter;
 import java.util.concurrent.Callable;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.UnavailableException;
+import picocli.CommandLine;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Spec;
@@ -24,7 +26,15 @@ abstract class StoreCommand implements Callable<Integer> {
     void check() {}
 
     final void print(String line) {
-        Kvctl.out(spec).println(line);
+        out().println(line);
+    }
+
+    final PrintWriter out() {
+        return Kvctl.out(spec);
+    }
+
+    final CommandLine commandLine() {
+        return spec.commandLine();
     }
 
     @Override

@@ -29,6 +29,9 @@ class KvctlReferenceTest {
                 Run `bin/kvctl` in a checkout, or `java -jar canvass-kv-service.jar kvctl`. Without a URL, `bin/kvctl` looks for a node started by
                 `bin/cluster`, then for a local node on ports 8080 to 8083. Every command has `--help`.
 
+                Arguments keep their bytes in every locale, and `--` ends the options. Keys and lock names must be UTF-8, and a file name must be
+                valid in the locale. Otherwise the command fails with status 2. Messages are always UTF-8.
+
                 | Exit status | Meaning |
                 |---|---|
                 """);

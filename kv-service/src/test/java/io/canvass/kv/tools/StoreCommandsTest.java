@@ -13,6 +13,8 @@ import io.canvass.client.CanvassClient;
 import io.canvass.kv.api.ApiTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -69,6 +71,46 @@ class StoreCommandsTest extends ApiTest {
         assertThat(err.toString()).doesNotContain("\tat ");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"@@secret", "", "-x", "--ttl", "--", "-h", "_NULL_", "${env:PATH}", "\"a b\"", " a,b=%n\n"})
+    void anArgumentIsNotInterpreted(String argument) throws IOException {
+        assertThat(run("put", key, "--", argument)).as(err.toString()).isEqualTo(ExitStatus.DONE);
+        assertThat(store.contents()).containsEntry(key, argument);
+
+        Path file = folder.resolve("arguments");
+        assertThat(run("lock", key, "--", "sh", "-c", "printf '<%s>' \"$@\" > \"$0\"", file.toString(), argument, "@" + file)).isZero();
+        assertThat(Files.readString(file)).isEqualTo("<" + argument + "><@" + file + ">");
+    }
+
+    @Test
+    void aCommandDoesNotRunWithoutADoubleDashThatWasMeantForIt() {
+        Path never = folder.resolve("never");
+        assertThat(run("lock", key, "touch", "--", never.toString())).isEqualTo(ExitStatus.USAGE);
+        assertThat(never).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"get k", "put k v", "del k", "watch --initial k", "get --help"})
+    void aCommandFailsIfItsOutputCannotBeWritten(String command) {
+        http.put("/v1/kv/k", "v");
+        PrintWriter closed = new PrintWriter(new StringWriter());
+        closed.close();
+        assertThat(Kvctl.run(closed, new PrintWriter(err, true), (command + " --url " + url).split(" ", -1)))
+                .isEqualTo(ExitStatus.UNKNOWN);
+        assertThat(err.toString()).containsOnlyOnce("standard output");
+    }
+
+    @Test
+    void whatCannotBeReadWrittenOrEncodedIsReportedInOneLine() {
+        http.put("/v1/kv/k", "v");
+        for (String command : List.of(
+                "get k -o " + folder, "put k -f /dev/zero", "get \udcff", "del --prefix \udcff", "watch \udcff", "lock \udcff true",
+                "get k --token-file \udcff")) {
+            assertThat(run(command.split(" ", -1))).as(command).isIn(ExitStatus.REFUSED, ExitStatus.USAGE);
+            assertThat(err.toString()).as(command).startsWith("kvctl: ").hasLineCount(1);
+        }
+    }
+
     @Test
     void aCommandRunsUnderItsLock() {
         assertThat(run("lock", key, "--", "sh", "-c", "test \"$CANVASS_FENCING_TOKEN\" -gt 0 && exit 7")).isEqualTo(7);
@@ -79,6 +121,27 @@ class StoreCommandsTest extends ApiTest {
             assertThat(never).doesNotExist();
         }
         assertThat(run("lock", key, "/no/such/command")).isEqualTo(ExitStatus.USAGE);
+    }
+
+    @Test
+    @EnabledOnOs(OS.LINUX)
+    void theChildrenOfACommandThatIsKilledEndUnderTheLock() throws IOException {
+        Path child = Files.writeString(folder.resolve("child"), """
+                trap 'curl -s -o "$0.told" "$1"; exit' TERM
+                sleep 100 &
+                kill -KILL $PPID
+                wait
+                """);
+        String parent = "sh \"$0\" \"$1\" >/dev/null 2>&1 & wait";
+        assertThat(run("lock", key, "--ttl", "10m", "--", "sh", "-c", parent, child.toString(), url + "/v1/locks/" + key)).isEqualTo(137);
+        assertThat(folder.resolve("child.told")).content().contains("\"owner\"");
+    }
+
+    @Test
+    void aLossSinceTheLastRenewalIsReported() {
+        String script = "curl -s -o /dev/null -X DELETE -H \"If-Match: \\\"$CANVASS_FENCING_TOKEN\\\"\" \"$0\"";
+        assertThat(run("lock", key, "--ttl", "10m", "--", "sh", "-c", script, url + "/v1/locks/" + key)).isEqualTo(ExitStatus.UNKNOWN);
+        assertThat(err.toString()).contains("was lost");
     }
 
     @Test

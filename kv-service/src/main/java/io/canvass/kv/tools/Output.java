@@ -1,0 +1,32 @@
+package io.canvass.kv.tools;
+
+import java.io.PrintStream;
+import java.io.PrintWriter;
+import java.nio.charset.StandardCharsets;
+
+/** An output stream of the process. Text is written as UTF-8, whatever the locale. */
+final class Output extends PrintWriter {
+    private final PrintStream stream;
+
+    Output(PrintStream stream) {
+        super(stream, true, StandardCharsets.UTF_8);
+        this.stream = stream;
+    }
+
+    /** The failure of a command whose output was lost. The command may have changed something before that. */
+    static ToolException failure() {
+        return new ToolException(ExitStatus.UNKNOWN, "The standard output could not be written. It is closed, or its disk is full.");
+    }
+
+    @Override
+    public void write(String text, int offset, int length) {
+        String printable = Arguments.printable(text.substring(offset, offset + length));
+        super.write(printable, 0, printable.length());
+    }
+
+    /** Like text, a failure shows in {@link #checkError}. */
+    void writeBytes(byte[] bytes) {
+        flush();
+        stream.write(bytes, 0, bytes.length);
+    }
+}
