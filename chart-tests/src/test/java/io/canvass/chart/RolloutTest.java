@@ -63,7 +63,7 @@ class RolloutTest {
     }
 
     private static String hook(HasMetadata resource) {
-        return resource.getMetadata().getAnnotations().get("helm.sh/hook");
+        return resource.getMetadata().getAnnotations().getOrDefault("helm.sh/hook", "");
     }
 
     private static int weight(HasMetadata resource) {
