@@ -1,7 +1,6 @@
 package io.canvass.spring;
 
 import io.canvass.client.CanvassClient;
-import io.canvass.client.CanvassException;
 import io.canvass.client.MicrometerObserver;
 import io.micrometer.observation.ObservationRegistry;
 import org.springframework.beans.factory.ObjectProvider;
@@ -11,7 +10,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.health.autoconfigure.contributor.ConditionalOnEnabledHealthIndicator;
-import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -44,17 +42,8 @@ public final class CanvassAutoConfiguration {
         @Bean
         @ConditionalOnEnabledHealthIndicator("canvass")
         @ConditionalOnMissingBean(name = "canvassHealthIndicator")
-        HealthIndicator canvassHealthIndicator(CanvassClient client, Environment environment) {
-            String key = environment.getProperty("canvass.health.key", "health");
-            return () -> {
-                try {
-                    // A linearizable read needs a valid token, a leader and a majority.
-                    client.get(key);
-                    return Health.up().build();
-                } catch (CanvassException e) {
-                    return Health.down(e).withDetail("canvass.health.key", key).build();
-                }
-            };
+        HealthIndicator canvassHealthIndicator(CanvassClient client, ObjectProvider<ConfigStatus> configuration, Environment environment) {
+            return new CanvassHealthIndicator(client, configuration, Binder.get(environment));
         }
     }
 }

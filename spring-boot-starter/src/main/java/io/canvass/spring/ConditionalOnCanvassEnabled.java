@@ -6,11 +6,11 @@ import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import org.springframework.context.annotation.Conditional;
 
 /** Matches unless {@code canvass.enabled} is {@code false}. Every auto-configuration of the starter has this condition. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented
-@ConditionalOnProperty(name = "canvass.enabled", matchIfMissing = true)
+@Conditional(EnabledCondition.class)
 public @interface ConditionalOnCanvassEnabled {}

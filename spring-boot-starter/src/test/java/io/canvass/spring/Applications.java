@@ -17,7 +17,7 @@ final class Applications {
 
     static ConfigurableApplicationContext start(Class<?> configuration, String... settings) {
         return new SpringApplicationBuilder(configuration, Starter.class)
-                .properties("spring.main.banner-mode=off", "logging.level.root=warn", "canvass.timeout=60s")
+                .properties("spring.main.banner-mode=off", "logging.level.root=warn", "canvass.timeout=60s", "canvass.health.timeout=60s")
                 .run(Stream.of(settings).map(setting -> "--" + setting).toArray(String[]::new));
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.regex.Pattern;
 
+import io.canvass.spring.trials.Relay;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
 import org.junit.jupiter.api.Tag;
@@ -17,8 +18,9 @@ import org.springframework.boot.SpringBootVersion;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Follows the README: clones the last commit, installs the starter, and uses it in a new project. The project runs on this JVM and on the
- * {@code java} of the PATH. Maven downloads into an empty local repository, unless {@code -Dnew-project.repository} names one.
+ * Follows the README: clones the last commit, installs the starter, and uses it in a new project. Its profile {@code dev} runs on the
+ * {@code java} of the PATH, and {@code prod} on this JVM.
+ * Maven downloads into an empty local repository, unless {@code -Dnew-project.repository} names one.
  */
 @CanvassTest
 @Timeout(1200)
@@ -44,9 +46,15 @@ class NewProjectIT {
 
             @org.springframework.boot.autoconfigure.SpringBootApplication
             public class Demo {
-                public static void main(String[] args) {
-                    try (var app = org.springframework.boot.SpringApplication.run(Demo.class)) {
-                        app.getBean(io.canvass.client.CanvassClient.class).put("seen", app.getEnvironment().getProperty("color"));
+                public static void main(String[] args) throws InterruptedException {
+                    try (var app = org.springframework.boot.SpringApplication.run(Demo.class, args)) {
+                        var client = app.getBean(io.canvass.client.CanvassClient.class);
+                        var painter = app.getBean(Painter.class);
+                        client.put("seen", painter.color());
+                        client.put("shop.yaml", "shop.color: changed");
+                        while (!painter.color().equals("changed")) {
+                            Thread.sleep(10);
+                        }
                     }
                 }
             }
@@ -78,8 +86,8 @@ class NewProjectIT {
         Path repository = repository();
         String useRepository = "-Dmaven.repo.local=" + repository;
         Path clone = cloneLastCommit();
-        String readme = Files.readString(clone.resolve("README.md")).split("## Spring Boot\n", 2)[1];
-        run(clone, "sh", "-c", block(readme, "bash") + " \"$0\"", useRepository);
+        String readme = Files.readString(clone.resolve("README.md")).split("## Spring Boot\n", 2)[1].split("\n## ", 2)[0];
+        assertThat(run(clone, "sh", "-c", block(readme, "bash") + " \"$0\"", useRepository)).doesNotContain("WARNING");
         for (String library : List.of("canvass-client", "canvass-spring-boot-starter")) {
             assertThat(repository.resolve("io/canvass").resolve(library))
                     .isDirectoryRecursivelyContaining("glob:**-sources.jar")
@@ -91,31 +99,46 @@ class NewProjectIT {
                 .replace("@bom@", block(Files.readString(clone.resolve("docs/java/installing.md")), "xml"))
                 .replace("@starter@", block(readme, "xml")));
         write(project.resolve("src/main/java/demo"), "Demo.java", APPLICATION);
-        write(project.resolve("src/main/resources"), "application.properties",
-                block(readme, "properties").replaceAll("http://localhost:[0-9]+", server.url()));
-        run(project, "mvn", "-B", useRepository, "package", "spring-boot:repackage");
+        write(project.resolve("src/main/java/demo"), "Painter.java", "package demo;\n" + block(readme, "java"));
+        try (Relay dev = Relay.to(server.url()); Relay prod = Relay.to(server.url())) {
+            for (String file : blocks(readme, "properties")) {
+                write(project.resolve("src/main/resources"), file.lines().findFirst().orElseThrow().substring("# ".length()),
+                        file.replaceAll("http://localhost:[0-9]+", dev.url()).replace("http://canvass.example.com:8080", prod.url()));
+            }
+            run(project, "mvn", "-B", useRepository, "package", "spring-boot:repackage");
+            String storeFile = blocks(readme, "bash").get(1).replace("localhost:8081", server.url());
 
-        for (String java : List.of("java", System.getProperty("java.home") + "/bin/java")) {
-            String color = "green for " + java;
-            server.client().put("app/color", color);
-            run(project, java, "-XX:TieredStopAtLevel=1", "-jar", "target/demo.jar");
-            assertThat(server.client().get("seen").orElseThrow().text()).isEqualTo(color);
+            run(project, "sh", "-c", storeFile);
+            assertThat(run(project, "java", "-XX:TieredStopAtLevel=1", "-jar", "target/demo.jar")).contains("Imported canvass:shop.yaml");
+            assertThat(server.client().get("seen").orElseThrow().text()).isEqualTo("green");
+            assertThat(prod.accepted()).isZero();
+
+            dev.refuse();
+            run(project, "sh", "-c", storeFile);
+            run(project, System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1", "-jar", "target/demo.jar",
+                    "--spring.profiles.active=prod");
+            assertThat(server.client().get("seen").orElseThrow().text()).isEqualTo("gold");
         }
     }
 
     private static String block(String page, String language) {
-        return Pattern.compile("(?s)```" + language + "\n(.*?)\n```").matcher(page).results().findFirst().orElseThrow().group(1);
+        return blocks(page, language).get(0);
+    }
+
+    private static List<String> blocks(String page, String language) {
+        return Pattern.compile("(?s)```" + language + "\n(.*?)\n```").matcher(page).results().map(block -> block.group(1)).toList();
     }
 
     private static void write(Path directory, String name, String text) throws Exception {
         Files.writeString(Files.createDirectories(directory).resolve(name), text);
     }
 
-    private void run(Path directory, String... command) throws Exception {
+    private String run(Path directory, String... command) throws Exception {
         File log = folder.resolve("log").toFile();
         Process process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log).start();
         try {
             assertThat(process.waitFor()).as("%s%n%s", List.of(command), Files.readString(log.toPath())).isZero();
+            return Files.readString(log.toPath());
         } finally {
             process.descendants().forEach(ProcessHandle::destroyForcibly);
             process.destroyForcibly();

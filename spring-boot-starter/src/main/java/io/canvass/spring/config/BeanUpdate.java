@@ -1,55 +1,143 @@
 package io.canvass.spring.config;
 
-import java.beans.PropertyDescriptor;
+import java.lang.reflect.Field;
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReadWriteLock;
+import java.util.stream.Stream;
 
-import org.springframework.beans.BeanUtils;
-import org.springframework.beans.BeanWrapper;
-import org.springframework.beans.BeanWrapperImpl;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Updates a mutable properties bean. Binding the bean again in place would keep deleted values and apply invalid values. */
+/**
+ * Updates a mutable properties bean with what differs between two copies. Binding the bean again in place would keep deleted values.
+ * Setters come first, because they may have effects. Then come the fields that no getter shows or that an init method derives.
+ */
+@SuppressWarnings("ReferenceEquality")
 final class BeanUpdate {
-    private BeanUpdate() {}
+    private final Set<Object> visited = Collections.newSetFromMap(new IdentityHashMap<>());
+    private final Set<Object> beans = Collections.newSetFromMap(new IdentityHashMap<>());
 
-    /** Copies the properties that differ between {@code before} and {@code after} to the target. */
-    static void copyChanges(Object before, Object after, Object target) {
-        BeanWrapper old = new BeanWrapperImpl(before);
-        BeanWrapper next = new BeanWrapperImpl(after);
-        BeanWrapper bean = new BeanWrapperImpl(target);
-        for (PropertyDescriptor property : next.getPropertyDescriptors()) {
-            String name = property.getName();
-            boolean writable = property.getWriteMethod() != null;
-            // A getter without a setter or a field computes its value.
-            if (property.getReadMethod() == null || (!writable && ReflectionUtils.findField(after.getClass(), name) == null)) {
-                continue;
+    private BeanUpdate(Collection<Object> beans) {
+        this.beans.addAll(beans);
+    }
+
+    static Object withoutProxy(Object bean) {
+        Object target = AopProxyUtils.getSingletonTarget(bean);
+        return target == null ? bean : withoutProxy(target);
+    }
+
+    /** @param beans the beans and copies that {@code after} may refer to. The target keeps its own references to them */
+    static void copyChanges(Object before, Object after, Object target, Collection<Object> beans) {
+        new BeanUpdate(beans).update(before, after, target);
+    }
+
+    private void update(Object before, Object after, Object target) {
+        Class<?> type = after.getClass();
+        if (!type.isInstance(before) || !type.isInstance(target) || !visited.add(target)) {
+            return;
+        }
+        for (Method setter : ReflectionUtils.getUniqueDeclaredMethods(type, ReflectionUtils.USER_DECLARED_METHODS)) {
+            getter(setter, type).ifPresent(getter -> set(getter, setter, before, after, target));
+        }
+        ReflectionUtils.doWithFields(type, field -> copy(field, before, after, target),
+                field -> !Modifier.isStatic(field.getModifiers()) && !field.getName().contains("$") && field.trySetAccessible());
+    }
+
+    /** Spring Boot binds through package-private accessors too. */
+    private static Optional<Method> getter(Method setter, Class<?> type) {
+        if (!setter.getName().startsWith("set") || setter.getParameterCount() != 1 || !isAccessor(setter)) {
+            return Optional.empty();
+        }
+        return Stream.of("get", "is")
+                .flatMap(verb -> Stream.ofNullable(ReflectionUtils.findMethod(type, verb + setter.getName().substring("set".length()))))
+                .filter(getter -> getter.getReturnType() == setter.getParameterTypes()[0] && isAccessor(getter))
+                .findFirst();
+    }
+
+    private static boolean isAccessor(Method method) {
+        return (method.getModifiers() & (Modifier.PRIVATE | Modifier.PROTECTED | Modifier.STATIC)) == 0 && method.trySetAccessible();
+    }
+
+    private void set(Method getter, Method setter, Object before, Object after, Object target) {
+        try {
+            Object value = getter.invoke(after);
+            if (!same(getter.invoke(before), value) && !isBean(value)) {
+                setter.invoke(target, value);
             }
-            Object oldValue = old.getPropertyValue(name);
-            Object value = next.getPropertyValue(name);
-            if (Objects.deepEquals(oldValue, value)) {
-                continue;
-            }
-            Object current = bean.getPropertyValue(name);
-            if (writable) {
-                bean.setPropertyValue(name, value);
-            } else if (oldValue != null && value != null && current != null) {
-                copyInto(oldValue, value, current);
+        } catch (ReflectiveOperationException e) {
+            // A setter may compare its value with one that is still old. The copy has accepted all values, and the fields follow.
+        }
+    }
+
+    private void copy(Field field, Object before, Object after, Object target) throws IllegalAccessException {
+        Object old = field.get(before);
+        Object value = field.get(after);
+        Object current = field.get(target);
+        if (same(old, value) || same(current, value) || isBean(value) || isResource(value) || isResource(current)) {
+            return;
+        }
+        if (!Modifier.isFinal(field.getModifiers())) {
+            field.set(target, value);
+        } else if (old != null && value != null && current != null) {
+            try {
+                copyInto(old, value, current);
+            } catch (UnsupportedOperationException e) {
+                // A constant, or a view of another field.
             }
         }
     }
 
     @SuppressWarnings("unchecked")
-    private static void copyInto(Object before, Object after, Object target) {
-        if (after instanceof Map<?, ?> map) {
-            ((Map<Object, Object>) target).putAll(map);
-            ((Map<Object, Object>) target).keySet().retainAll(map.keySet());
-        } else if (after instanceof Collection<?> elements) {
-            ((Collection<Object>) target).clear();
-            ((Collection<Object>) target).addAll(elements);
-        } else if (!after.getClass().getName().startsWith("java.") && !BeanUtils.isSimpleProperty(after.getClass())) {
-            copyChanges(before, after, target);
+    private void copyInto(Object before, Object after, Object target) {
+        if (after instanceof Map<?, ?> map && target instanceof Map<?, ?> entries) {
+            ((Map<Object, Object>) entries).putAll(map);
+            entries.keySet().retainAll(map.keySet());
+        } else if (after instanceof Collection<?> elements && target instanceof Collection<?> collection) {
+            collection.clear();
+            ((Collection<Object>) collection).addAll(elements);
+        } else if (after instanceof AtomicReference<?> value && target instanceof AtomicReference<?> holder) {
+            ((AtomicReference<@Nullable Object>) holder).set(value.get());
+        } else if (after instanceof AtomicInteger value && target instanceof AtomicInteger holder) {
+            holder.set(value.get());
+        } else if (after instanceof AtomicLong value && target instanceof AtomicLong holder) {
+            holder.set(value.get());
+        } else if (after instanceof AtomicBoolean value && target instanceof AtomicBoolean holder) {
+            holder.set(value.get());
+        } else if (!after.getClass().getName().startsWith("java.")) {
+            update(before, after, target);
         }
+    }
+
+    private static boolean same(@Nullable Object one, @Nullable Object other) {
+        // These have no equals method. A counter that the application keeps in the bean must not be reset.
+        boolean atomic = one instanceof AtomicInteger || one instanceof AtomicLong || one instanceof AtomicBoolean;
+        if (one instanceof AtomicReference<?> first && other instanceof AtomicReference<?> second) {
+            return Objects.deepEquals(first.get(), second.get());
+        }
+        return atomic ? String.valueOf(one).equals(String.valueOf(other)) : Objects.deepEquals(one, other);
+    }
+
+    private boolean isBean(@Nullable Object value) {
+        return value != null && beans.contains(value);
+    }
+
+    private static boolean isResource(@Nullable Object value) {
+        return value instanceof AutoCloseable || value instanceof Executor || value instanceof Thread
+                || value instanceof Lock || value instanceof ReadWriteLock || (value != null && value.getClass() == Object.class);
     }
 }

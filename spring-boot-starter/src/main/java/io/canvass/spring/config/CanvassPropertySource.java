@@ -1,41 +1,54 @@
 package io.canvass.spring.config;
 
-import java.util.Collections;
+import java.util.HashMap;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Set;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-import org.springframework.core.env.MapPropertySource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.origin.Origin;
+import org.springframework.boot.origin.OriginLookup;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.EnumerablePropertySource;
 
-/**
- * The keys under a prefix, read at one revision. Under {@code app/}, the key {@code app/shop/color} is the property
- * {@code shop.color}.
- */
-final class CanvassPropertySource extends MapPropertySource {
-    private final String prefix;
+/** The current properties of one location. The source stays in the environment, so that a library's wrapper around it stays too. */
+final class CanvassPropertySource extends EnumerablePropertySource<Location> implements OriginLookup<String> {
+    private final Imports imports;
 
-    CanvassPropertySource(String prefix, Map<String, String> keys) {
-        super("canvass:" + prefix, properties(prefix, keys));
-        this.prefix = prefix;
+    CanvassPropertySource(Location location, Imports imports) {
+        super(location.toString(), location);
+        this.imports = imports;
     }
 
-    private static Map<String, Object> properties(String prefix, Map<String, String> keys) {
-        Map<String, Object> properties = new TreeMap<>();
-        // Sorted, so that all instances resolve a conflict between a.b and a/b in the same way.
-        new TreeMap<>(keys).forEach((key, value) -> properties.put(key.substring(prefix.length()).replace('/', '.'), value));
-        return Collections.unmodifiableMap(properties);
+    /** Whether changes of the location reach the environment. A library may have replaced the source, or cache its values. */
+    static boolean isLive(Location location, Imports imports, ConfigurableEnvironment environment) {
+        // The source returns the visible values for its own name. Only the second question shows a cache.
+        return Stream.of(new HashMap<>(imports.visible()), new HashMap<>(imports.visible())).allMatch(marker -> imports.with(
+                marker, () -> environment.getPropertySources().stream()
+                        .anyMatch(found -> isSame(found.getProperty(location.toString()), marker))));
     }
 
-    String prefix() {
-        return prefix;
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isSame(@Nullable Object answer, Map<Location, Content> marker) {
+        return answer == marker;
     }
 
-    Set<String> differences(CanvassPropertySource other) {
-        return Stream.concat(source.keySet().stream(), other.source.keySet().stream())
-                .filter(property -> !Objects.equals(getProperty(property), other.getProperty(property)))
-                .collect(Collectors.toUnmodifiableSet());
+    @Override
+    public @Nullable Object getProperty(String property) {
+        return property.equals(name) && imports.isChecking() ? imports.visible() : imports.content(source).value(property);
+    }
+
+    @Override
+    public boolean containsProperty(String property) {
+        return imports.content(source).value(property) != null;
+    }
+
+    @Override
+    public String[] getPropertyNames() {
+        return imports.logLevels().withoutDeferred(imports.content(source).names());
+    }
+
+    @Override
+    public @Nullable Origin getOrigin(String property) {
+        return imports.content(source).origin(property);
     }
 }

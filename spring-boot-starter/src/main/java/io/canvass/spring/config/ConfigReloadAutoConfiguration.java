@@ -1,29 +1,79 @@
 package io.canvass.spring.config;
 
+import java.util.List;
+import java.util.Optional;
+
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.BackgroundTasks;
 import io.canvass.spring.CanvassAutoConfiguration;
+import io.canvass.spring.CanvassConnectionDetails;
+import io.canvass.spring.CanvassProperties;
 import io.canvass.spring.ConditionalOnCanvassEnabled;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.context.properties.ConfigurationPropertiesBindHandlerAdvisor;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.ConfigurableEnvironment;
 
 /** Keeps imported configuration up to date. */
 @AutoConfiguration(after = CanvassAutoConfiguration.class)
 @ConditionalOnCanvassEnabled
 @ConditionalOnBean(CanvassClient.class)
 public final class ConfigReloadAutoConfiguration {
+    /** For a context without a {@code SpringApplication}, such as a test with {@code ConfigDataApplicationContextInitializer}. */
     @Bean
-    LiveProperties canvassLiveProperties(ConfigurableApplicationContext context) {
-        return new LiveProperties(context);
+    static BeanFactoryPostProcessor canvassLateImport(ConfigurableEnvironment environment) {
+        return beans -> ImportListener.read(environment).ifPresent(imports -> beans.registerSingleton(Imports.BEAN, imports));
     }
 
     @Bean
-    BackgroundTasks canvassConfigWatchers(CanvassClient client, LiveProperties properties, ConfigurableApplicationContext context) {
-        return new BackgroundTasks("canvass-config", context.getEnvironment().getPropertySources().stream()
-                .filter(CanvassPropertySource.class::isInstance)
-                .map(source -> new PrefixWatcher(client, properties, context, (CanvassPropertySource) source))
-                .toList());
+    static ConfigurationPropertiesBindHandlerAdvisor canvassFreshNames() {
+        return FreshNames::new;
+    }
+
+    private static Imports imports(ConfigurableApplicationContext context) {
+        return context.containsBean(Imports.BEAN) ? context.getBean(Imports.BEAN, Imports.class) : Imports.none();
+    }
+
+    @Bean
+    LiveProperties canvassLiveProperties(ConfigurableApplicationContext context) {
+        return new LiveProperties(context.getBeanFactory(), imports(context));
+    }
+
+    @Bean
+    Reloader canvassConfigReloader(
+            CanvassClient client,
+            LiveProperties properties,
+            ObjectProvider<CanvassConnectionDetails> connections,
+            Optional<SpringCloud> cloud,
+            ConfigurableApplicationContext context) {
+        Imports imports = imports(context);
+        Binder binder = Binder.get(context.getEnvironment());
+        List<String> connected = connections.stream().flatMap(details -> details.nodes().stream()).toList();
+        List<String> nodes = connected.isEmpty() ? binder.bindOrCreate("canvass", CanvassProperties.class).nodes() : connected;
+        ClusterCheck.verify(imports, client, nodes);
+        Updater updater = new Updater(imports, context.getEnvironment(), properties, cloud);
+        return new Reloader(client, imports, updater, new Fallback(binder, imports.activation(), nodes), context);
+    }
+
+    @Bean
+    BackgroundTasks canvassConfigWatchers(Reloader reloader, ConfigurableApplicationContext context) {
+        List<Runnable> tasks = imports(context).entries().isEmpty() ? List.of() : List.of(reloader::run);
+        return new BackgroundTasks("canvass-config", tasks);
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @ConditionalOnClass(name = "org.springframework.cloud.context.scope.refresh.RefreshScope")
+    static class ForSpringCloud {
+        @Bean
+        SpringCloudBridge canvassSpringCloud(ConfigurableApplicationContext context) {
+            return new SpringCloudBridge(context.getBeanFactory());
+        }
     }
 }

@@ -1,108 +1,168 @@
 package io.canvass.spring.config;
 
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
-import org.springframework.beans.factory.config.AutowireCapableBeanFactory;
-import org.springframework.beans.factory.config.NamedBeanHolder;
-import org.springframework.boot.context.properties.ConfigurationProperties;
-import org.springframework.boot.context.properties.ConfigurationPropertiesBindingPostProcessor;
-import org.springframework.boot.context.properties.ConstructorBound;
-import org.springframework.boot.context.properties.bind.BindMethod;
-import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
-import org.springframework.context.ConfigurableApplicationContext;
-import org.springframework.core.annotation.AnnotatedElementUtils;
-import org.springframework.core.env.MutablePropertySources;
-import org.springframework.util.ClassUtils;
+import org.springframework.beans.BeansException;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /** The current values of {@code @ConfigurationProperties} classes and records. Thread-safe. */
 public final class LiveProperties {
-    private final ConfigurableApplicationContext context;
-    /** The current values, keyed by bean name. */
-    private final Map<String, Object> snapshots = new ConcurrentHashMap<>();
+    private final ConfigurableListableBeanFactory factory;
+    private final Beans beans;
+    private final Imports imports;
+    /** The current values, keyed by bean name. A change replaces the map. */
+    private volatile Map<String, Object> snapshots = new ConcurrentHashMap<>();
 
-    LiveProperties(ConfigurableApplicationContext context) {
-        this.context = context;
+    LiveProperties(ConfigurableListableBeanFactory factory, Imports imports) {
+        this.factory = factory;
+        this.beans = new Beans(factory);
+        this.imports = imports;
     }
 
     /** Returns a snapshot of the values at one revision. Call this again to see later changes. */
     public <T> T get(Class<T> type) {
-        NamedBeanHolder<T> bean = context.getBeanFactory().resolveNamedBean(type);
-        Object snapshot = snapshots.get(bean.getBeanName());
-        return type.cast(snapshot != null ? snapshot : snapshot(bean.getBeanName()));
+        String bean = beans.target(factory.resolveNamedBean(type).getBeanName());
+        if (imports.isChecking()) {
+            // The caller is a copy that is being checked with other values.
+            return type.cast(copy(bean));
+        }
+        Object snapshot = snapshots.get(bean);
+        return type.cast(snapshot != null ? snapshot : snapshot(bean));
     }
 
     private synchronized Object snapshot(String bean) {
-        return snapshots.computeIfAbsent(bean, this::bind);
+        Object snapshot = snapshots.get(bean);
+        if (snapshot == null) {
+            // Not computeIfAbsent, because the copy's init method may call get.
+            snapshot = copy(bean);
+            snapshots.put(bean, snapshot);
+        }
+        return snapshot;
     }
 
-    /**
-     * Replaces a property source and updates the beans. If a value cannot be bound or is not valid, this throws and keeps the old source.
-     *
-     * @return the names of the changed properties
-     */
-    Set<String> replace(CanvassPropertySource old, CanvassPropertySource next) {
-        Set<String> changed = old.differences(next);
-        // Outside the lock: the constructor of a lazy bean may call get.
-        Map<String, Object> beans = Stream.of(context.getBeanNamesForAnnotation(ConfigurationProperties.class))
-                .filter(bean -> isAffected(bean, changed))
-                .collect(Collectors.toMap(bean -> bean, context::getBean));
-        MutablePropertySources sources = context.getEnvironment().getPropertySources();
+    /** A copy with the values that the calling thread sees. */
+    private Object copy(String bean) {
+        return initializedCopy(bean).orElseGet(() -> new Copies(factory, imports, List.of(bean), Set.of(bean)).getBean(bean));
+    }
+
+    private Optional<Object> initializedCopy(String bean) {
+        return beans.holdsResources(bean) ? Optional.empty() : attempt(new Copies(factory, imports, List.of(bean), Set.of()), bean);
+    }
+
+    private static Optional<Object> attempt(Copies copies, String bean) {
+        try {
+            return Optional.of(copies.getBean(bean));
+        } catch (BeansException e) {
+            return Optional.empty();
+        }
+    }
+
+    /** Publishes the next values and updates the beans. If a bean rejects the values, this throws and changes nothing. */
+    void replace(ChangedNames names, Map<Location, Content> applied, Map<Location, Content> next) {
+        Check check = new Check(beans.affectedBy(names), applied, next);
+        Map<String, Object> before = new HashMap<>();
+        Map<String, Object> after;
+        Map<String, Object> values;
         synchronized (this) {
-            Map<String, Object> before = bindAll(beans.keySet());
-            sources.replace(old.getName(), next);
-            Map<String, Object> after;
-            try {
-                after = bindAll(beans.keySet());
-            } catch (RuntimeException e) {
-                sources.replace(old.getName(), old);
-                throw e;
-            }
-            before.forEach((bean, values) -> {
-                if (!isImmutable(bean)) {
-                    // Bind a second copy, so that the bean shares no mutable objects with the snapshot.
-                    BeanUpdate.copyChanges(values, bind(bean), Objects.requireNonNull(beans.get(bean)));
+            check.targets.forEach((bean, target) -> before.put(bean, imports.with(applied, () -> current(bean, target))));
+            after = check.copy();
+            // A second copy, so that a bean shares no mutable objects with its snapshot.
+            values = check.targets.isEmpty() ? Map.of() : check.copy();
+        }
+        // Outside the lock: another thread may be creating one of these beans, and call get.
+        check.refreshScope();
+        synchronized (this) {
+            imports.publish(next);
+            Map<String, Object> updated = new ConcurrentHashMap<>(snapshots);
+            updated.keySet().removeAll(check.affected);
+            updated.putAll(after);
+            snapshots = updated;
+            check.targets.forEach((bean, target) -> BeanUpdate.copyChanges(
+                    Objects.requireNonNull(before.get(bean)), Objects.requireNonNull(values.get(bean)), target, values.values()));
+        }
+    }
+
+    private Object current(String bean, Object target) {
+        try {
+            Object snapshot = snapshots.get(bean);
+            return snapshot != null ? snapshot : copy(bean);
+        } catch (BeansException e) {
+            // The values were valid at startup, but a check depends on something else too.
+            return target;
+        }
+    }
+
+    /** Tries the next values on copies. A failure counts only if the same attempt works with the applied values. */
+    private final class Check {
+        private final Set<String> affected;
+        private final Map<Location, Content> applied;
+        private final Map<Location, Content> next;
+        private final Map<String, Object> targets = new HashMap<>();
+        private final Set<String> uninitialized;
+
+        Check(Set<String> affected, Map<Location, Content> applied, Map<Location, Content> next) {
+            this.affected = affected;
+            this.applied = applied;
+            this.next = next;
+            affected.forEach(bean -> beans.mutableInstance(bean).ifPresent(target -> targets.put(bean, target)));
+            this.uninitialized = affected.stream().filter(beans::holdsResources).collect(Collectors.toCollection(HashSet::new));
+        }
+
+        Map<String, Object> copy() {
+            Copies copies = new Copies(factory, imports, affected, uninitialized);
+            Map<String, Object> copied = new HashMap<>();
+            for (String bean : affected) {
+                try {
+                    copied.put(bean, imports.with(next, () -> copies.getBean(bean)));
+                } catch (BeansException e) {
+                    if (imports.with(applied, () -> initializedCopy(bean)).isPresent()) {
+                        throw e;
+                    }
+                    // The init method may work only once. Binding must work, unless the bean is lazy and has never been valid.
+                    uninitialized.add(bean);
+                    Copies bound = new Copies(factory, imports, List.of(bean), uninitialized);
+                    if (factory.containsSingleton(bean) || imports.with(applied, () -> attempt(bound, bean)).isPresent()) {
+                        copied.put(bean, imports.with(next, () -> copies.getBean(bean)));
+                    }
                 }
-            });
-            snapshots.putAll(after);
+            }
+            return copied;
         }
-        return changed;
-    }
 
-    private Map<String, Object> bindAll(Set<String> beans) {
-        return beans.stream().collect(Collectors.toMap(bean -> bean, this::bind));
-    }
-
-    /** Skips Spring's own settings, which are read only at startup. */
-    private boolean isAffected(String bean, Set<String> changed) {
-        Class<?> type = type(bean);
-        ConfigurationProperties annotation = AnnotatedElementUtils.findMergedAnnotation(type, ConfigurationProperties.class);
-        if (annotation == null || type.getName().startsWith("org.springframework.")) {
-            return false;
+        /** The scope would create its beans only when they are used, and fail every call from then on. */
+        void refreshScope() {
+            List<String> scoped = beans.inRefreshScope();
+            Set<String> all = new LinkedHashSet<>(affected);
+            all.addAll(scoped);
+            for (String bean : scoped) {
+                Optional<BeansException> failure = failure(bean, all, scoped, next);
+                if (failure.isPresent() && failure(bean, all, scoped, applied).isEmpty()) {
+                    throw failure.get();
+                }
+            }
         }
-        ConfigurationPropertyName prefix = ConfigurationPropertyName.of(annotation.prefix());
-        return changed.stream().anyMatch(name -> prefix.isAncestorOf(ConfigurationPropertyName.adapt(name, '.')));
-    }
 
-    private Class<?> type(String bean) {
-        return ClassUtils.getUserClass(Objects.requireNonNull(context.getType(bean)));
-    }
-
-    private boolean isImmutable(String bean) {
-        return context.getBeanFactory().getBeanDefinition(bean).getAttribute(BindMethod.class.getName()) == BindMethod.VALUE_OBJECT;
-    }
-
-    /** Binds a new object with the same binder, converters and validators that Spring Boot uses at startup. */
-    private Object bind(String bean) {
-        if (isImmutable(bean)) {
-            return ConstructorBound.from(context, bean, type(bean));
+        private Optional<BeansException> failure(String bean, Set<String> all, List<String> scoped, Map<Location, Content> contents) {
+            Set<String> skipped = new HashSet<>(uninitialized);
+            scoped.forEach(skipped::remove);
+            Copies copies = new Copies(factory, imports, all, skipped);
+            try {
+                imports.with(contents, () -> copies.getBean(bean));
+                return Optional.empty();
+            } catch (BeansException e) {
+                return Optional.of(e);
+            } finally {
+                scoped.forEach(copies::destroySingleton);
+            }
         }
-        Object fresh = context.getBeanFactory().autowire(type(bean), AutowireCapableBeanFactory.AUTOWIRE_CONSTRUCTOR, false);
-        context.getBean(ConfigurationPropertiesBindingPostProcessor.class).postProcessBeforeInitialization(fresh, bean);
-        return fresh;
     }
 }

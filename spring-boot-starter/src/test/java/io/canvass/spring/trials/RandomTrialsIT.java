@@ -33,7 +33,7 @@ class RandomTrialsIT {
     private static final Map<String, Factory> TRIALS = new TreeMap<>();
 
     static {
-        // TRIALS.put("configuration", ConfigurationTrial::new);
+        TRIALS.put("configuration", ConfigurationTrial::new);
 
         TRIALS.put("connections", ConnectionsTrial::new);
 

@@ -1,0 +1,135 @@
+package io.canvass.spring.config;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
+import org.springframework.boot.env.PropertiesPropertySourceLoader;
+import org.springframework.boot.env.YamlPropertySourceLoader;
+import org.springframework.core.env.MapPropertySource;
+import org.springframework.core.env.PropertySource;
+import org.springframework.core.io.ByteArrayResource;
+import org.springframework.core.io.Resource;
+import org.yaml.snakeyaml.error.MarkedYAMLException;
+
+/** Reads a YAML or properties file with Spring Boot's loaders, and merges its active documents. */
+final class ConfigFile {
+    private static final int MAX_CHARS = 1 << 20;
+    private static final int MAX_VALUES = 50_000;
+    private static final int MAX_EXPANDED_CHARS = 8 << 20;
+
+    private ConfigFile() {}
+
+    /** @throws InvalidConfigException if the file is malformed or too large */
+    static Map<String, Object> parse(Location file, String text, Activation activation) {
+        if (text.length() > MAX_CHARS) {
+            throw new InvalidConfigException(file, "has more than " + MAX_CHARS + " characters");
+        }
+        try {
+            List<Map<String, Object>> documents = (file.format() == Location.Format.YAML ? yaml(file, text) : properties(file, text))
+                    .stream().map(document -> ((MapPropertySource) document).getSource()).toList();
+            checkExpansion(file, documents.stream().mapToLong(Map::size).sum(), 0);
+            if (documents.stream().anyMatch(values -> values.containsKey("spring.profiles") || values.containsKey("spring.profiles[0]"))) {
+                throw new InvalidConfigException(file, "has the property spring.profiles. Use spring.config.activate.on-profile");
+            }
+            return merge(documents.stream().filter(activation::accepts).toList());
+        } catch (InvalidConfigException e) {
+            throw e;
+        } catch (IOException | RuntimeException e) {
+            String problem = file.format() == Location.Format.YAML ? yamlProblem(e) : e.getMessage();
+            throw new InvalidConfigException(file, "is malformed: " + problem);
+        }
+    }
+
+    /** The exception's own message quotes the file, which may contain secrets. */
+    private static String yamlProblem(Exception failure) {
+        return failure instanceof MarkedYAMLException marked && marked.getProblemMark() != null
+                ? marked.getProblem() + ", in line " + (marked.getProblemMark().getLine() + 1)
+                : String.valueOf(failure.getMessage());
+    }
+
+    static void checkExpansion(Location file, long values, long chars) {
+        if (values > MAX_VALUES || chars > MAX_EXPANDED_CHARS) {
+            throw new InvalidConfigException(
+                    file, "expands to more than " + MAX_VALUES + " values or " + MAX_EXPANDED_CHARS + " characters");
+        }
+    }
+
+    private static List<PropertySource<?>> yaml(Location file, String text) throws IOException {
+        int undecodable = text.indexOf('\uFFFD');
+        if (undecodable >= 0) {
+            throw new InvalidConfigException(
+                    file, "is not valid UTF-8, in line " + text.substring(0, undecodable + 1).lines().count() + ". Save it as UTF-8");
+        }
+        YamlLimits.check(file, text);
+        return new YamlPropertySourceLoader().load(file.toString(), resource(file, text));
+    }
+
+    private static List<PropertySource<?>> properties(Location file, String text) throws IOException {
+        // The loader repeats the name for each element of a list that is written as name[]=a,b,c.
+        long listChars = text.replaceAll("\\\\(\r\n|\r|\n)", "").lines()
+                .mapToLong(line -> Math.max(0, line.indexOf("[]")) * line.chars().filter(c -> c == ',').count())
+                .sum();
+        checkExpansion(file, 0, listChars);
+        // The loader reads ISO 8859-1.
+        StringBuilder ascii = new StringBuilder();
+        boolean escaped = false;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            ascii.append(c < 128 ? String.valueOf(c) : (escaped ? "u" : "\\u") + HexFormat.of().toHexDigits(c));
+            escaped = c == '\\' && !escaped;
+        }
+        return new PropertiesPropertySourceLoader().load(file.toString(), resource(file, ascii.toString()));
+    }
+
+    private static Resource resource(Location file, String text) {
+        return new ByteArrayResource(text.getBytes(StandardCharsets.UTF_8)) {
+            @Override
+            public String getDescription() {
+                return file.toString();
+            }
+        };
+    }
+
+    /** As in Spring Boot, a later document overrides every spelling of a name, and replaces a list as a whole. */
+    private static Map<String, Object> merge(List<Map<String, Object>> documents) {
+        if (documents.size() == 1) {
+            return documents.get(0);
+        }
+        Map<ConfigurationPropertyName, Object> later = new HashMap<>();
+        Set<ConfigurationPropertyName> laterLists = new HashSet<>();
+        Map<String, Object> merged = new LinkedHashMap<>();
+        for (int i = documents.size() - 1; i >= 0; i--) {
+            Map<ConfigurationPropertyName, Object> kept = new HashMap<>();
+            documents.get(i).forEach((text, value) -> {
+                ConfigurationPropertyName name = ConfigurationPropertyName.adapt(text, '.');
+                if (!laterLists.contains(name)
+                        && indexes(name).mapToObj(name::chop).noneMatch(list -> laterLists.contains(list) || later.containsKey(list))) {
+                    merged.putIfAbsent(text, later.getOrDefault(name, value));
+                    kept.put(name, value);
+                }
+            });
+            kept.forEach(later::putIfAbsent);
+            kept.keySet().stream().flatMap(ConfigFile::listsBegunBy).forEach(laterLists::add);
+        }
+        return merged;
+    }
+
+    private static IntStream indexes(ConfigurationPropertyName name) {
+        return IntStream.range(0, name.getNumberOfElements()).filter(name::isNumericIndex);
+    }
+
+    /** Only the index 0 tells a list from a map whose keys are numbers. */
+    private static Stream<ConfigurationPropertyName> listsBegunBy(ConfigurationPropertyName name) {
+        return indexes(name).filter(i -> name.getElement(i, ConfigurationPropertyName.Form.ORIGINAL).equals("0")).mapToObj(name::chop);
+    }
+}

@@ -1,0 +1,101 @@
+package io.canvass.spring.config;
+
+import java.util.List;
+import java.util.Optional;
+
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.context.config.ConfigDataLocation;
+import org.springframework.boot.context.event.ApplicationContextInitializedEvent;
+import org.springframework.boot.context.event.ApplicationEnvironmentPreparedEvent;
+import org.springframework.boot.context.event.SpringApplicationEvent;
+import org.springframework.boot.context.logging.LoggingApplicationListener;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.source.ConfigurationPropertySources;
+import org.springframework.context.ApplicationListener;
+import org.springframework.core.Ordered;
+import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.MutablePropertySources;
+
+/** Replaces the pending imports with the store's properties. Each {@link SpringApplication} has one instance. */
+final class ImportListener implements ApplicationListener<SpringApplicationEvent>, Ordered {
+    private volatile Optional<Imports> imports = Optional.empty();
+    private volatile boolean readEarly;
+
+    static Optional<ImportListener> of(SpringApplication application) {
+        return application.getListeners().stream().filter(ImportListener.class::isInstance).map(ImportListener.class::cast).findFirst();
+    }
+
+    Optional<Imports> imports() {
+        return imports;
+    }
+
+    /** After all environment post-processors. The store may configure logging. */
+    @Override
+    public int getOrder() {
+        return LoggingApplicationListener.DEFAULT_ORDER - 1;
+    }
+
+    /** Reads the imports as soon as all files are read, so that other post-processors see the values. */
+    void afterConfigFiles(ConfigurableEnvironment environment) {
+        List<PendingImport> pending = pending(environment);
+        if (environment.getPropertySources().stream().noneMatch(ConfigurationPropertySources::isAttachedConfigurationPropertySource)) {
+            // Spring Cloud's refresh reads all configuration into a new environment. The store may be down or invalid by now.
+            pending.forEach(place -> fill(place, imports.orElseGet(Imports::none), environment.getPropertySources()));
+        } else if (!pending.isEmpty()
+                && !Binder.get(environment).bind("canvass.nodes", Bindable.listOf(String.class)).orElseGet(List::of).stream()
+                        .allMatch(node -> node.isBlank() || node.contains("${"))) {
+            imports = read(environment);
+            readEarly = true;
+        }
+    }
+
+    @Override
+    public void onApplicationEvent(SpringApplicationEvent event) {
+        if (event instanceof ApplicationEnvironmentPreparedEvent prepared) {
+            // A later post-processor may have set the nodes. On Spring Boot 3, the starter's own does not run.
+            if (!readEarly) {
+                imports = read(prepared.getEnvironment());
+            }
+            readEarly = false;
+            if (event.getSpringApplication().getListeners().stream().anyMatch(LogLevelsListener.class::isInstance)) {
+                imports.ifPresent(found -> found.logLevels().defer());
+            }
+        } else if (event instanceof ApplicationContextInitializedEvent initialized) {
+            imports.ifPresent(found -> initialized.getApplicationContext().getBeanFactory().registerSingleton(Imports.BEAN, found));
+        }
+    }
+
+    static Optional<Imports> read(ConfigurableEnvironment environment) {
+        List<PendingImport> pending = pending(environment);
+        Binder binder = Binder.get(environment);
+        if (pending.isEmpty() || !ImportReader.isEnabled(binder)) {
+            pending.forEach(place -> environment.getPropertySources().remove(place.getName()));
+            return Optional.empty();
+        }
+        List<ConfigDataLocation> entries = pending.stream().map(PendingImport::getSource).toList();
+        Imports imports = new ImportReader(binder, Activation.of(environment), pending.get(0).log()).read(entries);
+        for (PendingImport place : pending) {
+            place.checkAnswers(imports);
+            fill(place, imports, environment.getPropertySources());
+        }
+        return Optional.of(imports);
+    }
+
+    private static List<PendingImport> pending(ConfigurableEnvironment environment) {
+        List<PendingImport> pending = environment.getPropertySources().stream()
+                .filter(PendingImport.class::isInstance).map(PendingImport.class::cast).toList();
+        pending.forEach(PendingImport::stopAnswering);
+        return pending;
+    }
+
+    /** Adds empty locations too, so that later changes can fill them. */
+    private static void fill(PendingImport place, Imports imports, MutablePropertySources sources) {
+        imports.entries().stream()
+                .filter(entry -> entry.entry().equals(place.getSource()))
+                .flatMap(entry -> entry.locations().stream())
+                .filter(location -> !sources.contains(location.toString()))
+                .forEach(location -> sources.addBefore(place.getName(), new CanvassPropertySource(location, imports)));
+        sources.remove(place.getName());
+    }
+}

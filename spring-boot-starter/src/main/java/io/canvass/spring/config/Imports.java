@@ -1,0 +1,120 @@
+package io.canvass.spring.config;
+
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+import org.springframework.boot.cloud.CloudPlatform;
+
+/** The imports of one application, and the values that their property sources return. Thread-safe. */
+final class Imports {
+    static final String BEAN = "canvassImports";
+
+    private final List<Import> imports;
+    private final Activation activation;
+    private final Provenance provenance;
+    private final LogLevels logLevels = new LogLevels();
+    // Each application has its own, and a value stays only for the length of a call.
+    @SuppressWarnings("ThreadLocalUsage")
+    private final ThreadLocal<Map<Location, Content>> candidate = new ThreadLocal<>();
+    private volatile Map<Location, Content> current = Map.of();
+
+    /** Where the values came from at startup. */
+    record Provenance(Kind kind, List<String> nodes, Optional<String> cluster) {
+        enum Kind { STORE, FALLBACK_COPY, NOTHING }
+    }
+
+    Imports(List<Import> imports, Activation activation, Provenance provenance) {
+        this.imports = imports;
+        this.activation = activation;
+        this.provenance = provenance;
+    }
+
+    static Imports none() {
+        Provenance provenance = new Provenance(Provenance.Kind.STORE, List.of(), Optional.empty());
+        return new Imports(List.of(), new Activation(List.of(), CloudPlatform.NONE), provenance);
+    }
+
+    static List<Location> locations(List<Import> imports) {
+        return imports.stream().flatMap(entry -> entry.locations().stream()).distinct().toList();
+    }
+
+    List<Location> locations() {
+        return locations(imports);
+    }
+
+    List<Import> entries() {
+        return imports;
+    }
+
+    Activation activation() {
+        return activation;
+    }
+
+    Provenance provenance() {
+        return provenance;
+    }
+
+    LogLevels logLevels() {
+        return logLevels;
+    }
+
+    /** @throws InvalidConfigException if a file cannot be read, or a required import has no keys */
+    Map<Location, Content> parse(Snapshot snapshot) {
+        for (Import entry : imports) {
+            if (entry.needsKeys() && entry.locations().stream().map(snapshot::of).allMatch(Map::isEmpty)) {
+                throw new InvalidConfigException(entry, "was not found. The store has none of "
+                        + entry.locations().stream().map(Location::key).toList() + ". Correct the location, or import optional:" + entry);
+            }
+        }
+        Map<Location, Content> contents = new HashMap<>();
+        for (Location location : locations()) {
+            Content known = current.get(location);
+            Map<String, String> texts = snapshot.of(location);
+            contents.put(location, known != null && known.isOf(texts) ? known : new Content(location, texts, activation));
+        }
+        return contents;
+    }
+
+    /** The values that the calling thread sees. */
+    Map<Location, Content> visible() {
+        Map<Location, Content> own = candidate.get();
+        return own != null ? own : current;
+    }
+
+    Content content(Location location) {
+        return Objects.requireNonNull(visible().get(location));
+    }
+
+    /** Shows these values to all threads, for all locations at once. */
+    void publish(Map<Location, Content> contents) {
+        current = contents;
+    }
+
+    /** Shows these values to the calling thread only, while it does the work. */
+    <T> T with(Map<Location, Content> contents, Supplier<T> work) {
+        Map<Location, Content> outer = candidate.get();
+        candidate.set(contents);
+        try {
+            return work.get();
+        } finally {
+            if (outer == null) {
+                candidate.remove();
+            } else {
+                candidate.set(outer);
+            }
+        }
+    }
+
+    /** Shows the calling thread what all others see, while it does the work. */
+    <T> T withPublished(Supplier<T> work) {
+        return with(current, work);
+    }
+
+    boolean isChecking() {
+        return candidate.get() != null;
+    }
+}

@@ -1,0 +1,168 @@
+package io.canvass.spring.config;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+import io.canvass.client.CanvassClient;
+import io.canvass.client.CanvassException;
+import io.canvass.spring.ConfigStatus;
+import org.apache.commons.logging.Log;
+import org.apache.commons.logging.LogFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindException;
+import org.springframework.context.ApplicationEventPublisher;
+
+/** Follows the store until its thread is interrupted, and knows whether the application has the store's values. */
+final class Reloader implements ConfigStatus {
+    private static final Log LOG = LogFactory.getLog(Reloader.class);
+    private static final long RECONNECT_MILLIS = 2000;
+    private static final long REREAD_MILLIS = 200;
+    /** A check may depend on more than the store, such as on a file that appears later. */
+    private static final long RECHECK_MILLIS = 10_000;
+
+    private final CanvassClient client;
+    private final Imports imports;
+    private final Updater updater;
+    private final Fallback fallback;
+    private final ApplicationEventPublisher events;
+    private final CountDownLatch firstAttempt = new CountDownLatch(1);
+    private volatile Optional<String> problem = Optional.empty();
+    private volatile @Nullable Feed feed;
+    /** What was last logged as a problem. Used only by the reloader's thread. */
+    private String logged = "";
+
+    Reloader(CanvassClient client, Imports imports, Updater updater, Fallback fallback, ApplicationEventPublisher events) {
+        this.client = client;
+        this.imports = imports;
+        this.updater = updater;
+        this.fallback = fallback;
+        this.events = events;
+        if (imports.provenance().kind() == Imports.Provenance.Kind.STORE) {
+            firstAttempt.countDown();
+        } else {
+            problem = Optional.of("The configuration " + imports.entries() + " has not been loaded from the store yet");
+        }
+    }
+
+    @Override
+    public Optional<String> problem(Duration wait) throws InterruptedException {
+        var unused = firstAttempt.await(wait.toNanos(), TimeUnit.NANOSECONDS);
+        return problem.or(() -> Optional.ofNullable(feed).flatMap(Feed::outage).map(this::cannotWatch));
+    }
+
+    private String cannotWatch(CanvassException reason) {
+        return "Cannot watch " + imports.entries() + " for changes, trying again. " + reason.getMessage();
+    }
+
+    void run() {
+        try {
+            while (true) {
+                try (Feed opened = new Feed(client, imports.locations())) {
+                    feed = opened;
+                    opened.open();
+                    follow(opened);
+                    String text = "Reading " + imports.entries() + " again, because the cluster changed or its history was compacted";
+                    if (report(text, text)) {
+                        LOG.warn(text);
+                    }
+                    Thread.sleep(REREAD_MILLIS);
+                } catch (CanvassException e) {
+                    if (Thread.currentThread().isInterrupted()) {
+                        return;
+                    }
+                    if (report(cannotWatch(e), e.type())) {
+                        LOG.warn(cannotWatch(e));
+                    }
+                    Thread.sleep(RECONNECT_MILLIS);
+                }
+            }
+        } catch (InterruptedException e) {
+            // The application is stopping.
+        }
+    }
+
+    private void follow(Feed opened) throws InterruptedException {
+        boolean first = true;
+        Optional<Feed.Revision> refused = Optional.empty();
+        while (!opened.isOver()) {
+            if (Thread.interrupted()) {
+                throw new InterruptedException();
+            }
+            Optional<Feed.Revision> next = opened.next(RECHECK_MILLIS);
+            Optional<Feed.Revision> revision = next.isPresent() || opened.isOver() ? next : refused;
+            if (revision.isEmpty()) {
+                continue;
+            }
+            // If a later snapshot is empty, the watch has seen the keys being deleted.
+            if (first && fallback.inPlaceOf(revision.get().snapshot(), imports.entries()).isPresent()) {
+                String text = "Keeping the configuration " + imports.entries() + ". " + Fallback.EMPTY_CLUSTER;
+                if (report(text, text)) {
+                    LOG.warn(text);
+                }
+            } else {
+                first = false;
+                refused = apply(revision.get()) ? Optional.empty() : revision;
+            }
+        }
+    }
+
+    private boolean apply(Feed.Revision revision) {
+        List<ConfigChangedEvent> changes;
+        try {
+            changes = updater.apply(revision);
+        } catch (RuntimeException | Error e) {
+            String text = "Revision " + revision.number() + " of " + imports.entries()
+                    + " is not valid. Keeping the last valid configuration. ";
+            if (report(text + summary(e), text)) {
+                LOG.error(text + Messages.describe(e));
+            }
+            return false;
+        }
+        try {
+            fallback.write(revision.snapshot());
+        } catch (IOException e) {
+            LOG.warn("Could not save a fallback copy of the configuration " + imports.entries() + " in the directory set by "
+                    + Fallback.SETTING + ": " + e);
+        }
+        if (problem.isPresent()) {
+            LOG.info("The configuration " + imports.entries() + " is up to date, at revision " + revision.number());
+        }
+        problem = Optional.empty();
+        logged = "";
+        firstAttempt.countDown();
+        changes.forEach(this::publish);
+        return true;
+    }
+
+    private void publish(ConfigChangedEvent change) {
+        String source = "revision " + change.revision() + " of " + Location.SCHEME + change.prefix();
+        LOG.info("Applied " + source + ", which changed " + Messages.oneLine(change.properties().toString()));
+        try {
+            events.publishEvent(change);
+        } catch (RuntimeException | Error e) {
+            LOG.error("A ConfigChangedEvent listener failed while handling " + source, e);
+        }
+    }
+
+    /** Returns whether the problem is new, and so belongs in the log. */
+    private boolean report(String text, String identity) {
+        problem = Optional.of(text);
+        firstAttempt.countDown();
+        boolean fresh = !identity.equals(logged);
+        logged = identity;
+        return fresh;
+    }
+
+    /** Other messages may quote a secret value. */
+    private static String summary(Throwable failure) {
+        if (failure instanceof InvalidConfigException) {
+            return String.valueOf(failure.getMessage());
+        }
+        return Messages.causes(failure).filter(BindException.class::isInstance).map(BindException.class::cast).findFirst()
+                .map(binding -> "The log says what is wrong with " + binding.getName()).orElse("The log has the reason");
+    }
+}

@@ -1,0 +1,120 @@
+package io.canvass.spring.config;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+
+import io.canvass.spring.config.Location.Format;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.boot.cloud.CloudPlatform;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class ConfigFileTest {
+    private static final String YAML = "# 淡簧 ✅\ncolor: grün 👩\nsize: 1\n---\nspring.config.activate.on-profile: prod\nsize: 2\n";
+    private static final String PROPERTIES =
+            "# 淡簧 ✅\ncolor=gr\\ün \\\n  👩\nsize=1\n#---\nspring.config.activate.on-profile=prod\nsize=2\n";
+
+    private static Map<String, String> parse(Format format, byte[] bytes) {
+        Location file = new Location("app", format);
+        Map<String, String> values = new TreeMap<>();
+        ConfigFile.parse(file, file.decode(bytes), new Activation(List.of("prod"), CloudPlatform.NONE))
+                .forEach((name, value) -> values.put(name, value.toString()));
+        values.keySet().removeIf(name -> name.startsWith("spring.config.activate"));
+        return values;
+    }
+
+    private static Map<String, String> yaml(String text) {
+        return parse(Format.YAML, text.getBytes(StandardCharsets.UTF_8));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-8,''", "UTF-8,mark", "UTF-16LE,mark", "UTF-16BE,mark", "UTF-16LE,''", "UTF-16BE,''", "UTF-32LE,mark"})
+    void encodingsAndLineEndsDoNotMatter(String charset, String mark) {
+        Map.of(Format.YAML, YAML, Format.PROPERTIES, PROPERTIES).forEach((format, text) -> {
+            for (String end : List.of("\n", "\r\n", "\r")) {
+                byte[] bytes = (mark.replace("mark", "\uFEFF") + text.replace("\n", end)).getBytes(Charset.forName(charset));
+                assertThat(parse(format, bytes)).isEqualTo(Map.of("color", "grün 👩", "size", "2"));
+            }
+        });
+    }
+
+    @Test
+    void onlyAPropertiesFileMayHaveALegacyEncoding() {
+        byte[] bytes = "size: 1\ncolor: grün €".getBytes(Charset.forName("windows-1252"));
+        assertThat(parse(Format.PROPERTIES, bytes)).containsEntry("color", "grün €");
+        assertThatThrownBy(() -> parse(Format.YAML, bytes)).hasMessageContaining("not valid UTF-8, in line 2");
+    }
+
+    @Test
+    void aLaterActiveDocumentOverridesNamesAndReplacesLists() {
+        assertThat(yaml("""
+                maxSize: 1
+                tags: [a, b]
+                text: x,y
+                emptied: [a]
+                codes: {404: a}
+                ---
+                spring.config.activate.on-profile: prod & !dev
+                max-size: 2
+                tags: [c]
+                text: [z]
+                emptied: []
+                codes: {500: b}
+                ---
+                spring.config.activate.on-profile: [dev, test]
+                max-size: 3
+                ---
+                spring.config.activate.on-cloud-platform: kubernetes
+                max-size: 4
+                ---
+                """)).isEqualTo(Map.of(
+                        "maxSize", "2", "max-size", "2", "tags[0]", "c", "text[0]", "z", "emptied", "",
+                        "codes[404]", "a", "codes[500]", "b"));
+        assertThat(yaml("")).isEmpty();
+        assertThat(yaml("a: &a {b: 1}\nc: {<<: *a, d: 2}")).isEqualTo(Map.of("a.b", "1", "c.b", "1", "c.d", "2"));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {
+        "a: 1\n\tb: secret", "a: secret\na: 2", "\n```yaml\na: secret\n```", "a:\n  b:\u00A0secret",
+        "\nsecret", "\n- secret", "\n[a]: secret",
+        "\na: &a [*a]", "\na: !!javax.script.ScriptEngineManager [secret]"})
+    void aMalformedFileIsRefusedWithItsLineAndWithoutItsValues(String text) {
+        assertThatThrownBy(() -> yaml(text)).hasMessageContainingAll("canvass:app", "in line 2").hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void theOldWayToNameAProfileIsRefused() {
+        assertThatThrownBy(() -> yaml("a: 1\n---\nspring.profiles: dev\na: 2")).hasMessageContaining("spring.config.activate.on-profile");
+    }
+
+    @Test
+    void bombsAreRefused() {
+        String aliases = "a0: &a0 [x, x]\n" + IntStream.range(1, 40)
+                .mapToObj(i -> "a%d: &a%d [*a%d, *a%d]\n".formatted(i, i, i - 1, i - 1)).collect(Collectors.joining());
+        assertThatThrownBy(() -> yaml(aliases)).hasMessageContaining("expands to more than");
+        assertThatThrownBy(() -> yaml("a: &a " + "x".repeat(10_000) + "\nb: [" + "*a,".repeat(1000) + "]")).hasMessageContaining("expands");
+        byte[] list = ("x".repeat(100_000) + "[]=" + "a,".repeat(100_000)).getBytes(StandardCharsets.UTF_8);
+        assertThatThrownBy(() -> parse(Format.PROPERTIES, list)).hasMessageContaining("expands");
+    }
+
+    @Test
+    void theLimitsAreExact() {
+        String longest = "a=" + "x".repeat((1 << 20) - 2);
+        assertThat(parse(Format.PROPERTIES, longest.getBytes(StandardCharsets.UTF_8))).hasSize(1);
+        assertThatThrownBy(() -> yaml(longest + "x")).hasMessageContaining("more than 1048576 characters");
+        assertThat(yaml("a: [" + "x,".repeat(50_000) + "]")).hasSize(50_000);
+        assertThatThrownBy(() -> yaml("a: [" + "x,".repeat(50_001) + "]")).hasMessageContaining("50000 values");
+        assertThat(yaml("{a: ".repeat(50) + "x" + "}".repeat(50))).hasSize(1);
+        assertThatThrownBy(() -> yaml("{a: ".repeat(51) + "x" + "}".repeat(51))).hasMessageContaining("50");
+    }
+}
