@@ -1,6 +1,7 @@
 package io.canvass.client;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
@@ -16,21 +17,55 @@ public final class AsyncCanvassClient {
     }
 
     public CompletableFuture<Optional<Entry>> get(String key) {
-        return calls.send(Request.ofKey("GET", key)).handle((reply, failure) -> {
-            if (failure == null) {
-                return Optional.of(Entry.of(key, reply.headers(), reply.body()));
-            }
-            CanvassException reason = Results.reason(failure);
-            if (reason.type().equals("key-not-found")) {
-                return Optional.empty();
-            }
-            throw reason;
-        });
+        return get(Request.ofKey("GET", key), Names.utf8(key));
+    }
+
+    public CompletableFuture<Optional<Entry>> get(String key, ReadOption... options) {
+        return get(ReadOption.apply(Request.ofKey("GET", key), options), Names.utf8(key));
+    }
+
+    public CompletableFuture<Optional<Entry>> get(byte[] key, ReadOption... options) {
+        return get(ReadOption.apply(ofKey("GET", key), options), key.clone());
+    }
+
+    CompletableFuture<Optional<Entry>> get(Request request, byte[] key) {
+        return Results.optional(calls.send(request).thenApply(reply -> Entry.of(key, reply.headers(), reply.body())), "key-not-found");
+    }
+
+    private static Request ofKey(String method, byte[] key) {
+        return Request.of(method, "/v1/kv64/" + KeyRange.base64(key));
+    }
+
+    /** @see CanvassClient#history */
+    public CompletableFuture<List<KeyVersion>> history(String key, ReadOption... options) {
+        return Ranges.history(calls, key, options);
     }
 
     public CompletableFuture<Written> put(String key, byte[] value, WriteOption... options) {
         return calls.send(WriteOption.apply(Request.ofKey("PUT", key).body(value), options))
                 .thenApply(reply -> Written.of(reply.json()));
+    }
+
+    public CompletableFuture<Written> put(byte[] key, byte[] value, WriteOption... options) {
+        return calls.send(WriteOption.apply(ofKey("PUT", key).body(value), options)).thenApply(reply -> Written.of(reply.json()));
+    }
+
+    /** @see CanvassClient#getAndPut */
+    public CompletableFuture<Optional<Entry>> getAndPut(String key, byte[] value, WriteOption... options) {
+        return previous(WriteOption.apply(Request.ofKey("PUT", key).body(value), options));
+    }
+
+    /** @see CanvassClient#getAndDelete */
+    public CompletableFuture<Optional<Entry>> getAndDelete(String key, WriteOption... options) {
+        return previous(WriteOption.apply(Request.ofKey("DELETE", key), options));
+    }
+
+    private CompletableFuture<Optional<Entry>> previous(Request write) {
+        return calls.send(write.query("prev", true)).thenApply(reply -> reply.json().object("prev").map(entry -> Entry.of(entry, 0)));
+    }
+
+    public CompletableFuture<Boolean> delete(byte[] key, WriteOption... options) {
+        return calls.send(WriteOption.apply(ofKey("DELETE", key), options)).thenApply(reply -> reply.json().number("deleted") > 0);
     }
 
     /** Deletes a key. The result is true if the key existed. */
@@ -39,10 +74,19 @@ public final class AsyncCanvassClient {
                 .thenApply(reply -> reply.json().number("deleted") > 0);
     }
 
-    /** Deletes all keys that begin with the prefix, in one revision. The result is the number of deleted keys. */
+    /** @see CanvassClient#deletePrefix */
     public CompletableFuture<Long> deletePrefix(String prefix) {
-        return calls.send(Request.of("DELETE", "/v1/kv").query("prefix64", Request.base64(prefix)))
-                .thenApply(reply -> reply.json().number("deleted"));
+        return deleteRange(KeyRange.prefix(prefix));
+    }
+
+    /** @see CanvassClient#deleteRange */
+    public CompletableFuture<Long> deleteRange(KeyRange range) {
+        return Ranges.delete(calls, range);
+    }
+
+    /** @see CanvassClient#deleteInSteps */
+    public CompletableFuture<Long> deleteInSteps(KeyRange range) {
+        return Ranges.deleteInSteps(calls, range);
     }
 
     /**
@@ -51,9 +95,26 @@ public final class AsyncCanvassClient {
      * @param cursor from the previous page; empty for the first page
      */
     public CompletableFuture<Page> page(String prefix, Optional<String> cursor) {
-        Request request = Request.of("GET", "/v1/kv").query("prefix64", Request.base64(prefix)).query("limit", 1000);
-        cursor.ifPresent(value -> Page.resume(request, value));
-        return calls.send(request).thenApply(Page::of);
+        return page(KeyRange.prefix(prefix), cursor);
+    }
+
+    /** Like {@link #page(String, Optional)}. {@link ReadOption#limit} applies to this page. */
+    public CompletableFuture<Page> page(KeyRange range, Optional<String> cursor, ReadOption... options) {
+        return calls.send(Ranges.page(range, cursor, ReadOption.limitOf(options), options)).thenApply(Page::of);
+    }
+
+    public CompletableFuture<Long> count(KeyRange range, ReadOption... options) {
+        return Ranges.count(calls, range, options);
+    }
+
+    /** @see CanvassClient#folder */
+    public CompletableFuture<KeyFolder> folder(String prefix, String separator, ReadOption... options) {
+        return Ranges.folder(calls, prefix, separator, options);
+    }
+
+    /** @see Batch#run */
+    public CompletableFuture<List<Batch.Result>> run(Batch batch) {
+        return BatchCall.run(calls, batch);
     }
 
     /** @see Transaction#commit */
@@ -85,5 +146,31 @@ public final class AsyncCanvassClient {
     /** @see CanvassLock#holder */
     public CompletableFuture<Optional<String>> holder(CanvassLock lock) {
         return lock.holderAsync();
+    }
+
+    /** @see CanvassLock#state */
+    public CompletableFuture<Optional<LockState>> state(CanvassLock lock, ReadOption... options) {
+        Request request = ReadOption.applyToPage(Request.of("GET", lock.path()), ReadOption.limitOf(options), options);
+        return Results.optional(calls.send(request).thenApply(reply -> LockState.of(reply.json())), "lock-not-found");
+    }
+
+    /** @see CanvassLock#forceRelease */
+    public CompletableFuture<Boolean> forceRelease(CanvassLock lock, long token) {
+        return Results.optional(calls.send(lock.release(token).withRevision()), "precondition-failed")
+                .thenApply(reply -> reply.isPresent() && reply.get().json().isTrue("released"));
+    }
+
+    /**
+     * Like {@link CanvassClient#register}, but returns at once, even if the store cannot be reached. The client logs a failure, and keeps
+     * trying.
+     */
+    public RegisteredKey register(String key, byte[] value, Duration ttl) {
+        RegisteredKey registered = new RegisteredKey(calls, key, value, ttl);
+        CompletableFuture<?> unused = registered.start();
+        return registered;
+    }
+
+    public AsyncCanvassAdmin admin() {
+        return new AsyncCanvassAdmin(calls);
     }
 }

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -130,6 +131,21 @@ public final class CanvassClient implements AutoCloseable {
         return Results.await(() -> async.get(key));
     }
 
+    /** Reads a key with options, such as {@link ReadOption#local} or {@link ReadOption#atRevision}. */
+    public Optional<Entry> get(String key, ReadOption... options) {
+        return Results.await(() -> async.get(key, options));
+    }
+
+    /** Reads a binary key. */
+    public Optional<Entry> get(byte[] key, ReadOption... options) {
+        return Results.await(() -> async.get(key, options));
+    }
+
+    /** The writes of a key that the store still keeps, newest first. Without {@link ReadOption#limit}, all are read into memory. */
+    public List<KeyVersion> history(String key, ReadOption... options) {
+        return Results.await(() -> async.history(key, options));
+    }
+
     /** @throws PreconditionFailedException if a condition among the options does not hold */
     public Written put(String key, byte[] value, WriteOption... options) {
         return Results.await(() -> async.put(key, value, options));
@@ -138,6 +154,26 @@ public final class CanvassClient implements AutoCloseable {
     /** Writes a text value as UTF-8. */
     public Written put(String key, String value, WriteOption... options) {
         return put(key, value.getBytes(StandardCharsets.UTF_8), options);
+    }
+
+    /** Writes a binary key. */
+    public Written put(byte[] key, byte[] value, WriteOption... options) {
+        return Results.await(() -> async.put(key, value, options));
+    }
+
+    /** Writes a key, and returns the entry that it replaced. */
+    public Optional<Entry> getAndPut(String key, byte[] value, WriteOption... options) {
+        return Results.await(() -> async.getAndPut(key, value, options));
+    }
+
+    /** Deletes a key, and returns its last entry. */
+    public Optional<Entry> getAndDelete(String key, WriteOption... options) {
+        return Results.await(() -> async.getAndDelete(key, options));
+    }
+
+    /** Deletes a binary key, and returns whether it existed. */
+    public boolean delete(byte[] key, WriteOption... options) {
+        return Results.await(() -> async.delete(key, options));
     }
 
     /**
@@ -149,19 +185,73 @@ public final class CanvassClient implements AutoCloseable {
         return Results.await(() -> async.delete(key, options));
     }
 
-    /** Deletes all keys that begin with the prefix, in one revision, and returns how many were deleted. */
+    /** Like {@link #deleteRange}, for the keys that begin with the prefix. */
     public long deletePrefix(String prefix) {
         return Results.await(() -> async.deletePrefix(prefix));
     }
 
+    /** Deletes up to 10,000 keys in one revision, and returns their number. If the range has more, the call fails and deletes none. */
+    public long deleteRange(KeyRange range) {
+        return Results.await(() -> async.deleteRange(range));
+    }
+
+    /** Deletes any number of keys, 10,000 in each revision, and returns their number. The timeout applies to each step. */
+    public long deleteInSteps(KeyRange range) {
+        return Results.await(() -> async.deleteInSteps(range));
+    }
+
     /** All keys that begin with the prefix, in order, at one revision. They are read page by page while the stream is consumed. */
     public Stream<Entry> list(String prefix) {
-        return Stream.iterate(
-                        Optional.of(Results.await(async.page(prefix, Optional.empty()))),
-                        Optional::isPresent,
-                        page -> page.flatMap(Page::next).map(cursor -> Results.await(async.page(prefix, Optional.of(cursor)))))
-                .flatMap(Optional::stream)
-                .flatMap(page -> page.entries().stream());
+        return list(KeyRange.prefix(prefix));
+    }
+
+    /** Like {@link #list(String)}, for any range and with options. */
+    public Stream<Entry> list(KeyRange range, ReadOption... options) {
+        return Ranges.list(calls, range, options);
+    }
+
+    public long count(KeyRange range, ReadOption... options) {
+        return Results.await(() -> async.count(range, options));
+    }
+
+    /** Lists one level below the prefix, at one revision. The separator is usually {@code /}. */
+    public KeyFolder folder(String prefix, String separator, ReadOption... options) {
+        return Results.await(() -> async.folder(prefix, separator, options));
+    }
+
+    public Batch batch() {
+        return new Batch(this);
+    }
+
+    /** Loads the keys that begin with the prefix into memory, and keeps them up to date until the cache is closed. */
+    public PrefixCache cache(String prefix) {
+        return new PrefixCache(calls, prefix).start();
+    }
+
+    /**
+     * Writes a key, and keeps it in the store until the result is closed. If the first write fails, this throws and leaves no key.
+     *
+     * @param ttl how long the key outlives a crashed process: 1 s to 1 day
+     */
+    public RegisteredKey register(String key, byte[] value, Duration ttl) {
+        RegisteredKey registered = new RegisteredKey(calls, key, value, ttl);
+        try {
+            Results.await(registered.start());
+            return registered;
+        } catch (CanvassException e) {
+            CompletableFuture<?> unused = registered.closeAsync();
+            throw e;
+        }
+    }
+
+    /** Registers a text value as UTF-8. */
+    public RegisteredKey register(String key, String value, Duration ttl) {
+        return register(key, value.getBytes(StandardCharsets.UTF_8), ttl);
+    }
+
+    /** Returns the calls that operate the cluster. */
+    public CanvassAdmin admin() {
+        return new CanvassAdmin(async.admin());
     }
 
     public Transaction transaction() {

@@ -31,12 +31,15 @@ public class CanvassException extends RuntimeException {
 
     /** The exception for an error response. */
     static CanvassException of(Reply reply) {
-        JsonObject problem = reply.problem();
-        String type = problem.string("type").map(path -> path.substring(path.lastIndexOf('/') + 1)).orElse("http-" + reply.status());
+        return of(reply.status(), reply.problem());
+    }
+
+    static CanvassException of(int status, JsonObject problem) {
+        String type = problem.string("type").map(path -> path.substring(path.lastIndexOf('/') + 1)).orElse("http-" + status);
         String detail = problem.string("detail").or(() -> problem.string("title"))
-                .orElse("The response with HTTP status " + reply.status() + " is not from Canvass." + Hints.NODES);
+                .orElse("The response with HTTP status " + status + " is not from Canvass." + Hints.NODES);
         // A proxy's error does not say whether the node got the request.
-        boolean unknown = problem.string("outcome").map("unknown"::equals).orElse(reply.status() >= 500 && !problem.has("type"));
+        boolean unknown = problem.string("outcome").map("unknown"::equals).orElse(status >= 500 && !problem.has("type"));
         Outcome outcome = unknown ? Outcome.UNKNOWN : Outcome.NOT_APPLIED;
         return switch (type) {
             case "precondition-failed" -> new PreconditionFailedException(
@@ -45,7 +48,7 @@ public class CanvassException extends RuntimeException {
             case "unauthenticated" -> new DeniedException(type, detail + Hints.TOKEN);
             case "not-found" -> new CanvassException(type, detail + " A node's URL must not end in /v1." + Hints.NODES, outcome, null);
             case "forbidden" -> new DeniedException(type, detail);
-            default -> reply.status() >= 500
+            default -> status >= 500
                     ? new UnavailableException(type, detail, outcome, null)
                     : new CanvassException(type, detail, outcome, null);
         };

@@ -78,6 +78,19 @@ public final class CanvassLock {
         return Watch.ofHolder(calls, new HolderFeed(path(), kind.member, this::holder, listener));
     }
 
+    /** Returns the holder and the waiters, or empty if there is no holder. */
+    public Optional<LockState> state(ReadOption... options) {
+        return Results.await(() -> new AsyncCanvassClient(calls).state(this, options));
+    }
+
+    /**
+     * Removes the holder or waiter that has this token, and returns whether there was one. It is meant for operators: the holder learns
+     * of it only at its next renewal.
+     */
+    public boolean forceRelease(long token) {
+        return Results.await(() -> new AsyncCanvassClient(calls).forceRelease(this, token));
+    }
+
     CompletableFuture<Optional<String>> holderAsync() {
         return queue(calls.timeout()).thenApply(queue -> queue.string(kind.member));
     }
@@ -173,7 +186,7 @@ public final class CanvassLock {
 
     /** The request that acquires the lock, or renews it if this owner holds it. */
     Request claim() {
-        return Request.of("PUT", path()).json(Map.of(kind.member, Objects.requireNonNull(owner), "ttl", ttl.toMillis() + "ms"));
+        return Request.of("PUT", path()).json(Map.of(kind.member, Objects.requireNonNull(owner), "ttl", Durations.text(ttl)));
     }
 
     Request release(long token) {
@@ -184,7 +197,7 @@ public final class CanvassLock {
         return ttl;
     }
 
-    private String path() {
+    String path() {
         return Names.queuePath(kind.path, name);
     }
 

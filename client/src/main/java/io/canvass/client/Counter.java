@@ -28,7 +28,7 @@ public final class Counter {
 
     /** If an addition creates the counter, the counter is deleted after this time. An existing counter keeps its expiry. */
     public Counter ttl(Duration ttl) {
-        return with("ttl", ttl.toMillis() + "ms");
+        return with("ttl", Durations.text(ttl));
     }
 
     private Counter with(String option, Object value) {

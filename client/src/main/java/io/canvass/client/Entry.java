@@ -34,9 +34,9 @@ public final class Entry {
                 json.string("lease"));
     }
 
-    static Entry of(String key, HttpHeaders headers, byte[] value) {
+    static Entry of(byte[] key, HttpHeaders headers, byte[] value) {
         return new Entry(
-                key.getBytes(StandardCharsets.UTF_8),
+                key,
                 value,
                 headers.firstValueAsLong("Kv-Revision").orElseThrow(() -> new CanvassException(
                         "client-error", "The response is not from Canvass." + Hints.NODES, CanvassException.Outcome.NOT_APPLIED, null)),

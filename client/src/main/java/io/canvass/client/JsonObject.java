@@ -1,5 +1,6 @@
 package io.canvass.client;
 
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -36,6 +37,28 @@ final class JsonObject {
     /** Returns 0 if the field is missing or not an integer. */
     long number(String name) {
         return members.get(name) instanceof Long number ? number : 0;
+    }
+
+    /** Returns the empty string if the field is missing. */
+    String text(String name) {
+        return string(name).orElse("");
+    }
+
+    /** Empty if the field is missing, null or not an integer. */
+    Optional<Long> optionalNumber(String name) {
+        return members.get(name) instanceof Long number ? Optional.of(number) : Optional.empty();
+    }
+
+    /** Empty if the field is missing. */
+    List<String> strings(String name) {
+        return members.get(name) instanceof List<?> elements ? elements.stream().map(String::valueOf).toList() : List.of();
+    }
+
+    /** A copy with one more field. */
+    JsonObject with(String name, String value) {
+        Map<Object, Object> more = new HashMap<>(members);
+        more.put(name, value);
+        return new JsonObject(more);
     }
 
     boolean isTrue(String name) {

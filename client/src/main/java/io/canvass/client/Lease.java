@@ -35,7 +35,7 @@ public final class Lease implements AutoCloseable, Open {
             return CompletableFuture.failedFuture(CanvassException.closed(CanvassException.Outcome.NOT_APPLIED));
         }
         long sentNanos = System.nanoTime();
-        Request request = Request.of("POST", "/v1/leases").json(Map.of("ttl", ttl.toMillis() + "ms"));
+        Request request = Request.of("POST", "/v1/leases").json(Map.of("ttl", Durations.text(ttl)));
         CompletableFuture<Lease> result = new CallFuture<>();
         // An attempt in flight goes on, so that a late grant can be ended.
         CompletableFuture<?> unusedStop = result.whenComplete((lease, failure) -> request.stopAttempts());

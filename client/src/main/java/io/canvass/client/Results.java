@@ -1,5 +1,6 @@
 package io.canvass.client;
 
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
@@ -57,6 +58,23 @@ final class Results {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** The result is empty if the call fails with the given type. */
+    static <T> CompletableFuture<Optional<T>> optional(CompletableFuture<T> result, String missing) {
+        return result.thenApply(Optional::of).exceptionally(failure -> {
+            CanvassException unused = expect(failure, missing);
+            return Optional.empty();
+        });
+    }
+
+    /** Returns the failure if it has the given type, and throws it otherwise. */
+    static CanvassException expect(Throwable failure, String type) {
+        CanvassException reason = reason(failure);
+        if (!reason.type().equals(type)) {
+            throw reason;
+        }
+        return reason;
     }
 
     static CanvassException reason(Throwable failure) {

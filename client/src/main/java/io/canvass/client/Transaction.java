@@ -44,7 +44,7 @@ public final class Transaction {
     /** The key is deleted after this time, unless it is written again. */
     public Transaction put(String key, byte[] value, Duration ttl) {
         Map<String, Object> put = written(key, value);
-        put.put("ttl", ttl.toMillis() + "ms");
+        put.put("ttl", Durations.text(ttl));
         return add("put", put);
     }
 
@@ -54,6 +54,26 @@ public final class Transaction {
         put.put("lease", lease.id());
         clusters.add(lease.cluster());
         return add("put", put);
+    }
+
+    /** Writes a binary key. */
+    public Transaction put(byte[] key, byte[] value) {
+        return add("put", Map.of("key64", KeyRange.base64(key), "value64", Base64.getEncoder().encodeToString(value)));
+    }
+
+    /** Deletes a binary key. */
+    public Transaction delete(byte[] key) {
+        return add("delete", Map.of("key64", KeyRange.base64(key)));
+    }
+
+    /** Deletes a range. A transaction can delete up to 10,000 keys. */
+    public Transaction delete(KeyRange range) {
+        return add("delete", range.toDelete());
+    }
+
+    /** Reads a binary key. */
+    public Transaction get(byte[] key) {
+        return add("get", Map.of("key64", KeyRange.base64(key)));
     }
 
     public Transaction delete(String key) {
@@ -88,7 +108,7 @@ public final class Transaction {
         json.put("else", alternative);
         Request request = Request.of("POST", "/v1/txn").json(json);
         clusters.forEach(request::expecting);
-        return conditions.stream().anyMatch(condition -> condition.containsKey("revision")) ? request.withRevision() : request;
+        return conditions.stream().anyMatch(Condition::namesRevision) ? request.withRevision() : request;
     }
 
     static void putKey(Map<String, Object> json, String key) {

@@ -1,23 +1,22 @@
 package io.canvass.client;
 
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 
 /** What a {@link Watch} reports. By default, it reports the changes that follow its start. Immutable. */
 public final class WatchTarget {
     static final long NOW = -1;
 
-    private final String parameter;
-    private final String name64;
+    private final UnaryOperator<Request> keys;
     private final boolean initial;
     private final long after;
     private final Optional<String> cluster;
 
-    private WatchTarget(String parameter, String name64, boolean initial, long after, Optional<String> cluster) {
+    private WatchTarget(UnaryOperator<Request> keys, boolean initial, long after, Optional<String> cluster) {
         if (initial && after != NOW) {
             throw new IllegalArgumentException("A watch begins either with the existing keys or after a revision, but not both");
         }
-        this.parameter = parameter;
-        this.name64 = name64;
+        this.keys = keys;
         this.initial = initial;
         this.after = after;
         this.cluster = cluster;
@@ -25,12 +24,17 @@ public final class WatchTarget {
 
     /** The keys that begin with the prefix. An empty prefix matches all keys. */
     public static WatchTarget prefix(String prefix) {
-        return new WatchTarget("prefix64", Request.base64(prefix), false, NOW, Optional.empty());
+        return range(KeyRange.prefix(prefix));
+    }
+
+    public static WatchTarget range(KeyRange range) {
+        return new WatchTarget(range::applyTo, false, NOW, Optional.empty());
     }
 
     /** Exactly this key. */
     public static WatchTarget key(String key) {
-        return new WatchTarget("key64", Request.base64(key), false, NOW, Optional.empty());
+        String key64 = Request.base64(key);
+        return new WatchTarget(request -> request.query("key64", key64), false, NOW, Optional.empty());
     }
 
     /**
@@ -39,7 +43,7 @@ public final class WatchTarget {
      * @throws IllegalArgumentException after {@link #after}
      */
     public WatchTarget withInitial() {
-        return new WatchTarget(parameter, name64, true, after, cluster);
+        return new WatchTarget(keys, true, after, cluster);
     }
 
     /**
@@ -52,7 +56,7 @@ public final class WatchTarget {
         if (revision < 0) {
             throw new IllegalArgumentException("The revision of a watch must be 0 or more, but is " + revision);
         }
-        return new WatchTarget(parameter, name64, initial, revision, cluster);
+        return new WatchTarget(keys, initial, revision, cluster);
     }
 
     /**
@@ -62,11 +66,11 @@ public final class WatchTarget {
      * @param clusterId see {@link CanvassClient#clusterId}
      */
     public WatchTarget inCluster(String clusterId) {
-        return new WatchTarget(parameter, name64, initial, after, Optional.of(Request.clusterId(clusterId)));
+        return new WatchTarget(keys, initial, after, Optional.of(Request.clusterId(clusterId)));
     }
 
     Request request() {
-        return Request.of("GET", "/v1/watch").query(parameter, name64);
+        return keys.apply(Request.of("GET", "/v1/watch"));
     }
 
     boolean hasInitial() {
