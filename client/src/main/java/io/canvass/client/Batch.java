@@ -22,7 +22,7 @@ public final class Batch {
      *
      * @param read what a {@code get} found
      * @param written the result of a {@code put}
-     * @param deleted the number of keys that a {@code delete} deleted
+     * @param deleted the number of keys that a deletion removed
      * @param failure why the store rejected the operation, such as a {@link PreconditionFailedException}
      */
     public record Result(Optional<Entry> read, Optional<Written> written, long deleted, Optional<CanvassException> failure) {}

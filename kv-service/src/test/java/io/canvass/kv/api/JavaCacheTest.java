@@ -21,7 +21,7 @@ import io.canvass.client.PrefixCache;
 import io.canvass.client.ReadOption;
 import io.canvass.client.RegisteredKey;
 import io.canvass.client.Transaction;
-import io.canvass.kv.replica.ClusterView;
+import io.canvass.kv.replica.Replication.ClusterView;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -33,7 +33,7 @@ import static org.awaitility.Awaitility.await;
 /** {@link PrefixCache} and {@link RegisteredKey} against the real API. {@code -Dcanvass.cache.keys} sets the size of the large cache. */
 @Timeout(300)
 class JavaCacheTest extends ApiTest {
-    private static final Duration WAIT = Duration.ofSeconds(Long.getLong("w", 60));
+    private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);
 
     private final Cable cable = new Cable(server.port());
@@ -79,7 +79,7 @@ class JavaCacheTest extends ApiTest {
         for (int i = 0; i < 40; i++) {
             Transaction change = operator.transaction().put("q", "outside");
             random.ints(0, 8).distinct().limit(3).forEach(key -> {
-                Transaction unused = random.nextBoolean() ? change.put("p/" + key, "v" + random.nextInt()) : change.delete("p/" + key);
+                var _ = random.nextBoolean() ? change.put("p/" + key, "v" + random.nextInt()) : change.delete("p/" + key);
             });
             change.commit();
         }
@@ -183,7 +183,7 @@ class JavaCacheTest extends ApiTest {
         cable.unplug();
         until(() -> !key.isRegistered());
         operator.admin().leases().forEach(lease -> operator.admin().revokeLease(lease.id()));
-        var unused = key.updateAsync(new byte[] {'2'});
+        var _ = key.updateAsync(new byte[] {'2'});
         cable.plug();
         until(() -> stored().equals(Optional.of("2")));
     }

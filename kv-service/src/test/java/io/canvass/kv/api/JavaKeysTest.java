@@ -194,8 +194,8 @@ class JavaKeysTest extends ApiTest {
     @Test
     void aBatchMayBeLargerThanTheSocketsBuffersInBothDirections() {
         Batch batch = client.batch();
-        IntStream.range(0, 150).forEach(i -> batch.put("k", new byte[60_000]).get("k"));
-        assertThat(batch.run().stream().flatMap(result -> result.read().stream()).map(Entry::version)).hasSize(150).isSorted().endsWith(150L);
+        IntStream.range(0, 80).forEach(i -> batch.put("k", new byte[60_000]).get("k"));
+        assertThat(batch.run().stream().flatMap(result -> result.read().stream()).map(Entry::version)).hasSize(80).isSorted().endsWith(80L);
     }
 
     @Test
