@@ -1,6 +1,8 @@
 package io.canvass.example;
 
+import java.io.File;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -11,6 +13,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -65,17 +69,53 @@ final class Deployment implements AutoCloseable {
     /** Kills the instance if it is running, starts a new one, and waits until it has seen a price change. */
     void restartInstance(int number) throws IOException {
         Optional.ofNullable(instances.remove(number)).ifPresent(Deployment::kill);
+        Instance started = start(number, "--canvass.lock.ttl=4s");
+        await(started.log().toString())
+                .atMost(Duration.ofMinutes(3))
+                .failFast(() -> !started.process().isAlive())
+                .until(() -> !Sample.read(started.log(), "price").isEmpty());
+    }
+
+    /** Does not wait for the instance. */
+    void startInstance(int number, String setting) throws IOException {
+        Instance unused = start(number, setting);
+    }
+
+    private Instance start(int number, String setting) throws IOException {
         Path log = folder.resolve("shop-" + logs.size() + ".log");
         Process process = new ProcessBuilder(
                         System.getProperty("java.home") + "/bin/java", "-Xmx128m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                        "-cp", System.getProperty("java.class.path"), Probe.class.getName(),
-                        "--canvass.nodes=" + String.join(",", urls()), "--canvass.lock.ttl=4s", "--spring.task.scheduling.pool.size=6")
+                        "-XX:+AutoCreateSharedArchive", "-XX:SharedArchiveFile=" + folder.resolve("shop.jsa"),
+                        "-cp", classPath(), Probe.class.getName(),
+                        "--canvass.nodes=" + String.join(",", urls()), "--spring.task.scheduling.pool.size=6", setting)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
         logs.add(log);
-        instances.put(number, new Instance(process, log));
-        await(log.toString()).atMost(Duration.ofMinutes(3)).failFast(() -> !process.isAlive()).until(() -> !Sample.read(log, "price").isEmpty());
+        Instance instance = new Instance(process, log);
+        instances.put(number, instance);
+        return instance;
+    }
+
+    /** The JVM's start cache, which the first instance that stops leaves for the later ones, works only with jars. */
+    private String classPath() {
+        List<String> jars = new ArrayList<>();
+        for (String entry : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
+            Path jar = Files.isDirectory(Path.of(entry)) ? folder.resolve(jars.size() + ".jar") : Path.of(entry);
+            if (!Files.exists(jar) && Files.isDirectory(Path.of(entry))) {
+                assertThat(ToolProvider.findFirst("jar").orElseThrow().run(System.out, System.err, "cf", jar.toString(), "-C", entry, ".")).isZero();
+            }
+            jars.add(jar.toString());
+        }
+        return String.join(File.pathSeparator, jars);
+    }
+
+    /** Sends SIGTERM, waits for the process to end, and returns its log. */
+    Path stopInstance(int number) throws InterruptedException {
+        Instance instance = Objects.requireNonNull(instances.get(number));
+        instance.process().toHandle().destroy();
+        assertThat(instance.process().waitFor(2, TimeUnit.MINUTES)).as("the end of %s", instance.log()).isTrue();
+        return instance.log();
     }
 
     void pauseNode(int number, Duration time) throws IOException, InterruptedException {

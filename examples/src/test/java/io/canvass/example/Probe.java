@@ -56,9 +56,15 @@ class Probe {
     void lock() throws InterruptedException {
         locks.executeLocked("billing", () -> {
             HeldLock held = locks.obtain("billing").held();
-            for (int i = 0; i < 10; i++) {
-                print("lock", () -> held.isHeld() ? OptionalLong.of(held.token()) : OptionalLong.empty());
-                Thread.sleep(30);
+            print("job", () -> OptionalLong.of(held.token()));
+            try {
+                for (int i = 0; i < 10; i++) {
+                    print("lock", () -> held.isHeld() ? OptionalLong.of(held.token()) : OptionalLong.empty());
+                    Thread.sleep(30);
+                }
+            } finally {
+                print("job", () -> OptionalLong.of(held.token()));
+                print("lost", () -> held.isHeld() ? OptionalLong.empty() : OptionalLong.of(held.token()));
             }
         });
     }

@@ -55,7 +55,7 @@ class ShopUnderFaultsIT {
             holdersNeverOverlapped(shop, "lock");
             holdersNeverOverlapped(shop, "leader");
             eachOrderWasBilledOnce(client, Set.copyOf(orders));
-            await().atMost(RECOVERY).untilAsserted(() -> assertThat(client.list("instances/")).hasSize(Deployment.SIZE));
+            await().atMost(RECOVERY).untilAsserted(() -> assertThat(client.list("services/shop/")).hasSize(Deployment.SIZE));
         } finally {
             operator.shutdownNow();
         }
