@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 
@@ -92,12 +93,19 @@ final class ConnectionsTrial implements Trial {
         expectSuccess(during);
     }
 
-    /** More idle connections fall silent than a call could try one by one. */
+    /** Many idle connections fall silent. A call must not try them one by one. */
     private void silence(Random random) {
         relay.delay(Duration.ofMillis(100));
-        expectSuccess(add(random.nextInt(45, 60)));
-        relay.heal().silence();
+        expectSuccess(add(random.nextInt(20, 40)));
+        int opened = relay.heal().silence().accepted();
+        AtomicInteger wasted = new AtomicInteger();
+        relay.tap(sent -> {
+            if (sent.startsWith("POST /v1/counters/" + PREFIX + "count") && relay.accepted() == opened) {
+                wasted.incrementAndGet();
+            }
+        });
         expectSuccess(add(1));
+        assertThat(wasted.get()).as("attempts on silent connections before a new one").isLessThanOrEqualTo(4);
     }
 
     private void hasty(Random random) throws Exception {
