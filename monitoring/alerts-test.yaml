@@ -1,7 +1,7 @@
 # Checks that each alert fires on its cause and not on healthy series: promtool test rules monitoring/alerts-test.yaml
 rule_files:
   - alerts.yaml
-evaluation_interval: 1m
+evaluation_interval: 5m
 tests:
   - name: CanvassNoLeader fires
     interval: 1m

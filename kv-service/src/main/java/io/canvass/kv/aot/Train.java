@@ -5,6 +5,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Creates an AOT cache for the jar that it runs from. One node of a temporary cluster records its classes and method
@@ -36,7 +37,7 @@ public final class Train {
 
     private static void train(Path cache, Duration time, List<String> flags) throws IOException, InterruptedException {
         try (TrainingCluster cluster = new TrainingCluster(cache)) {
-            TrainingLoad load = new TrainingLoad(cluster.start(time.isZero() ? 1 : 3, flags));
+            TrainingLoad load = new TrainingLoad(time.isZero() ? cluster.start(2, withoutProfiles(flags)) : cluster.start(3, flags));
             load.touchCommonRoutes();
             if (!time.isZero()) {
                 String token = load.createToken(cluster.adminToken());
@@ -48,5 +49,9 @@ public final class Train {
             cluster.writeCache();
         }
         System.out.println("Wrote " + cache + " (" + (Files.size(cache) >> 20) + " MiB).");
+    }
+
+    private static List<String> withoutProfiles(List<String> flags) {
+        return Stream.concat(flags.stream(), Stream.of("-XX:TieredStopAtLevel=1")).toList();
     }
 }

@@ -13,15 +13,17 @@ final class LeaseHolder implements Runnable {
     private final List<String> urls;
     private final Access access;
     private final Duration ttl;
+    private final Pace pace;
     private final List<Long> lateMillis = new ArrayList<>();
     private final List<String> violations = new ArrayList<>();
     private volatile boolean stopped;
     private int turn;
 
-    LeaseHolder(List<String> urls, Access access, Duration ttl) {
+    LeaseHolder(List<String> urls, Access access, Duration ttl, Pace pace) {
         this.urls = List.copyOf(urls);
         this.access = access;
         this.ttl = ttl;
+        this.pace = pace;
     }
 
     void stop() {
@@ -42,6 +44,7 @@ final class LeaseHolder implements Runnable {
     public void run() {
         try (Http http = new Http(Duration.ofSeconds(3), access)) {
             while (!stopped) {
+                pace.next();
                 long sentNanos = System.nanoTime();
                 Http.Reply granted = http.send("POST", url() + "/v1/leases", "{\"ttl\":\"" + ttl.toMillis() + "ms\"}");
                 if (granted.status() == 201) {

@@ -4,7 +4,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -24,12 +23,8 @@ final class LinearizableLoad implements AutoCloseable {
     private final SharedKeys keys;
     private volatile boolean stopped;
 
-    /**
-     * Starts the clients.
-     *
-     * @param pause how long each client waits between its steps, to leave CPU time for the nodes
-     */
-    LinearizableLoad(List<String> urls, Access access, int count, Duration pause, long seed) {
+    /** Starts the clients. */
+    LinearizableLoad(List<String> urls, Access access, int count, Pace pace, long seed) {
         clients = IntStream.range(0, count)
                 .mapToObj(i -> new RandomClient(
                         "c" + i, urls, history, new Random(seed + i), new Http(i % 2 == 0 ? IMPATIENT : PATIENT, access)))
@@ -38,8 +33,7 @@ final class LinearizableLoad implements AutoCloseable {
         clients.forEach(client -> threads.start("random-client", () -> {
             while (!stopped) {
                 client.step(keys);
-                LockSupport.parkNanos(pause.toNanos());
-                NodeStarts.giveWay();
+                pace.next();
             }
         }));
     }

@@ -36,7 +36,8 @@ class LinearizableUnderFaultsIT {
     void theHistoryOfAllClientsIsLinearizable() throws InterruptedException {
         long seed = Long.getLong("canvass.seed", System.nanoTime());
         System.out.println("Faults for " + TIME + " with -Dcanvass.seed=" + seed);
-        try (LinearizableLoad load = new LinearizableLoad(cluster.urls(), Access.OPEN, CLIENTS, Duration.ofMillis(10), seed)) {
+        try (LinearizableLoad load =
+                new LinearizableLoad(cluster.urls(), Access.OPEN, CLIENTS, Pace.steady(Duration.ofMillis(10)), seed)) {
             causeFaults(new Random(seed), load);
             load.verify();
         }

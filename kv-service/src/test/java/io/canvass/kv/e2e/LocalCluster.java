@@ -124,7 +124,7 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
         }
     }
 
-    private void create() throws IOException {
+    void create() throws IOException {
         folder = Files.createTempDirectory("canvass-cluster");
         Runtime.getRuntime().addShutdownHook(lastResort);
         List<NodeSettings.Voter> voters = IntStream.rangeClosed(1, size)
@@ -223,6 +223,14 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
         return text;
     }
 
+    /** Makes a running node the leader. */
+    void transferTo(LocalNode node) {
+        await("leadership of " + node).atMost(LocalNode.START_LIMIT).until(() -> {
+            node.http().send("POST", node.url() + "/v1/cluster/leader", "{\"to\":\"" + node.id() + "\"}");
+            return awaitLeader().equals(node);
+        });
+    }
+
     /** Waits until all running nodes agree on the leader. */
     LocalNode awaitLeader() {
         return awaitLeaderOf(nodes.stream().filter(LocalNode::isRunning).toList());
@@ -232,7 +240,8 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
     LocalNode awaitLeaderOf(List<LocalNode> some) {
         return await("one leader of " + some.stream().map(LocalNode::id).toList())
                 .atMost(ELECTION_LIMIT)
-                .pollInterval(Duration.ofMillis(50))
+                .pollDelay(Duration.ZERO)
+                .pollInterval(Duration.ofMillis(200))
                 .until(() -> agreedLeader(some), leader -> !leader.isEmpty())
                 .getFirst();
     }
@@ -254,11 +263,11 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
         return agreed ? leaders : List.of();
     }
 
-    private void printLogs() {
+    void printLogs() {
         nodes.forEach(node -> System.out.println(node.logTail()));
     }
 
-    private void discard() {
+    void discard() {
         close();
         Runtime.getRuntime().removeShutdownHook(lastResort);
         nodes.forEach(node -> surroundings.remove(folder.resolve(node.id())));

@@ -13,6 +13,7 @@ import java.util.concurrent.TimeUnit;
 
 import org.awaitility.core.ConditionTimeoutException;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -175,6 +176,18 @@ final class LocalNode implements AutoCloseable {
 
     Health health() {
         return Health.of(http.get(url() + Health.PATH));
+    }
+
+    void revokeLeases() {
+        await("no leases").atMost(END_LIMIT).pollDelay(Duration.ZERO).until(() -> {
+            Http.Reply listed = http.get(url() + "/v1/leases");
+            if (!listed.isSuccess()) {
+                return false;
+            }
+            JsonNode leases = listed.json().required("items");
+            leases.forEach(lease -> http.delete(url() + "/v1/leases/" + lease.path("id").asString()));
+            return leases.isEmpty();
+        });
     }
 
     /** Sends this token with all later requests. */

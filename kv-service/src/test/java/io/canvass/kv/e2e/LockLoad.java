@@ -21,19 +21,19 @@ final class LockLoad implements AutoCloseable {
     private final Threads threads = new Threads();
 
     /** Starts the clients. */
-    LockLoad(List<String> urls, Access access) {
+    LockLoad(List<String> urls, Access access, Pace pace) {
         for (int lock = 0; lock < LOCKS; lock++) {
             FencedResource resource = new FencedResource();
             resources.add(resource);
             for (int worker = 0; worker < WORKERS; worker++) {
                 LockWorker started = new LockWorker(
-                        "worker-" + lock + "-" + worker, "/v1/locks/resource/" + lock, urls, access, resource, TTL);
+                        "worker-" + lock + "-" + worker, "/v1/locks/resource/" + lock, urls, access, resource, TTL, pace);
                 workers.add(started);
                 threads.start("lock-worker", started);
             }
         }
         for (int i = 0; i < 2; i++) {
-            LeaseHolder holder = new LeaseHolder(urls, access, TTL);
+            LeaseHolder holder = new LeaseHolder(urls, access, TTL, pace);
             holders.add(holder);
             threads.start("lease-holder", holder);
         }

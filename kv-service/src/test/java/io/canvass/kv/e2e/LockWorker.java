@@ -19,19 +19,21 @@ final class LockWorker implements Runnable {
     private final Access access;
     private final FencedResource resource;
     private final Duration ttl;
+    private final Pace pace;
     private final AtomicLong taken = new AtomicLong();
     private volatile boolean stopped;
     private int turn;
     /** The token of the last release attempt, whatever its outcome. */
     private long givenBack;
 
-    LockWorker(String id, String lock, List<String> urls, Access access, FencedResource resource, Duration ttl) {
+    LockWorker(String id, String lock, List<String> urls, Access access, FencedResource resource, Duration ttl, Pace pace) {
         this.id = id;
         this.lock = lock;
         this.urls = List.copyOf(urls);
         this.access = access;
         this.resource = resource;
         this.ttl = ttl;
+        this.pace = pace;
         this.turn = Math.floorMod(id.hashCode(), urls.size());
     }
 
@@ -47,7 +49,7 @@ final class LockWorker implements Runnable {
     public void run() {
         try (Http http = new Http(Duration.ofSeconds(8), access)) {
             while (!stopped) {
-                NodeStarts.giveWay();
+                pace.next();
                 long sentNanos = System.nanoTime();
                 Http.Reply reply = put(http, "?wait=2s");
                 if (reply.isSuccess()) {

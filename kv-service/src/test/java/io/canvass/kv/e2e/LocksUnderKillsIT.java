@@ -35,7 +35,7 @@ class LocksUnderKillsIT {
         long seed = Long.getLong("canvass.seed", System.nanoTime());
         System.out.println("Locks under kills with -Dcanvass.seed=" + seed);
         Random random = new Random(seed);
-        try (LockLoad load = new LockLoad(cluster.urls(), Access.OPEN)) {
+        try (LockLoad load = new LockLoad(cluster.urls(), Access.OPEN, Pace.steady(Duration.ZERO))) {
             for (int round = 1; round <= rounds; round++) {
                 load.awaitWrites(10);
                 // Target the leader in the first two rounds and in half of the others.

@@ -4,14 +4,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-import tools.jackson.databind.JsonNode;
-
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.awaitility.Awaitility.await;
 
 /**
  * All loads at once, with one check of all their guarantees: durability, linearizability, idempotency, watches and locks.
- * The clients are slow, so that two cores can start nodes meanwhile. The long tier runs each load alone at full speed.
+ * The clients work in bursts, so that two cores can start nodes meanwhile.
+ * The long tier runs each load alone at full speed.
  */
 final class MixedLoad implements AutoCloseable {
     /** A node's setting that makes idle streams report their revision soon. */
@@ -24,6 +22,7 @@ final class MixedLoad implements AutoCloseable {
 
     private final LocalCluster cluster;
     private final Access access;
+    private final Pace pace = Pace.inBursts();
     private final IdempotentWriter additions;
     private final Workload writes;
     private final LinearizableLoad registers;
@@ -37,9 +36,9 @@ final class MixedLoad implements AutoCloseable {
         this.cluster = cluster;
         this.access = access;
         additions = new IdempotentWriter(COUNTER, new Random(seed));
-        writes = Workload.slowly(cluster.urls(), access, List.of(additions));
-        registers = new LinearizableLoad(cluster.urls(), access, RANDOM_CLIENTS, Duration.ofMillis(150), seed);
-        locks = new LockLoad(cluster.urls(), access);
+        writes = Workload.besideOthers(cluster.urls(), access, List.of(additions), pace);
+        registers = new LinearizableLoad(cluster.urls(), access, RANDOM_CLIENTS, pace, seed);
+        locks = new LockLoad(cluster.urls(), access, pace);
         watches = new WatchLoad(cluster.urls(), access, STREAMS, new Random(seed));
         watches.stallSome();
     }
@@ -50,9 +49,9 @@ final class MixedLoad implements AutoCloseable {
     }
 
     void awaitProgress() {
-        writes.awaitProgress();
-        registers.awaitWrites(10);
         locks.awaitWrites(1);
+        pace.hurry(() -> registers.awaitWrites(10));
+        writes.awaitProgress();
     }
 
     /** Stops the clients and checks their results on every node. Then stops the nodes and compares their states. */
@@ -69,26 +68,14 @@ final class MixedLoad implements AutoCloseable {
         }
         System.out.println(writes.acknowledged() + " writes acknowledged, longest pause " + writes.longestPause().toMillis() + " ms");
         LocalNode leader = cluster.awaitLeader();
-        revokeLeases(leader);
+        // A lease that expired later would change the store while the replicas are compared.
+        leader.revokeLeases();
         watches.verify(cluster);
         try (Keys keys = new Keys(leader.url(), access)) {
             assertThat(watches.changesOf(COUNTER)).as("watched additions").isEqualTo(Long.parseLong(keys.read(COUNTER).body()));
         }
         watches.close();
         StoredStates.assertSame(cluster);
-    }
-
-    /** A lease that expired later would change the store while the replicas are compared. */
-    private static void revokeLeases(LocalNode node) {
-        await("no leases").atMost(PATIENCE).until(() -> {
-            Http.Reply listed = node.http().get(node.url() + "/v1/leases");
-            if (!listed.isSuccess()) {
-                return false;
-            }
-            JsonNode leases = listed.json().required("items");
-            leases.forEach(lease -> node.http().delete(node.url() + "/v1/leases/" + lease.path("id").asString()));
-            return leases.isEmpty();
-        });
     }
 
     @Override

@@ -38,10 +38,14 @@ class OutOfMemoryIT {
         Files.createDirectories(classes.resolve(hog).getParent());
         Files.copy(tests.resolve(hog), classes.resolve(hog));
         Path log = folder.resolve("node.log");
-        Process node = new ProcessBuilder(
-                        Repository.java(), "-Xmx128m", "-XX:MaxDirectMemorySize=64m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1",
-                        "-cp", classes + File.pathSeparator + Repository.application().getLast(), Hog.class.getName(), memory,
-                        "--server.port=" + Ports.next(), "--kv.peer.port=" + Ports.next())
+        List<String> application = Repository.application();
+        List<String> command = new ArrayList<>(List.of(Repository.java()));
+        command.addAll(application.subList(0, application.indexOf("-jar")));
+        // The jar comes first, so that its AOT cache still fits.
+        command.addAll(List.of(
+                "-Xmx128m", "-XX:MaxDirectMemorySize=64m", "-cp", application.getLast() + File.pathSeparator + classes, Hog.class.getName(),
+                memory, "--server.port=" + Ports.next(), "--kv.peer.port=" + Ports.next()));
+        Process node = new ProcessBuilder(command)
                 .directory(folder.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

@@ -45,7 +45,7 @@ abstract class RollingUpgrade {
             become(first, newer, load);
             become(second, newer, load);
             // Both releases lead a mixed cluster.
-            lead(third);
+            cluster.transferTo(third);
             load.awaitProgress();
             crashAsLeader(first, older, load);
             become(second, older, load);
@@ -72,19 +72,12 @@ abstract class RollingUpgrade {
 
     /** The two followers run different releases, and must elect one of themselves. */
     private void crashAsLeader(LocalNode node, List<String> nextRelease, MixedLoad load) {
-        lead(node);
+        cluster.transferTo(node);
         load.awaitWrites();
         node.kill();
         cluster.awaitLeader();
         load.awaitWrites();
         become(node, nextRelease, load);
-    }
-
-    private void lead(LocalNode node) {
-        await("leadership of " + node).atMost(PATIENCE).until(() -> {
-            node.http().send("POST", node.url() + "/v1/cluster/leader", "{\"to\":\"" + node.id() + "\"}");
-            return cluster.awaitLeader().equals(node);
-        });
     }
 
     /**
@@ -93,7 +86,7 @@ abstract class RollingUpgrade {
      */
     private void awaitNewestProtocol() {
         for (LocalNode node : cluster.nodes()) {
-            lead(node);
+            cluster.transferTo(node);
             int newest = succeed(() -> node.http().get(node.url() + "/actuator/info")).requiredAt("/protocol/max").asInt();
             await("the recorded protocol version of " + node).atMost(PATIENCE).until(
                     () -> succeed(() -> node.http().get(node.url() + "/v1/cluster")).required("members").valueStream()

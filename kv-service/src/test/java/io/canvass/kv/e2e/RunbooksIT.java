@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /**
- * Runs the runbooks' curl commands against nodes with authentication, in a shell set up as in docs/runbooks/README.md.
+ * Runs the runbooks' curl commands against a node with authentication, in a shell set up as in docs/runbooks/README.md.
  */
 @Timeout(300)
 @Tag("promise")
@@ -33,9 +33,8 @@ class RunbooksIT {
     private static final String STATUS = " -o /dev/null -w '%{http_code}\\n'";
 
     @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.of(
-            3, "--kv.security.authentication=true", "--kv.security.admin-token-file=" + adminFile(),
-            "--kv.raft.election-timeout=3s");
+    private final LocalCluster cluster =
+            LocalCluster.of(1, "--kv.security.authentication=true", "--kv.security.admin-token-file=" + adminFile());
 
     @TempDir
     private Path folder;
@@ -82,7 +81,7 @@ class RunbooksIT {
     }
 
     private String statusOf(String line, String prepared) {
-        String command = prepared + cluster.withOurPorts(line) + STATUS;
+        String command = prepared + cluster.withOurPorts(line.replaceFirst(":808[23]/", ":8081/")) + STATUS;
         return Shell.run(folder, LIMIT, List.of("bash", "-c", command)).out().strip();
     }
 

@@ -59,14 +59,15 @@ class TlsIT {
         long epoch = cluster.awaitLeader().health().epoch();
         LocalNode node = cluster.nodes().getFirst();
         assertThat(shownBy(node, first)).isEqualTo(first.certificate().getSubjectX500Principal().getName());
+        Pace pace = Pace.inBursts();
         try (Balancer balancer = new Balancer(cluster.urls());
-                Workload workload = Workload.through(balancer)) {
+                Workload workload = Workload.through(balancer, pace)) {
             // The order in docs/tls.md: trust the new CA, replace the certificates, then remove the old CA.
-            rotate(1, id -> certificates.trust(id, first, second));
-            workload.awaitProgress();
-            rotate(2, id -> certificates.issue(id, second.issue(id)));
-            workload.awaitProgress();
-            rotate(3, id -> certificates.trust(id, second));
+            pace.hurry(() -> {
+                rotate(1, id -> certificates.trust(id, first, second));
+                rotate(2, id -> certificates.issue(id, second.issue(id)));
+                rotate(3, id -> certificates.trust(id, second));
+            });
             workload.awaitProgress();
 
             assertThat(cluster.awaitLeader().health().epoch()).as("epoch").isEqualTo(epoch);
@@ -75,7 +76,7 @@ class TlsIT {
 
             // Restart a follower to force new peer connections.
             LocalNode follower = cluster.others(cluster.awaitLeader()).findFirst().orElseThrow();
-            follower.stop();
+            pace.hurry(follower::stop);
             follower.start();
             follower.awaitReady();
             workload.awaitProgress();

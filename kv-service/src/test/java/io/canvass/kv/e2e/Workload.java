@@ -3,7 +3,6 @@ package io.canvass.kv.e2e;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -17,17 +16,20 @@ final class Workload implements AutoCloseable {
     private static final Duration IMPATIENT = Duration.ofSeconds(1);
     /** Longer than kv.request.timeout. */
     private static final Duration PATIENT = Duration.ofSeconds(30);
-    private static final Duration SLOW = Duration.ofMillis(300);
+    private static final int PROGRESS = 100;
+    private static final int PROGRESS_BESIDE_OTHERS = 30;
 
     private final List<Writer> writers;
-    /** An additional pause after each step of a writer. */
-    private final Duration pause;
+    private final Pace pace;
+    /** The number of writes that count as progress. */
+    private final int progress;
     private final Threads threads = new Threads();
     private final ConcurrentLinkedQueue<Long> acknowledgedAtNanos = new ConcurrentLinkedQueue<>();
     private volatile boolean stopped;
 
-    private Workload(List<Writer> more, Duration pause) {
-        this.pause = pause;
+    private Workload(List<Writer> more, Pace pace, int progress) {
+        this.pace = pace;
+        this.progress = progress;
         Stream<Writer> usual = Stream.of(
                 new CreatingWriter("create-1"),
                 new CreatingWriter("create-2"),
@@ -41,17 +43,26 @@ final class Workload implements AutoCloseable {
 
     /** Starts clients that switch nodes after a failure. Returns once writes succeed. */
     static Workload on(List<String> urls) {
-        return new Workload(List.of(), Duration.ZERO).begin(first -> new NextOnFailure(urls, first), IMPATIENT, Access.OPEN);
+        return on(urls, Pace.steady(Duration.ZERO));
     }
 
-    /** Like {@link #on}, with additional writers, and slow enough to run beside other loads. */
-    static Workload slowly(List<String> urls, Access access, List<Writer> more) {
-        return new Workload(more, SLOW).begin(first -> new NextOnFailure(urls, first), IMPATIENT.multipliedBy(2), access);
+    static Workload on(List<String> urls, Pace pace) {
+        return new Workload(List.of(), pace, PROGRESS).begin(first -> new NextOnFailure(urls, first), IMPATIENT, Access.OPEN);
+    }
+
+    /** Like {@link #on}, with additional writers and more patience. */
+    static Workload besideOthers(List<String> urls, Access access, List<Writer> more, Pace pace) {
+        return new Workload(more, pace, PROGRESS_BESIDE_OTHERS)
+                .begin(first -> new NextOnFailure(urls, first), IMPATIENT.multipliedBy(2), access);
     }
 
     /** Starts clients with a long timeout on the given route. */
     static Workload through(Route route) {
-        return new Workload(List.of(), Duration.ZERO).begin(_ -> route, PATIENT, Access.OPEN);
+        return through(route, Pace.steady(Duration.ZERO));
+    }
+
+    static Workload through(Route route, Pace pace) {
+        return new Workload(List.of(), pace, PROGRESS).begin(_ -> route, PATIENT, Access.OPEN);
     }
 
     private Workload begin(IntFunction<Route> routes, Duration patience, Access access) {
@@ -66,8 +77,8 @@ final class Workload implements AutoCloseable {
 
     /** Waits for enough new acknowledged writes to give every writer a turn. */
     void awaitProgress() {
-        int enough = acknowledgedAtNanos.size() + (pause.isZero() ? 100 : 30);
-        await("acknowledged writes").atMost(PROGRESS_LIMIT).until(() -> acknowledgedAtNanos.size() > enough);
+        int enough = acknowledgedAtNanos.size() + progress;
+        pace.hurry(() -> await("acknowledged writes").atMost(PROGRESS_LIMIT).until(() -> acknowledgedAtNanos.size() > enough));
     }
 
     /** The number of acknowledged writes of all clients together. */
@@ -89,7 +100,7 @@ final class Workload implements AutoCloseable {
     /** Stops the load after the requests in progress finish. */
     void stop() {
         stopped = true;
-        threads.join();
+        pace.hurry(threads::join);
     }
 
     /**
@@ -118,8 +129,7 @@ final class Workload implements AutoCloseable {
                 if (writer.step(client)) {
                     acknowledgedAtNanos.add(System.nanoTime());
                 }
-                LockSupport.parkNanos(pause.toNanos());
-                NodeStarts.giveWay();
+                pace.next();
             }
         }
     }

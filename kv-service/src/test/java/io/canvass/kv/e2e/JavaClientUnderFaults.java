@@ -15,7 +15,7 @@ import io.canvass.client.WatchListener;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -23,12 +23,16 @@ import static org.awaitility.Awaitility.await;
 /** Tests the Java client while each node in turn is paused or killed. */
 @Timeout(600)
 @Tag("promise")
-class JavaClientIT {
+@ExtendWith(SharedCluster.class)
+class JavaClientUnderFaults {
     private static final int ROUNDS = Integer.getInteger("canvass.client.rounds", 1);
     private static final Duration LIMIT = Duration.ofMinutes(2);
 
-    @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.of(3);
+    private final LocalCluster cluster;
+
+    JavaClientUnderFaults(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
 
     @Test
     void additionsCountOnceAWatchMissesNothingAndALockStaysHeld() throws Exception {

@@ -3,43 +3,47 @@ package io.canvass.kv.e2e;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
 
-/** Uses low log limits, so that a returning node needs a snapshot. */
+/** The cluster has low log limits, so that a returning node needs a snapshot. */
 @Timeout(300)
 @Tag("promise")
-class SnapshotIT {
-    private static final int KEPT_ENTRIES = 50;
+@ExtendWith(SharedCluster.class)
+class CatchingUp {
+    /** The node has read its own log, and has not yet asked the leader for more. */
+    private static final String OPENED = "Opened the Raft store";
 
-    @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.of(
-            3, "--kv.raft.log.compact-entries=200", "--kv.raft.log.keep-entries=" + KEPT_ENTRIES);
+    private final LocalCluster cluster;
+
+    CatchingUp(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
 
     @Test
     void aNodeFarBehindCatchesUpFromASnapshotUnderLoad() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode away = cluster.nodes().stream().filter(node -> node != leader).findFirst().orElseThrow();
-        try (Workload workload = Workload.on(cluster.urls())) {
-            workload.awaitProgress();
+        int logged = away.log().length();
+        Pace pace = Pace.inBursts();
+        long before;
+        try (Workload workload = Workload.on(cluster.urls(), pace)) {
             away.kill();
-            long before = lastIndex(leader);
-            while (lastIndex(leader) < before + 20 * KEPT_ENTRIES) {
+            before = log(leader, "lastIndex");
+            while (log(leader, "snapshotIndex") < before + SharedCluster.KEPT_ENTRIES) {
                 workload.awaitProgress();
             }
 
             away.start();
-            away.awaitReady();
+            await("the start of " + away).atMost(LocalNode.START_LIMIT).until(() -> away.log().lastIndexOf(OPENED) > logged);
+            pace.hurry(away::awaitReady);
             workload.awaitProgress();
             workload.stop();
             cluster.nodes().forEach(workload::verify);
         }
-        assertThat(log(away, "snapshotIndex")).as("data from the snapshot").isPositive();
-    }
-
-    private static long lastIndex(LocalNode node) {
-        return log(node, "lastIndex");
+        assertThat(log(away, "snapshotIndex")).as("data from the snapshot").isGreaterThan(before);
     }
 
     private static long log(LocalNode node, String what) {

@@ -6,18 +6,22 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 @Timeout(300)
 @Tag("promise")
-class HealthIT {
+@ExtendWith(SharedCluster.class)
+class HealthReports {
     private static final Duration LIMIT = Duration.ofSeconds(30);
 
-    @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.of(3);
+    private final LocalCluster cluster;
+
+    HealthReports(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
 
     @Test
     void allNodesReportTheSameLeaderAndReachableVoters() {

@@ -3,34 +3,41 @@ package io.canvass.kv.e2e;
 import java.util.List;
 import java.util.Random;
 
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 @Timeout(1800)
 @Tag("promise")
-class KillLoopIT {
+@Order(Integer.MAX_VALUE)
+@ExtendWith(SharedCluster.class)
+class KillLoop {
     /** Override with {@code -Dcanvass.kill.rounds} (docs/testing.md). */
     private static final int ROUNDS = Integer.getInteger("canvass.kill.rounds", 3);
 
-    @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.of(3);
+    private final LocalCluster cluster;
+
+    KillLoop(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
 
     @Test
     void repeatedKillsUnderLoadLoseNoAcknowledgedWrite() {
         long seed = Long.getLong("canvass.seed", System.nanoTime());
         System.out.println("Kill loop with -Dcanvass.seed=" + seed);
         Random random = new Random(seed);
-        try (Workload workload = Workload.on(cluster.urls())) {
+        try (Workload workload = Workload.on(cluster.urls(), Pace.inBursts())) {
             for (int round = 1; round <= ROUNDS; round++) {
                 List<LocalNode> victims = victims(round, random);
                 System.out.println("Round " + round + ": SIGKILL of " + victims.stream().map(LocalNode::id).toList());
+                workload.awaitProgress();
                 victims.parallelStream().forEach(LocalNode::kill);
                 victims.forEach(LocalNode::start);
                 victims.forEach(LocalNode::awaitReady);
-                workload.awaitProgress();
             }
+            workload.awaitProgress();
             workload.stop();
             cluster.nodes().forEach(workload::verify);
         }

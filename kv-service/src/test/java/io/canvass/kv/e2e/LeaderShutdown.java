@@ -14,14 +14,15 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Sends SIGTERM to a leader with many clients, and checks their responses and that no shutdown step times out. */
 @Timeout(900)
 @Tag("promise")
-class ShutdownIT {
+@ExtendWith(SharedCluster.class)
+class LeaderShutdown {
     private static final int WATCHES = 100;
     private static final int WRITERS = 50;
     private static final int LEAST_WRITES = 500;
@@ -32,17 +33,21 @@ class ShutdownIT {
             List.of("Failed to shut down", "Graceful shutdown aborted", "did not end", "did not stop", "did not close in time",
                     "Interrupted while waiting for clients");
 
-    @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.of(3);
+    private final LocalCluster cluster;
 
     private final Map<String, String> acknowledged = new ConcurrentHashMap<>();
     private final ConcurrentLinkedQueue<String> wrong = new ConcurrentLinkedQueue<>();
     private final AtomicInteger lost = new AtomicInteger();
     private final CountDownLatch warm = new CountDownLatch(LEAST_WRITES);
 
+    LeaderShutdown(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
+
     @Test
     void aStoppingLeaderClosesStreamsCleanlyAndLosesNoWrite() throws Exception {
         LocalNode leader = cluster.awaitLeader();
+        int loggedBefore = leader.log().length();
         List<ShutdownWatcher> streams = new ArrayList<>();
         List<Thread> writers = new ArrayList<>();
         try {
@@ -72,7 +77,7 @@ class ShutdownIT {
 
             assertThat(streams).extracting(ShutdownWatcher::last).containsOnly("goodbye {\"reason\":\"shutdown\"}, ended by the node");
             assertThat(wrong).as("unexpected responses").isEmpty();
-            String log = leader.log();
+            String log = leader.log().substring(loggedBefore);
             OVERRUN.forEach(words -> assertThat(log).doesNotContain(words));
             assertThat(log).contains("Leadership was handed over in ");
             assertNothingLost(cluster.awaitLeader());

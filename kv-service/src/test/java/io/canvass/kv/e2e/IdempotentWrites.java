@@ -5,33 +5,28 @@ import java.util.Collections;
 import java.util.List;
 
 import io.canvass.client.CanvassClient;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/**
- * A write with an Idempotency-Key is applied once and keeps its first result, despite node failures. The test of snapshots runs
- * first, because it needs a log that was never compacted. The test that leaves a node down runs last.
- */
+/** A write with an Idempotency-Key is applied once and keeps its first result, despite node failures. */
 @Timeout(600)
 @Tag("promise")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class IdempotentWritesIT {
+@ExtendWith(SharedCluster.class)
+class IdempotentWrites {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-    @RegisterExtension
-    private static final LocalCluster cluster = LocalCluster.of(
-            3, "--kv.raft.log.compact-entries=200", "--kv.raft.log.keep-entries=50", "--kv.request.timeout=3s");
+    private final LocalCluster cluster;
+
+    IdempotentWrites(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
 
     @Test
-    @Order(3)
     void anIncrementRetriedAfterAnUnknownOutcomeIsAppliedOnce() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         List<LocalNode> others = cluster.others(leader).toList();
@@ -57,7 +52,6 @@ class IdempotentWritesIT {
     }
 
     @Test
-    @Order(1)
     void theStoredResultSurvivesSnapshotsAndRestarts() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         LocalNode away = cluster.others(leader).findFirst().orElseThrow();
@@ -79,15 +73,13 @@ class IdempotentWritesIT {
             await("a snapshot for " + away.id())
                     .atMost(LocalNode.START_LIMIT)
                     .until(() -> log(away, "snapshotIndex") > written);
-            await("leadership of " + away.id()).atMost(LocalNode.START_LIMIT).until(() -> {
-                http.send("POST", leader.url() + "/v1/cluster/leader", "{\"to\":\"" + away.id() + "\"}");
-                return cluster.awaitLeader() == away;
-            });
+            cluster.transferTo(away);
             assertThat(added(http, away, "restored")).isEqualTo(first);
 
-            cluster.nodes().parallelStream().forEach(LocalNode::kill);
-            cluster.nodes().forEach(LocalNode::start);
-            cluster.nodes().forEach(LocalNode::awaitReady);
+            away.kill();
+            away.start();
+            away.awaitReady();
+            cluster.transferTo(away);
             for (LocalNode node : cluster.nodes()) {
                 assertThat(added(http, node, "restored")).isEqualTo(first);
             }
@@ -95,7 +87,6 @@ class IdempotentWritesIT {
     }
 
     @Test
-    @Order(2)
     void noRetryChangesAResult() {
         LocalNode leader = awaitLeaderThatTakesKeys();
         LocalNode follower = cluster.others(leader).findFirst().orElseThrow();

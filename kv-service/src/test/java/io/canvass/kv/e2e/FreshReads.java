@@ -3,31 +3,29 @@ package io.canvass.kv.e2e;
 import java.time.Duration;
 import java.util.List;
 
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Reads with freshness requirements, on stale nodes. The test that can cause an election runs last. */
+/** Reads with freshness requirements, on stale nodes. */
 @Timeout(600)
 @Tag("promise")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class FreshReadsIT {
+@ExtendWith(SharedCluster.class)
+class FreshReads {
     private static final Duration LIMIT = Duration.ofMinutes(1);
     private static final int WRITES = 100;
 
-    @RegisterExtension
-    // A long timeout prevents unplanned elections while the JVMs warm up.
-    private static final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.election-timeout=3s");
+    private final LocalCluster cluster;
+
+    FreshReads(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
 
     @Test
-    @Order(1)
     void aReadWithAWritesRevisionSeesItOnAnyNodeWithoutAQuorum() {
         LocalNode leader = cluster.awaitLeader();
         List<LocalNode> followers = cluster.others(leader).toList();
@@ -42,7 +40,6 @@ class FreshReadsIT {
     }
 
     @Test
-    @Order(2)
     void anIsolatedNodeServesLocalReadsWithinTheStalenessLimit() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode left = cluster.others(leader).findFirst().orElseThrow();

@@ -1,0 +1,17 @@
+package io.canvass.kv.e2e;
+
+import org.junit.platform.suite.api.ConfigurationParameter;
+import org.junit.platform.suite.api.SelectClasses;
+import org.junit.platform.suite.api.Suite;
+
+/**
+ * The tests that leave a cluster intact, one after the other on one {@link SharedCluster}. The guide comes first, because it needs
+ * a new cluster. The kill loop comes last, because it stops the nodes to compare their states.
+ */
+@Suite(failIfNoTests = false)
+@ConfigurationParameter(key = "junit.jupiter.testclass.order.default", value = "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
+@SelectClasses({
+    Guide.class, FreshReads.class, IdempotentWrites.class, HealthReports.class, CatchingUp.class, JavaClientUnderFaults.class,
+    LeaderShutdown.class, RollingRestart.class, KillLoop.class
+})
+class SharedClusterIT {}
