@@ -39,7 +39,7 @@ class RandomTrialsIT {
 
         TRIALS.put("identity", IdentityTrial::new);
 
-        // TRIALS.put("locks", LocksTrial::new);
+        TRIALS.put("locks", LocksTrial::new);
     }
 
     private interface Factory {
