@@ -11,10 +11,7 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code kvctl get}. */
-@Command(
-        name = "get",
-        description = "Print the value of a key. A pipe or file gets the value byte for byte, and a terminal also gets a newline."
-                + " Exit status 1 if the key does not exist.")
+@Command(name = "get", description = "Print the value of a key and a newline. Exit status 1 if the key does not exist.")
 final class GetCommand extends StoreCommand {
     @Parameters(paramLabel = "KEY")
     private String key = "";
@@ -22,13 +19,13 @@ final class GetCommand extends StoreCommand {
     @Option(names = {"-o", "--output"}, paramLabel = "FILE", description = "Write the value to this file, byte for byte.")
     private Optional<Path> output = Optional.empty();
 
-    @Option(names = "--newline", description = "Print a newline after the value, also to a pipe or file.")
-    private boolean newline;
+    @Option(names = "--raw", description = "Print the value byte for byte, without a newline. Use this to copy a value through a pipe.")
+    private boolean raw;
 
     @Override
     void check() {
-        if (newline && output.isPresent()) {
-            throw new ToolException(ExitStatus.USAGE, "--newline and --output cannot be used together.");
+        if (raw && output.isPresent()) {
+            throw new ToolException(ExitStatus.USAGE, "--raw and --output cannot be used together.");
         }
     }
 
@@ -39,14 +36,11 @@ final class GetCommand extends StoreCommand {
                 .value();
         if (output.isPresent()) {
             write(output.get(), value);
-        } else if (out() instanceof Output process && !StandardOutput.isTerminal()) {
+        } else if (raw && out() instanceof Output process) {
             process.writeBytes(value);
-            if (newline) {
-                process.println();
-            }
         } else {
-            print(Arguments.utf8(value)
-                    .orElseThrow(() -> new ToolException(ExitStatus.REFUSED, "The value is not text. Write it to a file with -o FILE.")));
+            print(Arguments.utf8(value).orElseThrow(
+                    () -> new ToolException(ExitStatus.REFUSED, "The value is not text. Write it to a file with -o FILE, or use --raw.")));
         }
         return ExitStatus.DONE;
     }

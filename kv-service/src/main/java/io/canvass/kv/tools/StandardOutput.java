@@ -1,16 +1,11 @@
 package io.canvass.kv.tools;
 
-import java.io.Console;
-import java.io.IOException;
 import java.lang.foreign.Arena;
 import java.lang.foreign.FunctionDescriptor;
 import java.lang.foreign.Linker;
 import java.lang.foreign.MemorySegment;
 import java.lang.foreign.ValueLayout;
 import java.lang.invoke.MethodHandle;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.util.Optional;
 
 /** Asks the operating system about the standard output. */
 final class StandardOutput {
@@ -21,15 +16,6 @@ final class StandardOutput {
     private static final int POLLERR_OR_POLLHUP = 0x8 | 0x10;
 
     private StandardOutput() {}
-
-    static boolean isTerminal() {
-        try {
-            return Files.readSymbolicLink(Path.of("/proc/self/fd/" + DESCRIPTOR)).toString().matches("/dev/(pts/|tty|console).*");
-        } catch (IOException _) {
-            // There is a console only if the standard input is a terminal too.
-            return Optional.ofNullable(System.console()).filter(Console::isTerminal).isPresent();
-        }
-    }
 
     /** Calls the listener when the reader of a pipe has ended. Otherwise only the next write shows that, which may never come. */
     static void whenClosed(Runnable listener) {

@@ -58,7 +58,7 @@ class KvctlProcessTest extends ApiTest {
     void keysAndValuesKeepTheirBytes() throws Exception {
         run("""
                 key=$(printf 'gr\\303\\274n')
-                (kvctl put "$key" "$(printf '\\303\\274\\377')") && (kvctl get "$key") | (kvctl put copy -f -)
+                (kvctl put "$key" "$(printf '\\303\\274\\377')") && (kvctl get --raw "$key") | (kvctl put copy -f -)
                 """);
         assertThat(http.get("/v1/kv/gr%C3%BCn").body().array()).containsExactly(0xc3, 0xbc, 0xff);
         assertThat(http.get("/v1/kv/copy").body().array()).containsExactly(0xc3, 0xbc, 0xff);

@@ -30,17 +30,11 @@ class RandomTrialsIT {
     /** How long faults are injected. */
     static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT15S"));
 
-    private static final Map<String, Factory> TRIALS = new TreeMap<>();
-
-    static {
-        TRIALS.put("configuration", ConfigurationTrial::new);
-
-        TRIALS.put("connections", ConnectionsTrial::new);
-
-        TRIALS.put("identity", IdentityTrial::new);
-
-        TRIALS.put("locks", LocksTrial::new);
-    }
+    private static final Map<String, Factory> TRIALS = new TreeMap<>(Map.<String, Factory>of(
+            "configuration", ConfigurationTrial::new,
+            "connections", ConnectionsTrial::new,
+            "identity", IdentityTrial::new,
+            "locks", LocksTrial::new));
 
     private interface Factory {
         Trial create(Cluster cluster) throws Exception;
