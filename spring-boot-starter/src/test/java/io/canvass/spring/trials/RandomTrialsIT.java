@@ -77,6 +77,9 @@ class RandomTrialsIT {
         Trial created;
         try {
             created = Objects.requireNonNull(TRIALS.get(name)).create(cluster);
+        } catch (Exception | AssertionError e) {
+            failed = true;
+            throw e;
         } finally {
             ready.countDown();
         }
