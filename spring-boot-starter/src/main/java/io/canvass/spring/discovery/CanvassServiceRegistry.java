@@ -33,7 +33,7 @@ public final class CanvassServiceRegistry implements ServiceRegistry<Registratio
     }
 
     /**
-     * Registers an instance. During an outage, this returns after {@code canvass.timeout}, and the instance is registered later.
+     * Registers an instance. During an outage, this returns within twice {@code canvass.timeout}, and the instance is registered later.
      *
      * @throws IllegalStateException if the store refuses the registration
      */
