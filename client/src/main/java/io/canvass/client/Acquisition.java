@@ -41,6 +41,8 @@ final class Acquisition implements Open {
     private final AtomicInteger brokenWaits = new AtomicInteger();
     private final AtomicInteger staleGrants = new AtomicInteger();
     private volatile Duration maxWait = MAX_WAIT;
+    /** The claimant whose wait has succeeded. */
+    private volatile Optional<CanvassLock> grantedTo = Optional.empty();
     /** Stops the step in progress. */
     private volatile Runnable stopStep = () -> {};
 
@@ -105,7 +107,10 @@ final class Acquisition implements Open {
         onStop(() -> sent.cancel(true));
         checkPlace(claimant, sent, PLACE_CHECK);
         // The client cannot tell when during the wait the TTL started, so it renews the lock to get a known start time.
-        then(sent, reply -> claim(claimant), failure -> {
+        then(sent, reply -> {
+            grantedTo = Optional.of(claimant);
+            claim(claimant);
+        }, failure -> {
             if (sent.isCancelled() && !result.isDone()) {
                 findPlace(claimant);
             } else {
@@ -176,8 +181,22 @@ final class Acquisition implements Open {
             return;
         }
         HeldLock held = new HeldLock(calls, lock, claimant, reply, sentNanos).start();
-        if (!result.complete(Optional.of(held))) {
+        if (!held.isHeld()) {
             lock.abandon(held);
+            grantedTooLate();
+        } else if (!result.complete(Optional.of(held))) {
+            lock.abandon(held);
+        }
+    }
+
+    private void grantedTooLate() {
+        if (!waits) {
+            result.completeExceptionally(new UnavailableException(
+                    "unavailable", "The lock was granted, but the response took most of its TTL.", CanvassException.Outcome.UNKNOWN, null));
+        } else if (nextWait().isZero()) {
+            result.complete(Optional.empty());
+        } else {
+            attempt();
         }
     }
 
@@ -221,7 +240,7 @@ final class Acquisition implements Open {
     }
 
     private void giveUp(CanvassLock claimant, CanvassException failure) {
-        if (failure.outcome() == CanvassException.Outcome.UNKNOWN) {
+        if (failure.outcome() == CanvassException.Outcome.UNKNOWN || grantedTo.equals(Optional.of(claimant))) {
             withdraw(claimant);
         }
         result.completeExceptionally(failure);

@@ -21,6 +21,9 @@ final class BatchCall {
     private static final int PART_BYTES = 64 * 1024;
     private static final long PAUSE_MILLIS = 200;
 
+    /** A batch has no deadline, so its retries must end while the cluster still has its results. */
+    private static final Duration LONGEST_RETRY = Duration.ofMinutes(8);
+
     private final Calls calls;
     private final List<byte[]> lines;
     private final List<WriteOption> options;
@@ -55,7 +58,8 @@ final class BatchCall {
         while (end < lines.size() && bytes + lines.get(end).length <= PART_BYTES) {
             bytes += lines.get(end++).length;
         }
-        send(new Part(UUID.randomUUID().toString(), end, System.nanoTime() + calls.timeout().toNanos()), cluster);
+        long limitNanos = Math.min(calls.timeout().toNanos(), LONGEST_RETRY.toNanos());
+        send(new Part(UUID.randomUUID().toString(), end, System.nanoTime() + limitNanos), cluster);
     }
 
     private void send(Part part, Optional<String> cluster) {

@@ -175,6 +175,8 @@ final class Call {
         attempts.end(attempt);
         if (!attempts.isInFlight()) {
             giveUp(withOutcome(reason));
+        } else {
+            schedule(patience.toNanos(), this::attempt);
         }
     }
 

@@ -204,6 +204,8 @@ final class Calls implements AutoCloseable {
         open.forEach(one -> holdings.finishBeforeClose(one.closeAsync()));
         holdings.close(wait, busy);
         timer.shutdownNow();
+        // A holder may have opened a watch meanwhile.
+        open.forEach(Open::closeAsync);
         holdings.loseAll();
         inFlight.forEach(Call::clientClosed);
         connections.close();

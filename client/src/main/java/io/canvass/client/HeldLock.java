@@ -61,7 +61,7 @@ public final class HeldLock implements AutoCloseable, Open {
 
     /**
      * Checks that a renewal returned the same token. A new token means that the lock was lost and the renewal acquired it
-     * again. In that case the holder is told, and the lock is released.
+     * again. In that case the holder is told, and the lock is given up.
      */
     private CompletableFuture<Boolean> isSame(Reply reply) {
         long renewed = reply.json().number("token");
@@ -69,8 +69,8 @@ public final class HeldLock implements AutoCloseable, Open {
             return CompletableFuture.completedFuture(true);
         }
         renewal.lose();
-        if (closed.get() && requested.hasOwner()) {
-            // The new token may be that of the owner's next acquisition.
+        if (requested.hasOwner()) {
+            // The owner's next acquisition may get the new token, so it expires instead.
             return CompletableFuture.completedFuture(false);
         }
         return calls.send(lock.release(renewed).expecting(reply.cluster()).urgent()).handle((released, failure) -> false);

@@ -251,7 +251,7 @@ public final class RegisteredKey implements AutoCloseable, Open {
     /** Deletes the key, unless another owner has it. If the store cannot be reached, this throws, and the key expires after its TTL. */
     @Override
     public void close() {
-        Results.await(closeAsync());
+        Results.awaitUninterruptibly(closeAsync());
     }
 
     /** Like {@link #close}, without blocking. */

@@ -65,6 +65,9 @@ final class Transfer<T> implements Open {
     }
 
     private CompletableFuture<T> start() {
+        if (request.hasRevision() && request.expected().isEmpty()) {
+            request.expecting(calls.cluster());
+        }
         long patienceNanos = Math.max(calls.timeout().toNanos(), LEAST_PATIENCE.toNanos());
         progressNanos = System.nanoTime();
         Future<?> watchdog;

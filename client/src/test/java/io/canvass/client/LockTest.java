@@ -12,6 +12,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 import org.junit.jupiter.api.AfterEach;
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 @Timeout(60)
@@ -107,6 +109,33 @@ class LockTest {
             }
         });
         assertThat(client.lock("l").acquire(LONG)).isPresent();
+    }
+
+    @Test
+    void aGrantThatTookMostOfItsTtlIsNotReturned() {
+        CanvassClient client = client(exchange -> {
+            if (exchange.getRequestMethod().equals("PUT")) {
+                LockSupport.parkNanos(Duration.ofMillis(900).toNanos());
+            }
+            GRANTS.answer(exchange);
+        });
+        assertThatThrownBy(() -> client.lock("l").ttl(Duration.ofSeconds(1)).tryAcquire()).hasMessageContaining("most of its TTL");
+    }
+
+    @Test
+    void aGrantIsGivenBackIfItCannotBeConfirmed() throws InterruptedException {
+        CountDownLatch released = new CountDownLatch(1);
+        CanvassClient client = client(exchange -> {
+            // The first request is the wait.
+            boolean confirms = events.size() == 2;
+            if (exchange.getRequestMethod().equals("DELETE")) {
+                released.countDown();
+            }
+            String refusal = "{\"type\":\"/problems/unauthenticated\",\"outcome\":\"not-applied\"}";
+            (confirms ? FakeNode.answers(401, refusal) : GRANTS).answer(exchange);
+        });
+        assertThatThrownBy(() -> client.lock("l").acquire(LONG)).isInstanceOf(DeniedException.class);
+        released.await();
     }
 
     @Test
