@@ -8,7 +8,7 @@ import java.lang.annotation.Target;
 
 import org.springframework.context.annotation.Conditional;
 
-/** Matches unless {@code canvass.enabled} is {@code false}. Every auto-configuration of the starter has this condition. */
+/** Matches unless {@code canvass.enabled} is {@code false}. Every auto-configuration that uses the store has this condition. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @Documented

@@ -3,6 +3,7 @@ package io.canvass.spring;
 import java.util.stream.Stream;
 
 import io.canvass.spring.config.ConfigReloadAutoConfiguration;
+import io.canvass.spring.config.FixedConfigAutoConfiguration;
 import io.canvass.spring.lock.LockAutoConfiguration;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -12,7 +13,9 @@ import org.springframework.context.ConfigurableApplicationContext;
 final class Applications {
     private Applications() {}
 
-    @ImportAutoConfiguration({CanvassAutoConfiguration.class, ConfigReloadAutoConfiguration.class, LockAutoConfiguration.class})
+    @ImportAutoConfiguration({
+        CanvassAutoConfiguration.class, ConfigReloadAutoConfiguration.class, FixedConfigAutoConfiguration.class, LockAutoConfiguration.class
+    })
     static class Starter {}
 
     static ConfigurableApplicationContext start(Class<?> configuration, String... settings) {

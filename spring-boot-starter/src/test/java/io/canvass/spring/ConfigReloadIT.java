@@ -195,6 +195,31 @@ class ConfigReloadIT {
         }
     }
 
+    /** Its check depends on more than the store. */
+    @ConfigurationProperties("certificate")
+    record Certificate(String file) {
+        @PostConstruct
+        void check() {
+            Assert.isTrue(Files.exists(Path.of(file)), "The file is missing");
+        }
+    }
+
+    @EnableConfigurationProperties(Certificate.class)
+    static class CertificateApp {}
+
+    @Test
+    void aBadValueIsRefusedAlsoIfTheOldOneHasBecomeBad(@TempDir Path folder) throws Exception {
+        Path old = Files.createFile(folder.resolve("old"));
+        client.put(prefix + "certificate.file", old.toString());
+        try (var app = Applications.start(CertificateApp.class, imported)) {
+            assertThat(live(app, Certificate.class).file()).endsWith("old");
+            Files.delete(old);
+            client.put(prefix + "certificate.file", folder.resolve("typo").toString());
+            awaitHealth(app, "STALE");
+            assertThat(live(app, Certificate.class).file()).endsWith("old");
+        }
+    }
+
     @Test
     void aTransactionAcrossPrefixesIsAppliedAsAWhole(CapturedOutput log) throws Exception {
         try (var app = Applications.start(App.class, imported + "a/,canvass:" + prefix + "b/")) {

@@ -11,6 +11,7 @@ import java.util.UUID;
 import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
+import io.canvass.spring.config.FixedConfigAutoConfiguration;
 import io.canvass.spring.trials.Relay;
 import io.canvass.test.CanvassServer;
 import io.canvass.test.CanvassTest;
@@ -99,6 +100,14 @@ class ConfigStartupIT {
             assertThat(initialColorWithProfile("prod")).isEqualTo("prod");
             assertThat(dev.accepted()).isZero();
         }
+    }
+
+    @Test
+    void anImportThatAProfileRepeatsOutranksItsFile() throws Exception {
+        client.put(prefix + "color", "store");
+        file("application.properties", imported, "canvass.nodes=" + server.url());
+        file("application-prod.properties", imported, "color=file");
+        assertThat(initialColorWithProfile("prod")).isEqualTo("store");
     }
 
     @Test
@@ -226,10 +235,11 @@ class ConfigStartupIT {
     }
 
     @Test
-    void theSwitchTurnsOffTheImportAndAllBeans() throws Exception {
+    void theSwitchTurnsOffTheImportAndAllBeansThatUseTheStore() throws Exception {
         try (Relay store = Relay.to(server.url());
                 var app = Applications.start(App.class, imported, "canvass.nodes=" + store.url(), "canvass.enabled=off")) {
-            assertThat(app.getBeanDefinitionNames()).noneMatch(bean -> bean.startsWith("canvass"));
+            assertThat(app.getBeanDefinitionNames()).filteredOn(bean -> bean.startsWith("canvass"))
+                    .containsOnly("canvassNoImport", "canvassFixedProperties");
             assertThat(app.getEnvironment().getPropertySources()).noneMatch(source -> source.getName().startsWith("canvass"));
             assertThat(store.accepted()).isZero();
         }
@@ -239,7 +249,9 @@ class ConfigStartupIT {
     void everyAutoConfigurationHasTheSwitch() throws Exception {
         Path list = Path.of("src/main/resources/META-INF/spring/org.springframework.boot.autoconfigure.AutoConfiguration.imports");
         for (String name : Files.readAllLines(list)) {
-            assertThat(Class.forName(name)).hasAnnotation(ConditionalOnCanvassEnabled.class);
+            if (!name.equals(FixedConfigAutoConfiguration.class.getName())) {
+                assertThat(Class.forName(name)).hasAnnotation(ConditionalOnCanvassEnabled.class);
+            }
         }
     }
 

@@ -11,6 +11,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -38,6 +39,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.ContextClosedEvent;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.EnableScheduling;
+import org.springframework.scheduling.concurrent.ConcurrentTaskScheduler;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskScheduler;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -166,6 +168,20 @@ class LockShutdownIT {
         }
         assertThat(job.get()).as("taken at the end of the job").isTrue();
         assertThat(isTaken(guard)).as("taken after the job").isFalse();
+    }
+
+    @Test
+    void leadershipOutlivesAJobOnASchedulerThatIsNotABean() throws Exception {
+        ScheduledExecutorService threads = Executors.newSingleThreadScheduledExecutor();
+        FutureTask<Boolean> job;
+        try (var app = start(BootExecutor.class, "canvass.leader.role=" + name)) {
+            job = new FutureTask<>(job(app, Guard.LEADER));
+            assertThat(new ConcurrentTaskScheduler(threads).schedule(job, Instant.now()).isCancelled()).isFalse();
+            started.await();
+        } finally {
+            threads.shutdown();
+        }
+        assertThat(job.get()).as("taken at the end of the job").isTrue();
     }
 
     @Test

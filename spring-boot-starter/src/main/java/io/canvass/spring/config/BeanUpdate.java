@@ -22,6 +22,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.util.ReflectionUtils;
+import org.springframework.util.StringUtils;
 
 /**
  * Updates a mutable properties bean with what differs between two copies. Binding the bean again in place would keep deleted values.
@@ -91,15 +92,29 @@ final class BeanUpdate {
         if (same(old, value) || same(current, value) || isBean(value) || isResource(value) || isResource(current)) {
             return;
         }
-        if (!Modifier.isFinal(field.getModifiers())) {
-            field.set(target, value);
-        } else if (old != null && value != null && current != null) {
+        boolean fixed = Modifier.isFinal(field.getModifiers());
+        if (old != null && value != null && current != null && (fixed || isBoundInPlace(field, value, current))) {
             try {
                 copyInto(old, value, current);
+                return;
             } catch (UnsupportedOperationException e) {
                 // A constant, or a view of another field.
             }
         }
+        if (!fixed) {
+            field.set(target, value);
+        }
+    }
+
+    /** Spring Boot fills an object that has a getter but no setter, and the application may have kept a reference to it. */
+    private static boolean isBoundInPlace(Field field, Object value, Object current) {
+        String name = StringUtils.capitalize(field.getName());
+        Class<?> type = value.getClass();
+        return type == current.getClass()
+                && ReflectionUtils.findMethod(field.getDeclaringClass(), "get" + name) != null
+                && ReflectionUtils.findMethod(field.getDeclaringClass(), "set" + name, field.getType()) == null
+                && (value instanceof Map || value instanceof Collection || (!type.getName().startsWith("java.")
+                        && Stream.of(ReflectionUtils.getUniqueDeclaredMethods(type)).anyMatch(method -> getter(method, type).isPresent())));
     }
 
     @SuppressWarnings("unchecked")

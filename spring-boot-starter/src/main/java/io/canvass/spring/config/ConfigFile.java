@@ -50,11 +50,13 @@ final class ConfigFile {
         }
     }
 
-    /** The exception's own message quotes the file, which may contain secrets. */
+    /** The parser's messages quote the file, which may contain secrets. Only those about its limits are safe. */
     private static String yamlProblem(Exception failure) {
-        return failure instanceof MarkedYAMLException marked && marked.getProblemMark() != null
-                ? marked.getProblem() + ", in line " + (marked.getProblemMark().getLine() + 1)
-                : String.valueOf(failure.getMessage());
+        if (failure instanceof MarkedYAMLException marked && marked.getProblemMark() != null) {
+            return "invalid YAML in line " + (marked.getProblemMark().getLine() + 1) + ", column " + (marked.getProblemMark().getColumn() + 1);
+        }
+        String message = String.valueOf(failure.getMessage());
+        return message.startsWith("Nesting Depth") || message.startsWith("Number of aliases") ? message : "a value does not fit its type";
     }
 
     static void checkExpansion(Location file, long values, long chars) {

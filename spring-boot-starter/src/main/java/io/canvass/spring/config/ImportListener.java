@@ -73,7 +73,7 @@ final class ImportListener implements ApplicationListener<SpringApplicationEvent
             pending.forEach(place -> environment.getPropertySources().remove(place.getName()));
             return Optional.empty();
         }
-        List<ConfigDataLocation> entries = pending.stream().map(PendingImport::getSource).toList();
+        List<ConfigDataLocation> entries = pending.stream().map(PendingImport::getSource).distinct().toList();
         Imports imports = new ImportReader(binder, Activation.of(environment), pending.get(0).log()).read(entries);
         for (PendingImport place : pending) {
             place.checkAnswers(imports);

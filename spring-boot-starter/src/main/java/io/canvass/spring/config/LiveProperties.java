@@ -22,6 +22,9 @@ public final class LiveProperties {
     /** The current values, keyed by bean name. A change replaces the map. */
     private volatile Map<String, Object> snapshots = new ConcurrentHashMap<>();
 
+    /** The beans whose init method has worked on a copy, and so does not work only once. */
+    private final Set<String> repeatable = ConcurrentHashMap.newKeySet();
+
     LiveProperties(ConfigurableListableBeanFactory factory, Imports imports) {
         this.factory = factory;
         this.beans = new Beans(factory);
@@ -55,7 +58,10 @@ public final class LiveProperties {
     }
 
     private Optional<Object> initializedCopy(String bean) {
-        return beans.holdsResources(bean) ? Optional.empty() : attempt(new Copies(factory, imports, List.of(bean), Set.of()), bean);
+        Optional<Object> copy =
+                beans.holdsResources(bean) ? Optional.empty() : attempt(new Copies(factory, imports, List.of(bean), Set.of()), bean);
+        copy.ifPresent(initialized -> repeatable.add(bean));
+        return copy;
     }
 
     private static Optional<Object> attempt(Copies copies, String bean) {
@@ -101,7 +107,7 @@ public final class LiveProperties {
         }
     }
 
-    /** Tries the next values on copies. A failure counts only if the same attempt works with the applied values. */
+    /** Tries the next values on copies. A failure counts only if the same attempt works with the applied values, or has worked. */
     private final class Check {
         private final Set<String> affected;
         private final Map<Location, Content> applied;
@@ -124,7 +130,7 @@ public final class LiveProperties {
                 try {
                     copied.put(bean, imports.with(next, () -> copies.getBean(bean)));
                 } catch (BeansException e) {
-                    if (imports.with(applied, () -> initializedCopy(bean)).isPresent()) {
+                    if (repeatable.contains(bean) || imports.with(applied, () -> initializedCopy(bean)).isPresent()) {
                         throw e;
                     }
                     // The init method may work only once. Binding must work, unless the bean is lazy and has never been valid.

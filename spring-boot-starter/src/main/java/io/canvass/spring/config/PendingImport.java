@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 
 import org.apache.commons.logging.Log;
@@ -22,7 +23,8 @@ import org.springframework.core.env.PropertySource;
  */
 final class PendingImport extends PropertySource<ConfigDataLocation> {
     /** Spring Boot asks every source for these. */
-    private static final Pattern NEVER_ANSWERED = Pattern.compile("canvass\\b|spring\\.(config|profiles|main|application)\\b");
+    private static final Pattern NEVER_ANSWERED = Pattern.compile("canvass\\b|spring\\.(config|profiles|main|application|output)\\b");
+    private static final AtomicLong NUMBERS = new AtomicLong();
 
     private final Binder binder;
     private final List<String> profiles;
@@ -32,7 +34,8 @@ final class PendingImport extends PropertySource<ConfigDataLocation> {
     private boolean silent;
 
     PendingImport(ConfigDataLocation entry, Binder binder, List<String> profiles, Log log) {
-        super(entry.getValue() + " (pending)", entry);
+        // Several files may have the same import. Each needs its own place, so that the highest one can be filled.
+        super(entry.getValue() + " (pending " + NUMBERS.incrementAndGet() + ")", entry);
         this.binder = binder;
         this.profiles = profiles;
         this.log = log;

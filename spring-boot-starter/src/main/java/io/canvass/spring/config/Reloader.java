@@ -31,6 +31,7 @@ final class Reloader implements ConfigStatus {
     private final ApplicationEventPublisher events;
     private final CountDownLatch firstAttempt = new CountDownLatch(1);
     private volatile Optional<String> problem = Optional.empty();
+    private volatile Optional<Long> applyingSinceNanos = Optional.empty();
     private volatile @Nullable Feed feed;
     /** What was last logged as a problem. Used only by the reloader's thread. */
     private String logged = "";
@@ -51,7 +52,12 @@ final class Reloader implements ConfigStatus {
     @Override
     public Optional<String> problem(Duration wait) throws InterruptedException {
         var unused = firstAttempt.await(wait.toNanos(), TimeUnit.NANOSECONDS);
-        return problem.or(() -> Optional.ofNullable(feed).flatMap(Feed::outage).map(this::cannotWatch));
+        return problem.or(() -> Optional.ofNullable(feed).flatMap(Feed::outage).map(this::cannotWatch)).or(this::heldUp);
+    }
+
+    private Optional<String> heldUp() {
+        return applyingSinceNanos.filter(since -> System.nanoTime() - since > TimeUnit.MILLISECONDS.toNanos(RECHECK_MILLIS)).map(since ->
+                "A listener or a bean has held up the changes of " + imports.entries() + " for " + RECHECK_MILLIS / 1000 + " s or more");
     }
 
     private String cannotWatch(CanvassException reason) {
@@ -105,7 +111,12 @@ final class Reloader implements ConfigStatus {
                 }
             } else {
                 first = false;
-                refused = apply(revision.get()) ? Optional.empty() : revision;
+                applyingSinceNanos = Optional.of(System.nanoTime());
+                try {
+                    refused = apply(revision.get()) ? Optional.empty() : revision;
+                } finally {
+                    applyingSinceNanos = Optional.empty();
+                }
             }
         }
     }

@@ -9,6 +9,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 import io.canvass.client.CanvassClient;
 import org.springframework.beans.factory.DisposableBean;
@@ -99,9 +100,16 @@ final class Shutdown implements DestructionAwareBeanPostProcessor, DisposableBea
 
     /** Whether the thread may belong to one of the application's executors. Their idle threads end when they are destroyed. */
     boolean runsJobs(Thread thread) {
-        return executors.stream().map(Map.Entry::getValue).anyMatch(executor -> executor instanceof CustomizableThreadCreator named
-                ? thread.getName().startsWith(named.getThreadNamePrefix())
-                : executor instanceof ExecutorService service && service.isShutdown() && !service.isTerminated());
+        return isInJob(thread) || executors.stream().map(Map.Entry::getValue).anyMatch(executor ->
+                executor instanceof CustomizableThreadCreator named
+                        ? thread.getName().startsWith(named.getThreadNamePrefix())
+                        : executor instanceof ExecutorService service && service.isShutdown() && !service.isTerminated());
+    }
+
+    /** Spring also runs scheduled and asynchronous methods on executors that are not beans. */
+    private static boolean isInJob(Thread thread) {
+        return Stream.of(thread.getStackTrace()).map(StackTraceElement::getClassName).anyMatch(name ->
+                name.startsWith("org.springframework.scheduling.") || name.startsWith("org.springframework.aop.interceptor.AsyncExecution"));
     }
 
     /**

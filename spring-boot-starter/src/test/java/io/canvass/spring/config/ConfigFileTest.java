@@ -86,10 +86,15 @@ class ConfigFileTest {
     @ParameterizedTest
     @ValueSource(strings = {
         "a: 1\n\tb: secret", "a: secret\na: 2", "\n```yaml\na: secret\n```", "a:\n  b:\u00A0secret",
-        "\nsecret", "\n- secret", "\n[a]: secret",
+        "\na: *secret", "\na: !secret", "\nsecret", "\n- secret", "\n[a]: secret",
         "\na: &a [*a]", "\na: !!javax.script.ScriptEngineManager [secret]"})
     void aMalformedFileIsRefusedWithItsLineAndWithoutItsValues(String text) {
         assertThatThrownBy(() -> yaml(text)).hasMessageContainingAll("canvass:app", "in line 2").hasMessageNotContaining("secret");
+    }
+
+    @Test
+    void aValueOfTheWrongTypeIsNotQuoted() {
+        assertThatThrownBy(() -> yaml("a: !!int secret")).hasMessageContaining("canvass:app").hasMessageNotContaining("secret");
     }
 
     @Test
