@@ -205,7 +205,9 @@ final class Calls implements AutoCloseable {
         holdings.close(wait, busy);
         timer.shutdownNow();
         // A holder may have opened a watch meanwhile.
-        open.forEach(Open::closeAsync);
+        open.forEach(one -> {
+            CompletableFuture<?> unused = one.closeAsync();
+        });
         holdings.loseAll();
         inFlight.forEach(Call::clientClosed);
         connections.close();

@@ -1,5 +1,6 @@
 package io.canvass.client;
 
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -35,7 +36,7 @@ final class FakeNode implements AutoCloseable {
         server.setExecutor(threads);
         server.createContext("/", exchange -> {
             requests.add(exchange.getRequestHeaders());
-            exchange.getRequestBody().readAllBytes();
+            exchange.setStreams(new ByteArrayInputStream(exchange.getRequestBody().readAllBytes()), null);
             behaviour.answer(exchange);
         });
         server.start();

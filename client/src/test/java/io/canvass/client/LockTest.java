@@ -2,6 +2,7 @@ package io.canvass.client;
 
 import java.lang.ref.WeakReference;
 import java.net.http.HttpClient;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
@@ -125,14 +127,21 @@ class LockTest {
     @Test
     void aGrantIsGivenBackIfItCannotBeConfirmed() throws InterruptedException {
         CountDownLatch released = new CountDownLatch(1);
+        AtomicReference<String> claim = new AtomicReference<>("{}");
         CanvassClient client = client(exchange -> {
-            // The first request is the wait.
-            boolean confirms = events.size() == 2;
-            if (exchange.getRequestMethod().equals("DELETE")) {
-                released.countDown();
+            String method = exchange.getRequestMethod();
+            if (method.equals("PUT") && exchange.getRequestURI().getQuery() == null) {
+                claim.set(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
+                FakeNode.answers(401, "{\"type\":\"/problems/unauthenticated\",\"outcome\":\"not-applied\"}").answer(exchange);
+            } else if (method.equals("GET")) {
+                // The claim names the owner.
+                FakeNode.answers(200, String.valueOf(claim.get()).replace("}", ",\"token\":7}")).answer(exchange);
+            } else {
+                if (method.equals("DELETE")) {
+                    released.countDown();
+                }
+                GRANTS.answer(exchange);
             }
-            String refusal = "{\"type\":\"/problems/unauthenticated\",\"outcome\":\"not-applied\"}";
-            (confirms ? FakeNode.answers(401, refusal) : GRANTS).answer(exchange);
         });
         assertThatThrownBy(() -> client.lock("l").acquire(LONG)).isInstanceOf(DeniedException.class);
         released.await();
