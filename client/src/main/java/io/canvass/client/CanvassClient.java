@@ -53,6 +53,7 @@ public final class CanvassClient implements AutoCloseable {
         private List<String> nodes = List.of();
         private Supplier<String> token = new Tokens.Fixed("");
         private Duration timeout = Duration.ofSeconds(10);
+        private Duration patience = Nodes.PATIENCE;
         private CallObserver observer = CallObserver.NONE;
         private @Nullable SSLContext sslContext;
 
@@ -98,12 +99,18 @@ public final class CanvassClient implements AutoCloseable {
             return this;
         }
 
+        /** Tests that count requests raise this, because a slow response causes a second attempt. */
+        Builder patience(Duration patience) {
+            this.patience = patience;
+            return this;
+        }
+
         /** Creates the client without opening a connection. */
         public CanvassClient build() {
             HttpClient.Builder http = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
                     .connectTimeout(Nodes.PATIENCE.multipliedBy(2));
-            Nodes cluster = new Nodes(nodes);
+            Nodes cluster = new Nodes(nodes, patience);
             if (cluster.anyUsesHttps()) {
                 http.sslContext(DeferredTls.withNames(sslContext, cluster.addresses()));
             } else {

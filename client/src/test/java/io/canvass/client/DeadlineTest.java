@@ -33,7 +33,7 @@ class DeadlineTest {
     }
 
     private static CanvassClient client(FakeNode node) {
-        return CanvassClient.builder().nodes(node.url()).timeout(Duration.ofSeconds(30)).build();
+        return CanvassClient.builder().nodes(node.url()).timeout(Duration.ofSeconds(30)).patience(Duration.ofHours(1)).build();
     }
 
     private static List<String> times(FakeNode node) {

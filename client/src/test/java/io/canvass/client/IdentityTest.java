@@ -31,7 +31,8 @@ class IdentityTest {
     private final BlockingQueue<HttpExchange> streams = new LinkedBlockingQueue<>();
     private final BlockingQueue<String> seen = new LinkedBlockingQueue<>();
     private final FakeNode node = new FakeNode(this::answer);
-    private final CanvassClient client = CanvassClient.builder().nodes(node.url()).timeout(Duration.ofSeconds(50)).build();
+    private final CanvassClient client =
+            CanvassClient.builder().nodes(node.url()).timeout(Duration.ofSeconds(50)).patience(Duration.ofHours(1)).build();
 
     private final WatchListener listener = new WatchListener() {
         @Override

@@ -47,7 +47,7 @@ class LockTest {
             events.add(exchange.getRequestMethod());
             behaviour.answer(exchange);
         });
-        CanvassClient client = CanvassClient.builder().nodes(node.url()).timeout(LONG).build();
+        CanvassClient client = CanvassClient.builder().nodes(node.url()).timeout(LONG).patience(LONG).build();
         resources.addAll(List.of(client, node));
         return client;
     }
