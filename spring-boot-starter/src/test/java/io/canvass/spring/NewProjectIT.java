@@ -87,7 +87,8 @@ class NewProjectIT {
         String useRepository = "-Dmaven.repo.local=" + repository;
         Path clone = cloneLastCommit();
         String readme = Files.readString(clone.resolve("README.md")).split("## Spring Boot\n", 2)[1].split("\n## ", 2)[0];
-        assertThat(run(clone, "sh", "-c", block(readme, "bash") + " \"$0\"", useRepository)).doesNotContain("WARNING");
+        // A new JVM also warns about Maven's own libraries, without brackets.
+        assertThat(run(clone, "sh", "-c", block(readme, "bash") + " \"$0\"", useRepository)).doesNotContain("[WARNING]");
         for (String library : List.of("canvass-client", "canvass-spring-boot-starter")) {
             assertThat(repository.resolve("io/canvass").resolve(library))
                     .isDirectoryRecursivelyContaining("glob:**-sources.jar")
