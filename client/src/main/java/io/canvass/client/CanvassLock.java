@@ -151,6 +151,23 @@ public final class CanvassLock {
         return Results.awaitUninterruptibly(calls.localQueues().join(this, wait, Thread.currentThread()));
     }
 
+    /**
+     * Acquires the lock for as long as the lease lasts, so that several locks and keys end together. The lease renews the lock and
+     * {@linkplain Lease#onLost reports its loss}. {@link #forceRelease} releases it earlier. If this method throws, the lease may hold
+     * the lock or a place in its queue, so close the lease.
+     *
+     * @param wait at most the node's {@code kv.lock.max-wait}
+     * @return the fencing token, or empty if the wait times out
+     */
+    public Optional<Long> acquireWith(Lease lease, Duration wait) {
+        if (wait.isNegative()) {
+            throw new IllegalArgumentException("The wait for a lock must not be negative, but is " + wait);
+        }
+        Map<String, String> claim = Map.of(kind.member, Objects.requireNonNull(withOwner().owner), "lease", lease.id());
+        Request request = Request.of("PUT", path()).json(claim).expecting(lease.cluster()).waiting(wait);
+        return Results.await(() -> Results.optional(calls.send(request).thenApply(reply -> reply.json().number("token")), "lock-held"));
+    }
+
     CompletableFuture<Optional<HeldLock>> acquireAsync(Duration wait) {
         return calls.localQueues().join(this, wait, null);
     }

@@ -11,6 +11,7 @@ final class KeyFeed implements Feed {
     private final List<Entry> initial = new ArrayList<>();
     /** Collects the changes of a large revision, which arrive in several events. */
     private final List<Change> parts = new ArrayList<>();
+    private final List<Entry> previous = new ArrayList<>();
     /** The last revision that was reported completely. */
     private volatile long revision;
     private Optional<String> cluster;
@@ -45,6 +46,7 @@ final class KeyFeed implements Feed {
         }
         initial.clear();
         parts.clear();
+        previous.clear();
     }
 
     private static CanvassException changed() {
@@ -85,8 +87,15 @@ final class KeyFeed implements Feed {
     }
 
     private void change(long at, JsonObject event) {
-        event.objects("changes").forEach(change -> parts.add(Change.of(change, at)));
+        for (JsonObject change : event.objects("changes")) {
+            parts.add(Change.of(change, at));
+            change.object("prev").ifPresent(entry -> previous.add(Entry.of(entry, 0)));
+        }
         if (!event.isTrue("more")) {
+            if (!previous.isEmpty()) {
+                listener.previous(at, List.copyOf(previous));
+                previous.clear();
+            }
             listener.changed(at, List.copyOf(parts));
             parts.clear();
             revision = at;

@@ -11,6 +11,12 @@ public interface WatchListener {
      */
     default void initial(List<Entry> entries, long revision) {}
 
+    /**
+     * Receives the entries that a revision replaced or deleted, just before {@link #changed}. Called only if there are any, and if the
+     * watch was started {@link WatchTarget#withPrevious}.
+     */
+    default void previous(long revision, List<Entry> entries) {}
+
     /** Called once for each revision that changed a watched key, in order. */
     void changed(long revision, List<Change> changes);
 

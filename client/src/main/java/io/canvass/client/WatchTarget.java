@@ -46,6 +46,11 @@ public final class WatchTarget {
         return new WatchTarget(keys, true, after, cluster);
     }
 
+    /** Also reports the entries that each revision replaced or deleted, see {@link WatchListener#previous}. */
+    public WatchTarget withPrevious() {
+        return new WatchTarget(request -> keys.apply(request).query("prev", true), initial, after, cluster);
+    }
+
     /**
      * Reports the changes after this revision, such as an earlier {@link Watch#revision}. If they have been compacted, the watch
      * fails with a {@link RevisionCompactedException}.

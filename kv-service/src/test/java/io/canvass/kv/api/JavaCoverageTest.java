@@ -45,8 +45,8 @@ class JavaCoverageTest {
             "transact\\?on-fail", "The result says whether the conditions held",
             "(get|delete)Counter(64)?|addToCounter(64)?\\?.*", "A counter is read and deleted as a key, and its options are in the body",
             "getMembers?", "The status has all members",
-            "watch\\?(from-revision|prev|events|max-staleness|max-lag|min-revision)",
-            "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter, and read the revision before",
+            "watch\\?(from-revision|events|max-staleness|max-lag|min-revision)",
+            "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter",
             "checkRoot|getProblems?", "They serve load balancers and people");
 
     private static final Duration TIME = Duration.ofSeconds(5);
@@ -90,7 +90,7 @@ class JavaCoverageTest {
     private static void callNamed(CanvassClient client, String name) {
         call(() -> client.get(name, READ), () -> client.history(name, ReadOption.before(1)), () -> client.getAndDelete(name),
                 () -> client.getAndPut(name, VALUE, WriteOption.ttl(TIME), WriteOption.leaseId("1")), () -> client.counter(name).add(1),
-                () -> client.watch(WatchTarget.key(name).withInitial(), (revision, changes) -> {}));
+                () -> client.watch(WatchTarget.key(name).withInitial().withPrevious(), (revision, changes) -> {}));
         for (CanvassLock lock : List.of(client.lock(name), client.election(name))) {
             call(() -> lock.acquire(TIME), () -> lock.state(ReadOption.local()), () -> lock.forceRelease(1), () -> lock.watchHolder(holder -> {}));
         }

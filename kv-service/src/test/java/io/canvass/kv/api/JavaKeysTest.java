@@ -4,13 +4,17 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 
 import io.canvass.client.Batch;
 import io.canvass.client.CanvassClient;
 import io.canvass.client.CanvassException;
 import io.canvass.client.CanvassLock;
+import io.canvass.client.Change;
 import io.canvass.client.Condition;
 import io.canvass.client.Condition.Is;
 import io.canvass.client.Entry;
@@ -25,6 +29,8 @@ import io.canvass.client.ReadOption;
 import io.canvass.client.RevisionCompactedException;
 import io.canvass.client.Transaction;
 import io.canvass.client.UnavailableException;
+import io.canvass.client.WatchListener;
+import io.canvass.client.WatchTarget;
 import io.canvass.client.WriteOption;
 import io.canvass.kv.replica.ReplicationException;
 import org.junit.jupiter.api.AfterEach;
@@ -213,6 +219,39 @@ class JavaKeysTest extends ApiTest {
         store.answerWritesBy(() -> CompletableFuture.failedFuture(new ReplicationException(ReplicationException.Reason.OVERLOADED, "Too many writes")));
         try (CanvassClient hasty = CanvassClient.builder().nodes("http://localhost:" + server.port()).timeout(Duration.ofMillis(400)).build()) {
             assertThatThrownBy(() -> hasty.batch().put("k", "1").run()).isInstanceOf(UnavailableException.class);
+        }
+    }
+
+    @Test
+    void aLockOnALeaseEndsWithTheLease() {
+        CanvassLock lock = client.lock("l");
+        try (Lease lease = client.lease(Duration.ofHours(1)); Lease other = client.lease(Duration.ofHours(1))) {
+            long token = lock.acquireWith(lease, Duration.ZERO).orElseThrow();
+            assertThat(lock.state().orElseThrow().holder().token()).isEqualTo(token);
+            assertThat(lock.acquireWith(other, Duration.ofMillis(50))).isEmpty();
+        }
+        assertThat(lock.state()).isEmpty();
+    }
+
+    @Test
+    void aWatchReportsWhatWasReplacedOrDeleted() throws InterruptedException {
+        BlockingQueue<String> seen = new LinkedBlockingQueue<>();
+        client.watch(WatchTarget.key("k").withPrevious(), new WatchListener() {
+            @Override
+            public void previous(long revision, List<Entry> entries) {
+                entries.forEach(entry -> seen.add(entry.key() + " was " + entry.text()));
+            }
+
+            @Override
+            public void changed(long revision, List<Change> changes) {
+                changes.forEach(change -> seen.add(change.value().map(Entry::text).orElse("deleted")));
+            }
+        });
+        client.put("k", "1");
+        client.put("k", "2");
+        client.delete("k");
+        for (String expected : List.of("1", "k was 1", "2", "k was 2", "deleted")) {
+            assertThat(seen.poll(30, TimeUnit.SECONDS)).isEqualTo(expected);
         }
     }
 
