@@ -76,10 +76,9 @@ class IdempotentWrites {
             cluster.transferTo(away);
             assertThat(added(http, away, "restored")).isEqualTo(first);
 
-            away.kill();
-            away.start();
-            away.awaitReady();
-            cluster.transferTo(away);
+            cluster.nodes().parallelStream().forEach(LocalNode::kill);
+            cluster.nodes().forEach(LocalNode::start);
+            cluster.nodes().forEach(LocalNode::awaitReady);
             for (LocalNode node : cluster.nodes()) {
                 assertThat(added(http, node, "restored")).isEqualTo(first);
             }
