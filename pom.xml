@@ -18,6 +18,7 @@
   <modules>
     <module>bom</module>
     <module>proto</module>
+    <module>proto/etcd</module>
     <module>raft-module</module>
     <module>client</module>
     <module>embedding-tests</module>
@@ -99,6 +100,11 @@
       <dependency>
         <groupId>io.canvass</groupId>
         <artifactId>canvass-proto</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>io.canvass</groupId>
+        <artifactId>canvass-etcd-proto</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
