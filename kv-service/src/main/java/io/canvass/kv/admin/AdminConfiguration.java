@@ -34,6 +34,11 @@ public class AdminConfiguration {
     }
 
     @Bean
+    LocalView localView(RaftAccess raft) {
+        return new LocalView(raft);
+    }
+
+    @Bean
     ClusterAlarms clusterAlarms(RaftAccess raft, PeerAccess peers, NodeAlarms here, AlarmService service) {
         service.attach(here, raft.status().clusterId());
         return new MemberAlarms(raft, peers, here, ALARMS_MILLIS);

@@ -1,0 +1,80 @@
+package io.canvass.kv.etcd.cluster;
+
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+import com.google.protobuf.Empty;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.protobuf.ProtoUtils;
+import org.jspecify.annotations.Nullable;
+import org.springframework.stereotype.Component;
+
+/** Answers the methods of etcd 3.6 that Canvass leaves out, and says what to use instead. Thread-safe. */
+@Component
+public final class Unimplemented extends HandlerRegistry {
+    private static final String PACKAGE = "etcdserverpb.";
+    private static final Map<String, Status> REFUSALS = refusals();
+
+    private static Map<String, Status> refusals() {
+        Map<String, Status> all = new HashMap<>();
+        add(all, "Cluster", "Use 'kvctl member add'.", "MemberAdd");
+        add(all, "Cluster", "Use 'kvctl member remove'.", "MemberRemove");
+        add(all, "Cluster", "Use 'kvctl member update'.", "MemberUpdate");
+        add(all, "Cluster", "Use 'kvctl member promote'.", "MemberPromote");
+        add(all, "Maintenance", "Use 'kvctl snapshot save' and 'kvctl restore'.", "Snapshot");
+        add(all, "Maintenance", "The nodes compare their data by themselves. 'kvctl alarms' shows a difference.", "Hash", "HashKV");
+        add(all, "Maintenance", "To keep a rollback possible, set kv.raft.protocol-version before an upgrade.", "Downgrade");
+        add(all, "Auth", "Set kv.security.authentication on every node.", "AuthEnable", "AuthDisable");
+        add(all, "Auth", "Use /v1/auth/tokens or /v1/auth/certificates on the HTTP port.",
+                "UserAdd", "UserGet", "UserList", "UserDelete", "UserGrantRole", "UserRevokeRole");
+        add(all, "Auth", "Use POST /v1/auth/tokens/{name}/rotate on the HTTP port.", "UserChangePassword");
+        add(all, "Auth", "Use /v1/auth/roles on the HTTP port.",
+                "RoleAdd", "RoleGet", "RoleList", "RoleDelete", "RoleGrantPermission", "RoleRevokePermission");
+        return Map.copyOf(all);
+    }
+
+    private static void add(Map<String, Status> all, String service, String advice, String... methods) {
+        for (String method : methods) {
+            all.put(MethodDescriptor.generateFullMethodName(PACKAGE + service, method), refusal(method, advice));
+        }
+    }
+
+    static Status refusal(String what, String advice) {
+        return Status.UNIMPLEMENTED.withDescription("canvass: " + what + " is not implemented. " + advice);
+    }
+
+    /** The full names of the methods, such as {@code etcdserverpb.Cluster/MemberAdd}. */
+    public Set<String> methods() {
+        return REFUSALS.keySet();
+    }
+
+    /** The answer to a method; empty unless it is one of {@link #methods}. */
+    public Optional<Status> statusOf(String method) {
+        return Optional.ofNullable(REFUSALS.get(method));
+    }
+
+    @Override
+    public @Nullable ServerMethodDefinition<?, ?> lookupMethod(String method, @Nullable String authority) {
+        return statusOf(method).map(status -> refusing(method, status)).orElse(null);
+    }
+
+    /** The call ends before any message is read, so its type and its messages do not matter. */
+    private static ServerMethodDefinition<Empty, Empty> refusing(String method, Status status) {
+        MethodDescriptor.Marshaller<Empty> unread = ProtoUtils.marshaller(Empty.getDefaultInstance());
+        MethodDescriptor<Empty, Empty> descriptor = MethodDescriptor.newBuilder(unread, unread)
+                .setFullMethodName(method)
+                .setType(MethodDescriptor.MethodType.UNKNOWN)
+                .build();
+        return ServerMethodDefinition.create(descriptor, (call, _) -> {
+            call.close(status, new Metadata());
+            return new ServerCall.Listener<>() {};
+        });
+    }
+}
