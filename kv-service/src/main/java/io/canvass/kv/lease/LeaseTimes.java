@@ -91,20 +91,24 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
 
     @Override
     public boolean concern(Command command) {
-        return command.hasLeaseKeepAlive() || command.hasLockAcquire();
+        return command.hasLeaseKeepAlive() || command.hasLeaseKeepAlives() || command.hasLockAcquire();
     }
 
     @Override
     public <T> CompletableFuture<T> during(Command command, Supplier<CompletableFuture<T>> proposal) {
-        OptionalLong lease = clock.leads() ? leaseOf(command) : OptionalLong.empty();
-        if (lease.isEmpty()) {
+        List<Long> leases = clock.leads() ? leasesOf(command) : List.of();
+        if (leases.isEmpty()) {
             return proposal.get();
         }
         long receivedNanos = nanoTime();
-        clock.received(lease.getAsLong(), receivedNanos);
+        leases.forEach(lease -> clock.received(lease, receivedNanos));
         CompletableFuture<T> proposed = proposal.get();
-        CompletableFuture<T> _ = proposed.whenComplete((_, _) -> clock.answered(lease.getAsLong(), receivedNanos));
+        CompletableFuture<T> _ = proposed.whenComplete((_, _) -> leases.forEach(lease -> clock.answered(lease, receivedNanos)));
         return proposed;
+    }
+
+    private List<Long> leasesOf(Command command) {
+        return command.hasLeaseKeepAlives() ? command.getLeaseKeepAlives().getLeaseList() : leaseOf(command).stream().boxed().toList();
     }
 
     /** The lease that the command renews, if any. */

@@ -116,6 +116,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
                 || command.hasAdd()
                 || command.hasLockAcquire()
                 || command.getPut().getReturnPrevious()
+                || command.getDeleteRange().getReturnPrevious()
                 || command.getDelete().getReturnPrevious();
     }
 

@@ -52,8 +52,8 @@ public class ReplicaConfiguration {
                 plan, properties, capacity, limits(memory), answering(begin, plan, properties, environment, bundles, port), security,
                 services.orderedStream().toList(), listener, hooks.orderedStream().toList());
         versions.know(new LeaseReuse(replica.store().queries()));
-        versions.knowAtMostOnce(replica.store()::guaranteesResults);
-        forwards.limitResults(new ResultSizes(replica.store())::of, results);
+        versions.knowVersionInUse(replica.store()::versionInUse);
+        forwards.limitResults(new ResultSizes(replica.store().queries())::of, results);
         forwards.attach(replica);
         Thread.ofPlatform().daemon().name("kv-warm-up").start(ElectionWarmUp::run);
         return replica;

@@ -3,9 +3,9 @@ package io.canvass.kv.replica;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 import io.canvass.kv.disk.FreeSpace;
+import io.canvass.kv.store.Branches;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Operation;
@@ -51,12 +51,11 @@ public final class SpaceGuard {
     static boolean grows(Command command) {
         return switch (command.getKindCase()) {
             case PUT, ADD, LEASE_GRANT, LOCK_ACQUIRE -> true;
-            case TXN -> Stream.concat(command.getTxn().getThenList().stream(), command.getTxn().getOtherwiseList().stream())
-                    .anyMatch(Operation::hasPut);
+            case TXN -> Branches.everyOperation(command.getTxn()).stream().anyMatch(Operation::hasPut);
             // Auth changes are small, and a full disk must not prevent revoking access. Commands without a kind never
             // reach the log.
             case DELETE, DELETE_RANGE, COMPACT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE, LOCK_RELEASE, RAISE_REVISION,
-                    ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE, KIND_NOT_SET -> false;
+                    FIRST_REVISION, LEASE_KEEP_ALIVES, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE, KIND_NOT_SET -> false;
         };
     }
 

@@ -2,7 +2,7 @@ package io.canvass.kv.replica;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BooleanSupplier;
+import java.util.function.IntSupplier;
 import java.util.function.Predicate;
 import java.util.function.ToIntFunction;
 import java.util.stream.Collectors;
@@ -24,7 +24,7 @@ public final class VersionGate {
 
     private final ToIntFunction<Command> requiredVersion;
     private volatile Predicate<Command> reusesLease = _ -> false;
-    private volatile BooleanSupplier atMostOnceInUse = () -> false;
+    private volatile IntSupplier versionInUse = () -> Commands.FIRST_VERSION;
 
     /** @param requiredVersion returns the lowest protocol version that can apply a command */
     VersionGate(ToIntFunction<Command> requiredVersion) {
@@ -40,15 +40,16 @@ public final class VersionGate {
         reusesLease = leases::mayHappenIn;
     }
 
-    /** @param inUse whether the log already has a command of {@link Commands#AT_MOST_ONCE_VERSION} */
-    void knowAtMostOnce(BooleanSupplier inUse) {
-        atMostOnceInUse = inUse;
+    /** @param inUse a version that a command in the log already needs */
+    void knowVersionInUse(IntSupplier inUse) {
+        versionInUse = inUse;
     }
 
     /** The version that the configuration must show for every member. */
     public int requiredVersion(Command command) {
         int required = requiredVersion.applyAsInt(command);
-        if (isInUse(required)) {
+        // Every member supports a version that is in use, and so all earlier ones.
+        if (isInUse(Math.max(required, Commands.AT_MOST_ONCE_VERSION))) {
             return Commands.FIRST_VERSION;
         }
         return reusesLease.test(command) ? Math.max(required, RaftConfig.LEASE_REUSE_VERSION) : required;
@@ -59,7 +60,7 @@ public final class VersionGate {
      * while a new member has not connected.
      */
     boolean isInUse(int version) {
-        return version == Commands.AT_MOST_ONCE_VERSION && atMostOnceInUse.getAsBoolean();
+        return version >= Commands.AT_MOST_ONCE_VERSION && version <= versionInUse.getAsInt();
     }
 
     /**

@@ -4,8 +4,10 @@ import java.util.List;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.Branches;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
+import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Txn;
@@ -40,10 +42,12 @@ public final class CommandLimits {
     }
 
     private void txn(Txn txn) {
-        requireOperations(txn.getCompareCount() + txn.getThenCount() + txn.getOtherwiseCount(), maxOperations);
-        long bytes = bytesOf(txn.getThenList()) + bytesOf(txn.getOtherwiseList());
-        for (Compare compare : txn.getCompareList()) {
-            bytes += (long) compare.getKey().size() + compare.getValue().size();
+        List<Operation> operations = Branches.everyOperation(txn);
+        List<Compare> comparisons = Branches.everyComparison(txn);
+        requireOperations(comparisons.size() + operations.size(), maxOperations);
+        long bytes = bytesOf(operations);
+        for (Compare compare : comparisons) {
+            bytes += compare.getKey().size() + bytesOf(compare.getRange()) + compare.getValue().size();
         }
         requireBytes(bytes, maxBytes);
     }
@@ -55,12 +59,17 @@ public final class CommandLimits {
                 case PUT -> put(operation.getPut());
                 case DELETE -> operation.getDelete().getKey().size();
                 case GET -> operation.getGet().getKey().size();
-                case DELETE_RANGE ->
-                    (long) operation.getDeleteRange().getStart().size() + operation.getDeleteRange().getEnd().size();
-                case KIND_NOT_SET -> 0;
+                case DELETE_RANGE -> bytesOf(operation.getDeleteRange());
+                case TAKE_RANGE -> bytesOf(operation.getTakeRange());
+                case RANGE -> bytesOf(operation.getRange().getRange());
+                case TXN, KIND_NOT_SET -> 0;
             };
         }
         return bytes;
+    }
+
+    private static long bytesOf(KeyRange range) {
+        return (long) range.getStart().size() + range.getEnd().size();
     }
 
     private long put(Put put) {

@@ -2,16 +2,14 @@ package io.canvass.kv.service;
 
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.Comparisons;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.Validity;
 import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;
@@ -39,10 +37,11 @@ final class ProtectedPrefixes {
             case PUT -> command.getPut().hasPrecondition() ? Optional.empty() : ofKey(command.getPut().getKey());
             case DELETE -> command.getDelete().hasPrecondition() ? Optional.empty() : ofKey(command.getDelete().getKey());
             case DELETE_RANGE -> ofRange(command.getDeleteRange().getRange());
-            case TXN -> ofTxn(command.getTxn());
+            case TXN -> ofTxn(command.getTxn(), List.of());
             // An addition is atomic and changes only a number. A lease ends only keys that a checked write attached to it.
             case ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE, LOCK_ACQUIRE, LOCK_RELEASE, COMPACT,
-                    RAISE_REVISION, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE, KIND_NOT_SET ->
+                    RAISE_REVISION, FIRST_REVISION, LEASE_KEEP_ALIVES, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE,
+                    TOKEN_ROTATE, KIND_NOT_SET ->
                 Optional.empty();
         };
         if (refusal.isPresent()) {
@@ -50,22 +49,28 @@ final class ProtectedPrefixes {
         }
     }
 
-    /** A transaction may write a protected key only if it also compares that key. */
-    private Optional<Refusal> ofTxn(Txn txn) {
-        Set<ByteString> compared = txn.getCompareList().stream().map(Compare::getKey).collect(Collectors.toSet());
+    /** A transaction may write a protected key only if it, or a transaction around it, also compares that key. */
+    private Optional<Refusal> ofTxn(Txn txn, List<KeySpan> comparedOutside) {
+        List<KeySpan> compared = Stream.concat(comparedOutside.stream(), txn.getCompareList().stream().map(Comparisons::span)).toList();
         return Stream.concat(txn.getThenList().stream(), txn.getOtherwiseList().stream())
                 .flatMap(operation -> ofOperation(operation, compared).stream())
                 .findFirst();
     }
 
-    private Optional<Refusal> ofOperation(Operation operation, Set<ByteString> compared) {
+    private Optional<Refusal> ofOperation(Operation operation, List<KeySpan> compared) {
         return switch (operation.getKindCase()) {
-            case PUT -> compared.contains(operation.getPut().getKey()) ? Optional.empty() : ofKey(operation.getPut().getKey());
-            case DELETE ->
-                compared.contains(operation.getDelete().getKey()) ? Optional.empty() : ofKey(operation.getDelete().getKey());
+            case PUT -> ofKey(operation.getPut().getKey(), compared);
+            case DELETE -> ofKey(operation.getDelete().getKey(), compared);
             case DELETE_RANGE -> ofRange(operation.getDeleteRange());
-            case GET, KIND_NOT_SET -> Optional.empty();
+            case TAKE_RANGE -> ofRange(operation.getTakeRange());
+            case TXN -> ofTxn(operation.getTxn(), compared);
+            case GET, RANGE, KIND_NOT_SET -> Optional.empty();
         };
+    }
+
+    private Optional<Refusal> ofKey(ByteString name, List<KeySpan> compared) {
+        Bytes key = Bytes.wrap(name.toByteArray());
+        return ofKey(name).filter(_ -> compared.stream().noneMatch(span -> span.contains(key)));
     }
 
     private Optional<Refusal> ofKey(ByteString name) {

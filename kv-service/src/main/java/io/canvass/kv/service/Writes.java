@@ -18,6 +18,7 @@ import io.canvass.kv.store.Commands;
 import io.canvass.kv.store.ResultSizes;
 import io.canvass.kv.store.Validity;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.FirstRevision;
 import io.canvass.proto.kv.v1.LockRelease;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
@@ -162,6 +163,18 @@ public final class Writes {
     public void requireAllowed(Command command) {
         protection.check(command);
         authorized(command);
+    }
+
+    /** Makes sure that this node's revision is at least 1. Needs no right, because it changes no key. */
+    public void reachFirstRevision() {
+        if (queries.revision() == 0) {
+            // This node may only be behind, in a cluster whose other members do not know the command.
+            reads.awaitFreshness(Consistency.LINEARIZABLE);
+        }
+        if (queries.revision() == 0) {
+            replicate(Command.newBuilder().setFirstRevision(FirstRevision.getDefaultInstance()).build(), Repeat.SAFE).get();
+            reads.awaitFreshness(Consistency.LINEARIZABLE);
+        }
     }
 
     /** Removes a waiter from its queue. Skips authorization, because a caller that has lost its right must still leave. */

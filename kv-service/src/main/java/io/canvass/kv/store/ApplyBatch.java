@@ -12,6 +12,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
+import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -25,10 +26,12 @@ final class ApplyBatch implements AutoCloseable {
     /** Minimum interval between samples that map log time to a revision. */
     static final long SAMPLE_MILLIS = 10_000;
 
-    /** A key's pending state and value. The value is empty for a deleted key. */
-    record PendingKey(KeyState state, ByteString value) {
-        static final PendingKey GONE = new PendingKey(KeyState.ABSENT, ByteString.EMPTY);
-
+    /**
+     * A key's pending state and value. The value is empty for a deleted key.
+     *
+     * @param earlier what an earlier revision of this batch wrote to the key
+     */
+    record PendingKey(KeyState state, ByteString value, long revision, @Nullable PendingKey earlier) {
         boolean exists() {
             return state.exists();
         }
@@ -93,6 +96,11 @@ final class ApplyBatch implements AutoCloseable {
         }
     }
 
+    /** Whether the log has a command of {@link Commands#ETCD_VERSION}. */
+    boolean hasEtcdFormat() {
+        return system.withResults && format() >= KeyLayout.ETCD_FORMAT;
+    }
+
     private long format() {
         if (knownFormat == 0) {
             knownFormat = database.get(database.meta(), database.latest(), KeyLayout.FORMAT_KEY)
@@ -142,6 +150,13 @@ final class ApplyBatch implements AutoCloseable {
         stateHash = HashChain.raise(stateHash, revision);
     }
 
+    void reachFirstRevision() {
+        if (revision == 0) {
+            revision = 1;
+            stateHash = HashChain.raise(stateHash, revision);
+        }
+    }
+
     KeyState key(byte[] key) {
         PendingKey pending = keys.get(key);
         KeyState known = pending != null ? pending.state() : database.recent().state(key);
@@ -153,6 +168,21 @@ final class ApplyBatch implements AutoCloseable {
         return Optional.ofNullable(keys.get(key)).map(PendingKey::value);
     }
 
+    /** The newest versions that this batch has written to the span's keys, up to a revision. */
+    NavigableMap<byte[], PendingKey> pendingAt(KeySpan span, long upTo) {
+        NavigableMap<byte[], PendingKey> found = new TreeMap<>(Arrays::compareUnsigned);
+        span.within(keys).forEach((key, newest) -> {
+            PendingKey version = newest;
+            while (version != null && version.revision() > upTo) {
+                version = version.earlier();
+            }
+            if (version != null) {
+                found.put(key, version);
+            }
+        });
+        return found;
+    }
+
     void put(byte[] key, KeyState before, KeyState after, ByteString value) throws RocksDBException {
         change(KeyLayout.PUT, key);
         byte[] record = KeyLayout.putRecord(after, value);
@@ -160,7 +190,7 @@ final class ApplyBatch implements AutoCloseable {
         writes.put(database.versions(), KeyLayout.versionKey(key, revision), record);
         keyCount += before.exists() ? 0 : 1;
         stateHash = HashChain.put(stateHash, key, after, record, KeyLayout.VALUE_OFFSET);
-        keys.put(key, new PendingKey(after, value));
+        keys.compute(key, (_, earlier) -> new PendingKey(after, value, revision, earlier));
     }
 
     /** @param key must exist */
@@ -170,7 +200,7 @@ final class ApplyBatch implements AutoCloseable {
         writes.put(database.versions(), KeyLayout.versionKey(key, revision), KeyLayout.deleteRecord());
         keyCount--;
         stateHash = HashChain.delete(stateHash, key, revision);
-        keys.put(key, PendingKey.GONE);
+        keys.compute(key, (_, earlier) -> new PendingKey(KeyState.ABSENT, ByteString.EMPTY, revision, earlier));
     }
 
     void ticketChanged(long token) {

@@ -9,6 +9,18 @@ public final class ApplyLimits {
     public static final int MAX_DELETED_KEYS = 10_000;
     /** Maximum total size, in bytes, of the keys and values that one transaction returns. */
     public static final long MAX_RESULT_BYTES = 8L << 20;
+
+    /** Maximum number of keys that one transaction reads for its ranges and its comparisons of ranges. */
+    public static final int MAX_SCANNED_KEYS = 10_000;
+
+    /** Maximum total size of the values that one transaction compares in ranges, sorts, keeps or reads from history. */
+    public static final long MAX_SCANNED_BYTES = 16L << 20;
+
+    /** Maximum depth of nested transactions. Protobuf could not parse an entry that is nested 50 deep. */
+    public static final int MAX_TXN_DEPTH = 32;
+
+    /** Maximum number of leases that one entry renews. */
+    public static final int MAX_RENEWED_LEASES = 1000;
     /**
      * How long every stored result is kept, in log time. Log time can run an eighth faster than real time, so this is
      * more than the ten minutes that the manual promises.

@@ -8,8 +8,10 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Compacted;
 import io.canvass.proto.kv.v1.Delete;
-import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.Deleted;
+import io.canvass.proto.kv.v1.LeaseGrant;
+import io.canvass.proto.kv.v1.LeaseKeepAlives;
+import io.canvass.proto.kv.v1.LeasesRenewed;
 import io.canvass.proto.kv.v1.PreconditionFailed;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Refused;
@@ -128,6 +130,9 @@ final class CommandBatch implements AutoCloseable {
     private void raiseFormat(int version) throws RocksDBException {
         if (version >= Commands.AT_MOST_ONCE_VERSION) {
             once.raiseFormat();
+            if (version >= Commands.ETCD_VERSION) {
+                batch.raiseFormat(KeyLayout.ETCD_FORMAT);
+            }
         } else if (version >= RaftConfig.LOCK_CLAIMS_VERSION) {
             batch.raiseFormat(KeyLayout.CLAIMS_FORMAT);
         } else if (version >= RaftConfig.PRINCIPALS_VERSION) {
@@ -163,12 +168,14 @@ final class CommandBatch implements AutoCloseable {
             case PUT -> put(command.getPut());
             case DELETE -> delete(command.getDelete());
             case RAISE_REVISION -> raise(command.getRaiseRevision().getBy());
+            case FIRST_REVISION -> firstRevision();
             case COMPACT -> compact(command.getCompact());
-            case DELETE_RANGE -> deleteRange(command.getDeleteRange());
+            case DELETE_RANGE -> txns.deleteRange(command.getDeleteRange());
             case TXN -> txns.apply(command.getTxn());
             case ADD -> counters.add(command.getAdd());
-            case LEASE_GRANT -> grant(command.getLeaseGrant().getTtlMillis());
+            case LEASE_GRANT -> grant(command.getLeaseGrant());
             case LEASE_KEEP_ALIVE -> keepAlive(command.getLeaseKeepAlive().getLease());
+            case LEASE_KEEP_ALIVES -> keepAlive(command.getLeaseKeepAlives());
             case LEASE_REVOKE -> expiry.revoke(command.getLeaseRevoke().getLease());
             case LEASE_EXPIRE -> expiry.expire(command.getLeaseExpire(), entry.epoch());
             case LOCK_ACQUIRE -> locks.acquire(command.getLockAcquire());
@@ -188,7 +195,7 @@ final class CommandBatch implements AutoCloseable {
         if (!before.satisfies(put.getPrecondition())) {
             return unmet(put.getKey(), key, before, put.getReturnPrevious());
         }
-        Optional<Refused> refused = keys.whyNot(put);
+        Optional<Refused> refused = keys.whyNot(put).or(() -> Keys.whyNotKept(put, before));
         if (refused.isPresent()) {
             return Result.newBuilder().setRefused(refused.get());
         }
@@ -222,6 +229,11 @@ final class CommandBatch implements AutoCloseable {
         return Result.newBuilder();
     }
 
+    private Result.Builder firstRevision() {
+        batch.reachFirstRevision();
+        return Result.newBuilder();
+    }
+
     private Result.Builder unmet(ByteString name, byte[] key, KeyState current, boolean withItsValue) {
         PreconditionFailed.Builder failed = PreconditionFailed.newBuilder();
         if (current.exists()) {
@@ -234,10 +246,10 @@ final class CommandBatch implements AutoCloseable {
     private Result.Builder compact(Compact compact) {
         long asked = compact.getRevision();
         if (asked < 0 || asked > batch.revision()) {
-            return Result.newBuilder()
-                    .setRefused(CommandRefusals.bound(
-                            Refused.Reason.REVISION_IN_FUTURE, batch.revision(), asked,
-                            "The store has not reached that revision."));
+            return Result.newBuilder().setRefused(CommandRefusals.inFuture(batch.revision(), asked));
+        }
+        if (compact.getMustAdvance() && asked <= batch.compactRevision() && batch.compactRevision() > 0) {
+            return Result.newBuilder().setRefused(CommandRefusals.compacted(batch.compactRevision(), asked));
         }
         if (asked > batch.compactRevision()) {
             batch.compact(asked);
@@ -245,23 +257,20 @@ final class CommandBatch implements AutoCloseable {
         return Result.newBuilder().setCompacted(Compacted.newBuilder().setCompactRevision(batch.compactRevision()));
     }
 
-    private Result.Builder deleteRange(DeleteRange delete) throws RocksDBException {
-        int limit = ApplyLimits.MAX_DELETED_KEYS;
-        List<byte[]> found = batch.keysIn(Validity.span(delete.getRange()), limit + 1);
-        boolean more = found.size() > limit;
-        if (more && !delete.getPartial()) {
-            return Result.newBuilder().setRefused(Txns.tooManyKeys(found.size()));
+    private Result.Builder grant(LeaseGrant grant) throws RocksDBException {
+        long id = grant.getId();
+        if (id != 0 && leases.stored(id).isPresent()) {
+            return Result.newBuilder().setRefused(CommandRefusals.of(Refused.Reason.LEASE_EXISTS, "A lease with this ID exists."));
         }
-        int deleted = txns.deleteAll(more ? found.subList(0, limit) : found);
-        return Result.newBuilder().setDeleted(Deleted.newBuilder().setDeleted(deleted).setMore(more));
-    }
-
-    private Result.Builder grant(long ttlMillis) throws RocksDBException {
         Optional<Refused> refused = leases.whyNotGranted();
         if (refused.isPresent()) {
             return Result.newBuilder().setRefused(refused.get());
         }
-        long id = leases.grant(ttlMillis, Leases.Ownership.CLIENT);
+        if (id == 0) {
+            id = leases.grant(grant.getTtlMillis(), Leases.Ownership.CLIENT);
+        } else {
+            leases.grantAs(id, grant.getTtlMillis());
+        }
         return Result.newBuilder().setLease(leases.find(id).orElseThrow().info(id));
     }
 
@@ -274,13 +283,25 @@ final class CommandBatch implements AutoCloseable {
                 .setLease(leases.renew(id, lease.get(), lease.get().ttlMillis()).info(id));
     }
 
+    private Result.Builder keepAlive(LeaseKeepAlives many) throws RocksDBException {
+        LeasesRenewed.Builder renewed = LeasesRenewed.newBuilder();
+        for (long id : many.getLeaseList()) {
+            renewed.addTtlMillis(keepAlive(id).getLease().getTtlMillis());
+        }
+        return Result.newBuilder().setLeasesRenewed(renewed);
+    }
+
     /** The lease changes in this batch, in order. */
     List<LeaseChange> leaseChanges() {
         return batch.leaseChanges();
     }
 
-    boolean guaranteesResults() {
-        return batch.system().withResults;
+    /** See {@link KvStore#versionInUse}. */
+    int versionInUse() {
+        if (batch.hasEtcdFormat()) {
+            return Commands.ETCD_VERSION;
+        }
+        return batch.system().withResults ? Commands.AT_MOST_ONCE_VERSION : Commands.FIRST_VERSION;
     }
 
     /** The tokens of the tickets that reached the front of their queue or were removed. */

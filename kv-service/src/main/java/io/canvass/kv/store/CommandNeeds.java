@@ -6,6 +6,7 @@ import java.util.List;
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
+import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Txn;
@@ -31,7 +32,7 @@ public final class CommandNeeds {
         switch (command.getKindCase()) {
             case PUT -> put(command.getPut(), needs);
             case DELETE -> delete(command.getDelete().getKey(), command.getDelete().getReturnPrevious(), needs);
-            case DELETE_RANGE -> needs.add(RequiredPermission.on(Right.WRITE, Validity.span(command.getDeleteRange().getRange())));
+            case DELETE_RANGE -> deleteRange(command.getDeleteRange().getRange(), command.getDeleteRange().getReturnPrevious(), needs);
             case TXN -> txn(command.getTxn(), needs);
             case ADD -> {
                 needs.add(key(Right.WRITE, command.getAdd().getKey()));
@@ -39,8 +40,8 @@ public final class CommandNeeds {
             }
             case LOCK_ACQUIRE -> needs.add(lock(command.getLockAcquire().getName()));
             case LOCK_RELEASE -> needs.add(lock(command.getLockRelease().getName()));
-            case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE -> needs.add(RequiredPermission.LEASES);
-            case COMPACT, RAISE_REVISION, LEASE_EXPIRE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE,
+            case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE -> needs.add(RequiredPermission.LEASES);
+            case COMPACT, RAISE_REVISION, FIRST_REVISION, LEASE_EXPIRE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE,
                     TOKEN_ROTATE ->
                 needs.add(RequiredPermission.of(Right.ADMIN));
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
@@ -62,12 +63,18 @@ public final class CommandNeeds {
         }
     }
 
-    private static void txn(Txn txn, List<RequiredPermission> needs) {
-        for (Compare compare : txn.getCompareList()) {
-            needs.add(key(Right.READ, compare.getKey()));
+    private static void deleteRange(KeyRange range, boolean returnsPrevious, List<RequiredPermission> needs) {
+        needs.add(RequiredPermission.on(Right.WRITE, Validity.span(range)));
+        if (returnsPrevious) {
+            needs.add(RequiredPermission.on(Right.READ, Validity.span(range)));
         }
-        operations(txn.getThenList(), needs);
-        operations(txn.getOtherwiseList(), needs);
+    }
+
+    private static void txn(Txn txn, List<RequiredPermission> needs) {
+        for (Compare compare : Branches.everyComparison(txn)) {
+            needs.add(RequiredPermission.on(Right.READ, Comparisons.span(compare)));
+        }
+        operations(Branches.everyOperation(txn), needs);
         if (needs.isEmpty()) {
             // Even an empty transaction writes to the log, so it needs a right.
             needs.add(RequiredPermission.of(Right.WRITE));
@@ -79,7 +86,10 @@ public final class CommandNeeds {
             switch (operation.getKindCase()) {
                 case PUT -> put(operation.getPut(), needs);
                 case DELETE -> delete(operation.getDelete().getKey(), operation.getDelete().getReturnPrevious(), needs);
-                case DELETE_RANGE -> needs.add(RequiredPermission.on(Right.WRITE, Validity.span(operation.getDeleteRange())));
+                case DELETE_RANGE -> deleteRange(operation.getDeleteRange(), false, needs);
+                case TAKE_RANGE -> deleteRange(operation.getTakeRange(), true, needs);
+                case RANGE -> needs.add(RequiredPermission.on(Right.READ, Validity.span(operation.getRange().getRange())));
+                case TXN -> {}
                 case GET -> needs.add(key(Right.READ, operation.getGet().getKey()));
                 case KIND_NOT_SET -> throw new IllegalArgumentException("an operation has no kind");
             }

@@ -14,6 +14,14 @@ final class CommandRefusals {
         return of(reason, detail).setLimit(limit).setActual(actual).build();
     }
 
+    static Refused inFuture(long revision, long asked) {
+        return bound(Refused.Reason.REVISION_IN_FUTURE, revision, asked, "The store has not reached that revision.");
+    }
+
+    static Refused compacted(long compactRevision, long asked) {
+        return bound(Refused.Reason.REVISION_COMPACTED, compactRevision, asked, "That revision has been compacted.");
+    }
+
     static Refused.Builder of(Refused.Reason reason, String detail) {
         return Refused.newBuilder().setReason(reason).setDetail(detail);
     }

@@ -8,7 +8,9 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Idempotency;
+import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Precondition;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.RaiseRevision;
@@ -28,6 +30,12 @@ public final class Commands {
      * rights to a revoked lease's keys. {@link RaftConfig} names the earlier versions.
      */
     public static final int AT_MOST_ONCE_VERSION = 8;
+
+    /**
+     * The protocol version that adds what etcd's API needs: nested transactions, ranges in transactions, puts that keep a value
+     * or lease, chosen lease IDs and batched renewals.
+     */
+    public static final int ETCD_VERSION = 9;
 
     /**
      * Small enough that the revision can be raised thousands of times and stay below 2^53. JSON parsers may round larger
@@ -71,7 +79,8 @@ public final class Commands {
             }
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
             case COMPACT, DELETE_RANGE, TXN, ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE,
-                    LOCK_ACQUIRE, LOCK_RELEASE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE ->
+                    LOCK_ACQUIRE, LOCK_RELEASE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE,
+                    FIRST_REVISION, LEASE_KEEP_ALIVES ->
                 requireAllKnown(command);
         }
         if (command.hasIdempotency()) {
@@ -91,6 +100,9 @@ public final class Commands {
      * @throws IllegalArgumentException if the command's kind is unknown
      */
     public static int requiredVersion(Command command) {
+        if (hasEtcdOptions(command)) {
+            return ETCD_VERSION;
+        }
         int ofKind = switch (command.getKindCase()) {
             case PUT -> command.hasIdempotency() || command.getPut().getLifeCase() != Put.LifeCase.LIFE_NOT_SET
                     ? RaftConfig.TRANSACTIONS_VERSION
@@ -108,6 +120,7 @@ public final class Commands {
             case PRINCIPAL_PUT ->
                 command.getPrincipalPut().getOwnLeases() ? RaftConfig.PRINCIPALS_VERSION : RaftConfig.SECURITY_VERSION;
             case TOKEN_ROTATE -> RaftConfig.PRINCIPALS_VERSION;
+            case FIRST_REVISION, LEASE_KEEP_ALIVES -> ETCD_VERSION;
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         };
         Idempotency once = command.getIdempotency();
@@ -118,6 +131,33 @@ public final class Commands {
             return Math.max(RaftConfig.PRINCIPALS_VERSION, ofKind);
         }
         return command.hasAuthority() ? Math.max(RaftConfig.SECURITY_VERSION, ofKind) : ofKind;
+    }
+
+    /** Whether a command of an older kind uses a field of {@link #ETCD_VERSION}. */
+    private static boolean hasEtcdOptions(Command command) {
+        return switch (command.getKindCase()) {
+            case PUT -> keepsPart(command.getPut());
+            case COMPACT -> command.getCompact().getMustAdvance();
+            case DELETE_RANGE -> command.getDeleteRange().getReturnPrevious();
+            case LEASE_GRANT -> command.getLeaseGrant().getId() != 0;
+            case TXN -> command.getTxn().getDeletesMayOverlap()
+                    || command.getTxn().getCompareList().stream().anyMatch(Commands::hasEtcdOptions)
+                    || command.getTxn().getThenList().stream().anyMatch(Commands::hasEtcdOptions)
+                    || command.getTxn().getOtherwiseList().stream().anyMatch(Commands::hasEtcdOptions);
+            default -> false;
+        };
+    }
+
+    private static boolean hasEtcdOptions(Compare compare) {
+        return compare.hasRange() || compare.hasSignedLease() || compare.getMustExist();
+    }
+
+    private static boolean hasEtcdOptions(Operation operation) {
+        return operation.hasRange() || operation.hasTxn() || operation.hasTakeRange() || keepsPart(operation.getPut());
+    }
+
+    private static boolean keepsPart(Put put) {
+        return put.getKeepValue() || put.hasKeepLease();
     }
 
     private static int lockVersion(boolean usesClaims) {

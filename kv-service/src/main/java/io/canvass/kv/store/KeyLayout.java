@@ -41,7 +41,7 @@ import io.canvass.raft.core.Bytes;
  */
 final class KeyLayout {
     /** The newest format that this release supports. */
-    static final long FORMAT = 6;
+    static final long FORMAT = 7;
 
     /** The store is upgraded to this format by the first command that needs {@link SystemLayout} rows. */
     static final long SYSTEM_FORMAT = 2;
@@ -57,6 +57,9 @@ final class KeyLayout {
 
     /** The store is upgraded to this format by the first command that needs protocol version 8. See {@link AtMostOnce}. */
     static final long RESULTS_FORMAT = 6;
+
+    /** The store is upgraded to this format by the first command that needs protocol version 9. Any lease ID may then be in use. */
+    static final long ETCD_FORMAT = 7;
 
     /** The format of a new store. */
     static final long OLDEST_FORMAT = 1;

@@ -1,6 +1,7 @@
 package io.canvass.kv.store;
 
 import java.util.Arrays;
+import java.util.NavigableMap;
 import java.util.Optional;
 
 import io.canvass.raft.core.Bytes;
@@ -74,6 +75,12 @@ public record KeySpan(Bytes start, Optional<Bytes> end, int prefixBytes) {
     /** The part of this span before {@code key}. */
     KeySpan endingBefore(byte[] key) {
         return endsAfter(key) ? between(start, Bytes.wrap(key)) : this;
+    }
+
+    /** A view of the map's part that lies in this span. */
+    <T> NavigableMap<byte[], T> within(NavigableMap<byte[], T> map) {
+        NavigableMap<byte[], T> rest = map.tailMap(start.array(), true);
+        return end.isEmpty() ? rest : rest.headMap(isEmpty() ? start.array() : end.get().array(), false);
     }
 
     boolean endsAfter(byte[] key) {

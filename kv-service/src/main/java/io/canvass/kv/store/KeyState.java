@@ -2,8 +2,10 @@ package io.canvass.kv.store;
 
 import java.nio.ByteBuffer;
 
+import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Precondition;
 import io.canvass.proto.kv.v1.Revisions;
+import io.canvass.raft.core.Bytes;
 
 /**
  * A key's metadata, as stored in the index.
@@ -21,6 +23,10 @@ record KeyState(long createRevision, long modRevision, long version, long lease)
     /** The key's state after a write at {@code revision}, which creates it or increments its version. */
     KeyState written(long revision, long withLease) {
         return new KeyState(exists() ? createRevision : revision, revision, version + 1, withLease);
+    }
+
+    StoredValue entry(byte[] key, ByteString value) {
+        return new StoredValue(Bytes.wrap(key), Bytes.wrap(value.toByteArray()), createRevision, modRevision, version, lease);
     }
 
     byte[] encode() {

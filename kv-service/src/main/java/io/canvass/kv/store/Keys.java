@@ -24,7 +24,7 @@ final class Keys {
     /** Why the put cannot be applied to the current state; empty if it can. */
     Optional<Refused> whyNot(Put put) {
         return switch (put.getLifeCase()) {
-            case LIFE_NOT_SET -> Optional.empty();
+            case LIFE_NOT_SET, KEEP_LEASE -> Optional.empty();
             case LEASE -> leases.find(put.getLease()).isPresent()
                     ? Optional.empty()
                     : Optional.of(Leases.notFound(put.getLease()));
@@ -32,14 +32,22 @@ final class Keys {
         };
     }
 
-    /** @param put a put that passed {@link #whyNot} */
+    /** Why the put cannot keep the key's value or lease; empty if it can, or keeps neither. */
+    static Optional<Refused> whyNotKept(Put put, KeyState before) {
+        return before.exists() || !(put.getKeepValue() || put.hasKeepLease())
+                ? Optional.empty()
+                : Optional.of(CommandRefusals.of(Refused.Reason.KEY_NOT_FOUND, "The key does not exist.").build());
+    }
+
+    /** @param put a put that passed {@link #whyNot} and {@link #whyNotKept} */
     KeyState put(Put put, byte[] key, KeyState before) throws RocksDBException {
         long lease = switch (put.getLifeCase()) {
             case LIFE_NOT_SET -> 0;
             case LEASE -> put.getLease();
+            case KEEP_LEASE -> before.lease();
             case TTL_MILLIS -> leases.grant(put.getTtlMillis(), Leases.Ownership.ANONYMOUS);
         };
-        return put(key, before, put.getValue(), lease);
+        return put(key, before, put.getKeepValue() ? value(key, before) : put.getValue(), lease);
     }
 
     KeyState put(byte[] key, KeyState before, ByteString value, long lease) throws RocksDBException {

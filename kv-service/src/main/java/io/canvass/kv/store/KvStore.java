@@ -49,7 +49,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     private final AtomicReference<StoreState> state;
     private volatile AuthState auth;
-    private volatile boolean guaranteesResults;
+    private volatile int versionInUse;
     private volatile long durableIndex;
 
     private long unflushedBytes;
@@ -246,8 +246,9 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         try (CommandBatch batch = new CommandBatch(database, state.get(), auth, samples)) {
             List<Result> results = filling.fill(batch);
             AuthState authBefore = auth;
+            int version = batch.versionInUse();
             commit(database, batch, entries.subList(0, results.size()));
-            guaranteesResults = batch.guaranteesResults();
+            versionInUse = version;
             tell(state.get(), batch, authBefore);
             return results;
         }
@@ -272,9 +273,12 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         return refusedEntries.alarms();
     }
 
-    /** Whether the log has a command of {@link Commands#AT_MOST_ONCE_VERSION}. False until the next entry after a start. No I/O. */
-    public boolean guaranteesResults() {
-        return guaranteesResults;
+    /**
+     * The highest version that a command in the log needs, if that is {@link Commands#AT_MOST_ONCE_VERSION} or later. Otherwise 0,
+     * and also until the next entry after a start. No I/O.
+     */
+    public int versionInUse() {
+        return versionInUse;
     }
 
     private void tell(StoreState applied, CommandBatch batch, AuthState authBefore) {

@@ -13,6 +13,8 @@ import org.rocksdb.RocksDBException;
 /** Reads and writes leases and their attachments in an {@link ApplyBatch}. */
 final class Leases {
     private static final byte[] NOTHING = new byte[0];
+    /** More than a lease that starts at 0 can reach. */
+    private static final long CHOSEN_RENEWALS = 1L << 62;
 
     private final ApplyBatch batch;
     /** Leases to which the current transaction attaches a key. */
@@ -68,18 +70,33 @@ final class Leases {
 
     /**
      * Uses the entry's index as the lease ID, or the next free ID if that is higher, as when one entry grants several
-     * leases. IDs are never reused and are the same on every replica.
+     * leases. These IDs only grow, and are the same on every replica.
      */
     long grant(long ttlMillis, Ownership ownership) throws RocksDBException {
         SystemState system = batch.system();
         long id = Math.max(entryIndex, system.lastLease + 1);
+        while (batch.hasEtcdFormat() && stored(id).isPresent()) {
+            id++;
+        }
         system.lastLease = id;
-        system.leases++;
-        String owner = author.name();
-        write(id, new LeaseRecord(ttlMillis, 0, 0, ownership == Ownership.ANONYMOUS, false, owner));
-        batch.fold(HashChain.Event.LEASE_GRANTED, owner.getBytes(StandardCharsets.UTF_8), id, ttlMillis);
-        batch.leaseChanged(new LeaseChange.Renewed(id, ttlMillis, 0));
+        create(id, ttlMillis, 0, ownership);
         return id;
+    }
+
+    /**
+     * Grants a lease under an ID that is not in use. Its renewal count starts above that of every other lease with this ID, so
+     * that a delayed expiry of one cannot end another.
+     */
+    void grantAs(long id, long ttlMillis) throws RocksDBException {
+        create(id, ttlMillis, CHOSEN_RENEWALS + entryIndex, Ownership.CLIENT);
+    }
+
+    private void create(long id, long ttlMillis, long renewals, Ownership ownership) throws RocksDBException {
+        batch.system().leases++;
+        String owner = author.name();
+        write(id, new LeaseRecord(ttlMillis, renewals, 0, ownership == Ownership.ANONYMOUS, false, owner));
+        batch.fold(HashChain.Event.LEASE_GRANTED, owner.getBytes(StandardCharsets.UTF_8), id, ttlMillis);
+        batch.leaseChanged(new LeaseChange.Renewed(id, ttlMillis, renewals));
     }
 
     enum Ownership {

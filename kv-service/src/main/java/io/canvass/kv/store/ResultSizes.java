@@ -1,18 +1,28 @@
 package io.canvass.kv.store;
 
+import java.util.Comparator;
 import java.util.List;
+import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;
+import io.canvass.proto.kv.v1.Range;
+import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
 
 /** Estimates the size of a command's result from the current values. Thread-safe. */
 public final class ResultSizes {
-    private final KvReader reader;
+    /** A range with more bytes than this is not read to its end, and counts as the largest result. */
+    private static final long MEASURED_BYTES = 256 << 10;
+    /** What an entry of a range needs in memory, besides its key and value. */
+    public static final long ENTRY_BYTES = 160;
+
+    private final KvQueries reader;
 
     /** @param reader the local store, without access checks; only sizes are revealed */
-    public ResultSizes(KvReader reader) {
+    public ResultSizes(KvQueries reader) {
         this.reader = reader;
     }
 
@@ -25,11 +35,15 @@ public final class ResultSizes {
             case DELETE -> command.getDelete().getReturnPrevious() ? size(command.getDelete().getKey()) : 0;
             // A refused addition returns the current value.
             case ADD -> size(command.getAdd().getKey());
-            case TXN -> Math.max(
-                    of(command.getTxn().getThenList()), of(command.getTxn().getOtherwiseList()));
-            case DELETE_RANGE, COMPACT, RAISE_REVISION, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE, LOCK_ACQUIRE,
-                    LOCK_RELEASE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE, KIND_NOT_SET -> 0;
+            case TXN -> of(command.getTxn());
+            case DELETE_RANGE -> command.getDeleteRange().getReturnPrevious() ? size(command.getDeleteRange().getRange()) : 0;
+            case COMPACT, RAISE_REVISION, FIRST_REVISION, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE, LEASE_EXPIRE,
+                    LOCK_ACQUIRE, LOCK_RELEASE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE, KIND_NOT_SET -> 0;
         };
+    }
+
+    private long of(Txn txn) {
+        return Math.max(of(txn.getThenList()), of(txn.getOtherwiseList()));
     }
 
     private long of(List<Operation> operations) {
@@ -39,6 +53,9 @@ public final class ResultSizes {
                 case GET -> size(operation.getGet().getKey());
                 case PUT -> operation.getPut().getReturnPrevious() ? size(operation.getPut().getKey()) : 0;
                 case DELETE -> operation.getDelete().getReturnPrevious() ? size(operation.getDelete().getKey()) : 0;
+                case RANGE -> size(operation.getRange());
+                case TAKE_RANGE -> size(operation.getTakeRange());
+                case TXN -> of(operation.getTxn());
                 case DELETE_RANGE, KIND_NOT_SET -> 0;
             };
             if (bytes >= ApplyLimits.MAX_RESULT_BYTES) {
@@ -49,8 +66,39 @@ public final class ResultSizes {
     }
 
     private long size(ByteString key) {
+        return measured(() -> reader.get(Bytes.wrap(key.toByteArray())).value().map(found -> (long) found.value().size()).orElse(0L));
+    }
+
+    private long size(KeyRange range) {
+        return size(Range.newBuilder().setRange(range).build());
+    }
+
+    private long size(Range range) {
+        if (range.getContent() == Range.Content.COUNT) {
+            return 0;
+        }
+        if (range.getRevision() != 0) {
+            return ApplyLimits.MAX_RESULT_BYTES;
+        }
+        int limit = range.getLimit() == 0 ? ApplyLimits.MAX_SCANNED_KEYS : Math.clamp(range.getLimit(), 1, ApplyLimits.MAX_SCANNED_KEYS);
+        boolean isFirstKeys = RangeSelection.needsOnlyFirstKeys(range);
+        RangeQuery query = RangeQuery.of(Validity.span(range.getRange()), isFirstKeys ? limit : ApplyLimits.MAX_SCANNED_KEYS, MEASURED_BYTES)
+                .only(range.getContent() == Range.Content.KEYS ? RangeQuery.Content.KEYS : RangeQuery.Content.ENTRIES);
+        return measured(() -> {
+            KvQueries.RangePage page = reader.range(query);
+            return page.more() && page.count() < query.limit()
+                    ? ApplyLimits.MAX_RESULT_BYTES
+                    : page.items().stream()
+                            .map(entry -> entry.key().size() + entry.value().size() + ENTRY_BYTES)
+                            .sorted(Comparator.reverseOrder())
+                            .limit(limit)
+                            .reduce(0L, Long::sum);
+        });
+    }
+
+    private static long measured(Supplier<Long> size) {
         try {
-            return reader.get(Bytes.wrap(key.toByteArray())).value().map(found -> (long) found.value().size()).orElse(0L);
+            return size.get();
         } catch (BusyStoreException e) {
             // The size is unknown, and guessing too low could exhaust the heap.
             return ApplyLimits.MAX_RESULT_BYTES;

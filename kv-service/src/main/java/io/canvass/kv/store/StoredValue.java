@@ -1,5 +1,7 @@
 package io.canvass.kv.store;
 
+import com.google.protobuf.UnsafeByteOperations;
+import io.canvass.proto.kv.v1.KeyValue;
 import io.canvass.raft.core.Bytes;
 
 /**
@@ -11,6 +13,18 @@ import io.canvass.raft.core.Bytes;
  * @param lease the lease ID; 0 for none
  */
 public record StoredValue(Bytes key, Bytes value, long createRevision, long modRevision, long version, long lease) {
+    /** The entry as results carry it. Copies no bytes. */
+    public KeyValue message() {
+        return KeyValue.newBuilder()
+                .setKey(UnsafeByteOperations.unsafeWrap(key.array()))
+                .setValue(UnsafeByteOperations.unsafeWrap(value.array()))
+                .setCreateRevision(createRevision)
+                .setModRevision(modRevision)
+                .setVersion(version)
+                .setLease(lease)
+                .build();
+    }
+
     StoredValue withoutValue() {
         return new StoredValue(key, Bytes.EMPTY, createRevision, modRevision, version, lease);
     }

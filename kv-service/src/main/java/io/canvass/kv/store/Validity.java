@@ -1,10 +1,9 @@
 package io.canvass.kv.store;
 
-import java.util.Arrays;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.function.Function;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Add;
@@ -32,11 +31,12 @@ public final class Validity {
     public static Optional<Refused> problem(Command command) {
         Optional<Refused> kind = switch (command.getKindCase()) {
             case PUT -> ofPut(command.getPut());
-            case DELETE, RAISE_REVISION, COMPACT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE -> Optional.empty();
+            case DELETE, RAISE_REVISION, FIRST_REVISION, COMPACT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE -> Optional.empty();
             case DELETE_RANGE -> ofRange(command.getDeleteRange().getRange());
             case TXN -> ofTxn(command.getTxn());
             case ADD -> ofAdd(command.getAdd());
             case LEASE_GRANT -> ofTtl(command.getLeaseGrant().getTtlMillis());
+            case LEASE_KEEP_ALIVES -> ofRenewals(command.getLeaseKeepAlives().getLeaseList());
             case LOCK_ACQUIRE -> ofAcquire(command.getLockAcquire());
             case LOCK_RELEASE -> ofRelease(command.getLockRelease());
             case ROLE_PUT -> AuthValidity.ofRole(command.getRolePut());
@@ -55,7 +55,16 @@ public final class Validity {
     }
 
     private static Optional<Refused> ofPut(Put put) {
+        if ((put.getKeepValue() && !put.getValue().isEmpty()) || (put.hasKeepLease() && !put.getKeepLease())) {
+            return Optional.of(CommandRefusals.invalid("A put cannot both keep and replace a value or lease."));
+        }
         return put.hasTtlMillis() ? ofTtl(put.getTtlMillis()) : Optional.empty();
+    }
+
+    private static Optional<Refused> ofRenewals(List<Long> leases) {
+        return unless(
+                leases.size() <= ApplyLimits.MAX_RENEWED_LEASES && new TreeSet<>(leases).size() == leases.size(),
+                "One command renews at most " + ApplyLimits.MAX_RENEWED_LEASES + " leases, and each of them once.");
     }
 
     private static Optional<Refused> ofTtl(long millis) {
@@ -127,13 +136,27 @@ public final class Validity {
     }
 
     private static Optional<Refused> ofTxn(Txn txn) {
-        for (Compare compare : txn.getCompareList()) {
-            Optional<Refused> problem = ofCompare(compare);
+        return ofTxn(txn, 1).or(() -> TxnFootprint.writesKeyTwice(txn) ? duplicate() : Optional.empty());
+    }
+
+    private static Optional<Refused> ofTxn(Txn txn, int depth) {
+        if (depth > ApplyLimits.MAX_TXN_DEPTH) {
+            return Optional.of(CommandRefusals.invalid("Transactions may be nested at most " + ApplyLimits.MAX_TXN_DEPTH + " deep."));
+        }
+        return unless(depth == 1 || !txn.getDeletesMayOverlap(), "Only the outermost transaction can let deletes overlap.")
+                .or(() -> first(txn.getCompareList(), Validity::ofCompare))
+                .or(() -> first(txn.getThenList(), operation -> ofOperation(operation, depth)))
+                .or(() -> first(txn.getOtherwiseList(), operation -> ofOperation(operation, depth)));
+    }
+
+    private static <T> Optional<Refused> first(List<T> parts, Function<T, Optional<Refused>> check) {
+        for (T part : parts) {
+            Optional<Refused> problem = check.apply(part);
             if (problem.isPresent()) {
                 return problem;
             }
         }
-        return ofOperations(txn.getThenList()).or(() -> ofOperations(txn.getOtherwiseList()));
+        return Optional.empty();
     }
 
     private static Optional<Refused> ofCompare(Compare compare) {
@@ -143,24 +166,9 @@ public final class Validity {
                 compare.getRelation() != Compare.Relation.UNKNOWN
                         && compare.getTargetCase() != Compare.TargetCase.TARGET_NOT_SET
                         && (equality || !compare.hasExists()),
-                "A comparison must have a relation and a target. Existence can only be compared for equality.");
-    }
-
-    private static Optional<Refused> ofOperations(List<Operation> operations) {
-        NavigableSet<byte[]> written = new TreeSet<>(Arrays::compareUnsigned);
-        for (Operation operation : operations) {
-            Optional<Refused> problem = ofOperation(operation);
-            if (problem.isPresent()) {
-                return problem;
-            }
-            if (operation.hasPut() || operation.hasDelete()) {
-                ByteString key = operation.hasPut() ? operation.getPut().getKey() : operation.getDelete().getKey();
-                if (!written.add(key.toByteArray())) {
-                    return duplicate();
-                }
-            }
-        }
-        return rangesApart(operations, written) ? Optional.empty() : duplicate();
+                "A comparison must have a relation and a target. Existence can only be compared for equality.")
+                .or(() -> unless(!compare.hasRange() || compare.getKey().isEmpty(), "A comparison has a key or a range, not both."))
+                .or(() -> compare.hasRange() ? ofRange(compare.getRange()) : Optional.empty());
     }
 
     private static Optional<Refused> duplicate() {
@@ -168,7 +176,7 @@ public final class Validity {
                 .build());
     }
 
-    private static Optional<Refused> ofOperation(Operation operation) {
+    private static Optional<Refused> ofOperation(Operation operation, int depth) {
         return switch (operation.getKindCase()) {
             case PUT -> unless(!operation.getPut().hasPrecondition(), "An operation in a transaction cannot have a precondition."
                     + " Use a comparison.")
@@ -176,30 +184,13 @@ public final class Validity {
             case DELETE -> unless(!operation.getDelete().hasPrecondition(), "An operation in a transaction cannot have a"
                     + " precondition. Use a comparison.");
             case DELETE_RANGE -> ofRange(operation.getDeleteRange());
+            case TAKE_RANGE -> ofRange(operation.getTakeRange());
+            case RANGE -> unless(operation.getRange().getLimit() >= 0, "A range's limit is too large.")
+                    .or(() -> ofRange(operation.getRange().getRange()));
+            case TXN -> ofTxn(operation.getTxn(), depth + 1);
             case GET -> Optional.empty();
             case KIND_NOT_SET -> Optional.of(CommandRefusals.invalid("An operation has no kind."));
         };
-    }
-
-    /** Whether the deleted ranges overlap neither each other nor any written key. */
-    private static boolean rangesApart(List<Operation> operations, NavigableSet<byte[]> written) {
-        List<KeySpan> spans = operations.stream()
-                .filter(Operation::hasDeleteRange)
-                .map(operation -> span(operation.getDeleteRange()))
-                .filter(span -> !span.isEmpty())
-                .sorted((one, other) -> Arrays.compareUnsigned(one.start().array(), other.start().array()))
-                .toList();
-        for (int i = 0; i < spans.size(); i++) {
-            byte[] start = spans.get(i).start().array();
-            byte[] key = written.ceiling(start);
-            if (key != null && spans.get(i).endsAfter(key)) {
-                return false;
-            }
-            if (i > 0 && spans.get(i - 1).endsAfter(start)) {
-                return false;
-            }
-        }
-        return true;
     }
 
     /** @param range a range that passed {@link #problem} */

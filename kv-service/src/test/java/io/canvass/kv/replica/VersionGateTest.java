@@ -55,7 +55,7 @@ class VersionGateTest {
         Configuration joining = Configuration.ofVoters(List.of(member("kv-1", 8), member("kv-2", 0)));
         assertThat(VersionGate.refusal(gate.requiredVersion(command), joining)).isPresent();
 
-        gate.knowAtMostOnce(() -> true);
+        gate.knowVersionInUse(() -> Commands.AT_MOST_ONCE_VERSION);
 
         assertThat(VersionGate.refusal(gate.requiredVersion(command), joining)).isEmpty();
     }
@@ -159,11 +159,11 @@ class VersionGateTest {
         Map<String, Integer> sizes = new TreeMap<>();
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
-        assertThat(sizes).hasToString("{Add=5, Authority=2, Command=20, Compact=1, Compare=8, Delete=3, DeleteRange=2, DueLease=2, Get=1,"
-                + " Grant=2, Idempotency=6, KeyRange=4, LeaseExpire=2, LeaseGrant=1, LeaseKeepAlive=1, LeaseRevoke=2,"
-                + " LockAcquire=8, LockRelease=4, LockSpace=3, Operation=4, Precondition=4, PrincipalDelete=1, PrincipalPut=7,"
-                + " Put=6, RaiseRevision=1, Relation=7, Revisions=1, Right=7, RoleDelete=1, RolePut=2, SeriesPart=3,"
-                + " TokenRotate=4, Txn=3}");
+        assertThat(sizes).hasToString("{Add=5, Authority=2, Command=22, Compact=2, Compare=11, Content=3, Delete=3, DeleteRange=3,"
+                + " DueLease=2, FirstRevision=0, Get=1, Grant=2, Idempotency=6, KeyRange=4, LeaseExpire=2, LeaseGrant=2,"
+                + " LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, LockAcquire=8, LockRelease=4, LockSpace=3, Operation=7,"
+                + " Order=5, Precondition=4, PrincipalDelete=1, PrincipalPut=7, Put=8, RaiseRevision=1, Range=11, Relation=7,"
+                + " Revisions=1, Right=7, RoleDelete=1, RolePut=2, SeriesPart=3, TokenRotate=4, Txn=4}");
     }
 
     private static void collect(Descriptor message, Map<String, Descriptor> messages, Map<String, EnumDescriptor> enums) {

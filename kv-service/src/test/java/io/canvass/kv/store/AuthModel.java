@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.AuthChanged;
@@ -71,11 +72,11 @@ final class AuthModel {
             case PUT -> onKey(who, command.getPut().getKey(), command.getPut().getReturnPrevious());
             case DELETE -> onKey(who, command.getDelete().getKey(), command.getDelete().getReturnPrevious());
             case ADD -> onKey(who, command.getAdd().getKey(), true);
-            case DELETE_RANGE -> onRange(who, command.getDeleteRange().getRange());
+            case DELETE_RANGE -> deletes(who, command.getDeleteRange().getRange(), command.getDeleteRange().getReturnPrevious());
             case TXN -> inTxn(who, command.getTxn());
             case LOCK_ACQUIRE -> has(who, Right.RIGHT_LOCK, command.getLockAcquire().getName());
             case LOCK_RELEASE -> has(who, Right.RIGHT_LOCK, command.getLockRelease().getName());
-            case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE ->
+            case LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_KEEP_ALIVES, LEASE_REVOKE ->
                 grants(who).stream().anyMatch(grant ->
                         grant.getRight() == Right.RIGHT_LOCK || grant.getRight() == Right.RIGHT_WRITE);
             default -> false;
@@ -91,10 +92,14 @@ final class AuthModel {
                 .anyMatch(grant -> grant.getRight() == right && key.startsWith(grant.getPrefix()));
     }
 
+    private boolean deletes(String who, KeyRange range, boolean reads) {
+        return onRange(who, Right.RIGHT_WRITE, range) && (!reads || onRange(who, Right.RIGHT_READ, range));
+    }
+
     /** A prefix covers a range if every key in the range starts with that prefix. */
-    private boolean onRange(String who, KeyRange range) {
+    private boolean onRange(String who, Right right, KeyRange range) {
         return grants(who).stream()
-                .filter(grant -> grant.getRight() == Right.RIGHT_WRITE)
+                .filter(grant -> grant.getRight() == right)
                 .map(Grant::getPrefix)
                 .anyMatch(prefix -> range.getStart().startsWith(prefix)
                         && (prefix.isEmpty() || range.hasPrefix() || isAll(prefix, range)));
@@ -130,21 +135,31 @@ final class AuthModel {
     }
 
     private boolean inTxn(String who, Txn txn) {
-        return grants(who).stream().anyMatch(grant -> grant.getRight() == Right.RIGHT_WRITE || operations(txn) > 0)
-                && txn.getCompareList().stream().allMatch(compare -> has(who, Right.RIGHT_READ, compare.getKey()))
+        return grants(who).stream().anyMatch(grant -> grant.getRight() == Right.RIGHT_WRITE || operations(txn) > 0) && inParts(who, txn);
+    }
+
+    private boolean inParts(String who, Txn txn) {
+        return txn.getCompareList().stream().allMatch(compare -> compare.hasRange()
+                        ? onRange(who, Right.RIGHT_READ, compare.getRange())
+                        : has(who, Right.RIGHT_READ, compare.getKey()))
                 && txn.getThenList().stream().allMatch(operation -> inTxn(who, operation))
                 && txn.getOtherwiseList().stream().allMatch(operation -> inTxn(who, operation));
     }
 
     private static int operations(Txn txn) {
-        return txn.getCompareCount() + txn.getThenCount() + txn.getOtherwiseCount();
+        return txn.getCompareCount() + Stream.concat(txn.getThenList().stream(), txn.getOtherwiseList().stream())
+                .mapToInt(operation -> operation.hasTxn() ? operations(operation.getTxn()) : 1)
+                .sum();
     }
 
     private boolean inTxn(String who, Operation operation) {
         return switch (operation.getKindCase()) {
             case PUT -> onKey(who, operation.getPut().getKey(), operation.getPut().getReturnPrevious());
             case DELETE -> onKey(who, operation.getDelete().getKey(), operation.getDelete().getReturnPrevious());
-            case DELETE_RANGE -> onRange(who, operation.getDeleteRange());
+            case DELETE_RANGE -> deletes(who, operation.getDeleteRange(), false);
+            case TAKE_RANGE -> deletes(who, operation.getTakeRange(), true);
+            case RANGE -> onRange(who, Right.RIGHT_READ, operation.getRange().getRange());
+            case TXN -> inParts(who, operation.getTxn());
             case GET -> has(who, Right.RIGHT_READ, operation.getGet().getKey());
             case KIND_NOT_SET -> throw new AssertionError();
         };

@@ -14,8 +14,10 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.DueLease;
 import io.canvass.proto.kv.v1.LeaseEnded;
 import io.canvass.proto.kv.v1.LeaseExpire;
+import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LeasesExpired;
+import io.canvass.proto.kv.v1.LeasesRenewed;
 import io.canvass.proto.kv.v1.LockAcquire;
 import io.canvass.proto.kv.v1.LockQueued;
 import io.canvass.proto.kv.v1.LockRelease;
@@ -29,7 +31,7 @@ import io.canvass.proto.kv.v1.Ticket;
 /** The leases and locks of a {@link StoreModel}. Leases are kept in a map, and each lock's queue is a list. */
 final class LeaseModel {
     private final StoreModel store;
-    private final TreeMap<Long, LeaseInfo> leases = new TreeMap<>();
+    private final TreeMap<Long, LeaseInfo> leases = new TreeMap<>(Long::compareUnsigned);
     private final TreeMap<ByteString, List<Ticket>> locks = new TreeMap<>(StoreModel.ORDER);
     /** The requests that have claimed each token, oldest first. Claim 0 can never be withdrawn. */
     private final TreeMap<Long, Set<Long>> claims = new TreeMap<>();
@@ -93,6 +95,9 @@ final class LeaseModel {
 
     long make(long ttlMillis, long index, boolean anonymous) {
         last = Math.max(index, last + 1);
+        while (leases.containsKey(last)) {
+            last++;
+        }
         leases.put(last, LeaseInfo.newBuilder()
                 .setId(last)
                 .setTtlMillis(ttlMillis)
@@ -109,8 +114,26 @@ final class LeaseModel {
         }
     }
 
-    Result.Builder grant(long ttlMillis, long index) {
-        return Result.newBuilder().setLease(info(make(ttlMillis, index, false)));
+    Result.Builder grant(LeaseGrant grant, long index) {
+        long id = grant.getId();
+        if (id == 0) {
+            return Result.newBuilder().setLease(info(make(grant.getTtlMillis(), index, false)));
+        }
+        if (leases.containsKey(id)) {
+            return StoreModel.refused(Refused.Reason.LEASE_EXISTS);
+        }
+        leases.put(id, LeaseInfo.newBuilder()
+                .setId(id)
+                .setTtlMillis(grant.getTtlMillis())
+                .setRenewals((1L << 62) + index)
+                .setOwner(author)
+                .build());
+        return Result.newBuilder().setLease(info(id));
+    }
+
+    Result.Builder keepAlive(List<Long> ids) {
+        return Result.newBuilder().setLeasesRenewed(
+                LeasesRenewed.newBuilder().addAllTtlMillis(ids.stream().map(id -> keepAlive(id).getLease().getTtlMillis()).toList()));
     }
 
     Result.Builder keepAlive(long id) {

@@ -30,12 +30,15 @@ final class LiveCommands {
 
     private static final int MAX_OPERATIONS = 7;
     private static final int MAX_LEASES = 12;
+    /** Each run begins with the commands and formats of earlier releases. */
+    private static final int COMMANDS_BEFORE_UPGRADE = 1500;
 
     private final SplittableRandom random;
     private final StoreModel model;
     private final LiveRights rights;
     private final List<Command> sentOnce = new ArrayList<>();
     private long onceKeys;
+    private long drawn;
 
     LiveCommands(SplittableRandom random, StoreModel model) {
         this.random = random;
@@ -76,6 +79,11 @@ final class LiveCommands {
     }
 
     private Command plain() {
+        if (++drawn > COMMANDS_BEFORE_UPGRADE && random.nextBoolean()) {
+            EtcdCommands newer =
+                    new EtcdCommands(random, KEYS.stream().map(TestLog::string).toList(), model.revision(), model.leases().ids());
+            return isOneIn(100) ? newer.compaction() : newer.next();
+        }
         int kind = random.nextInt(100);
         if (kind < 45) {
             return Command.newBuilder().setTxn(txn()).build();

@@ -1,6 +1,7 @@
 package io.canvass.kv.store;
 
 import java.util.List;
+import java.util.SplittableRandom;
 import java.util.function.UnaryOperator;
 
 import com.google.protobuf.ByteString;
@@ -41,12 +42,18 @@ final class RandomCommands {
                         .build())),
                 Tuple.of(4, txns(key).map(txn -> Command.newBuilder().setTxn(txn).build())),
                 Tuple.of(2, adds(key)),
+                Tuple.of(1, Arbitraries.longs().map(seed -> ofEtcd(new SplittableRandom(seed), keys))),
                 Tuple.of(4, leaseCommands()),
                 Tuple.of(4, Combinators.combine(lockCommands(), Arbitraries.longs().between(0, 2)).as(TestLog::claimed)),
                 Tuple.of(4, RandomRights.commands(keys)));
         Arbitrary<String> once = Arbitraries.of("", "", "", "", "", "", "x", "y", "z", "w");
         return Combinators.combine(RandomRights.onBehalf(command), once, Arbitraries.of("1", "1", "2"), rules())
                 .as((plain, name, digest, rule) -> name.isEmpty() ? plain : rule.apply(TestLog.once(name, digest, plain)));
+    }
+
+    private static Command ofEtcd(SplittableRandom random, List<Bytes> keys) {
+        EtcdCommands commands = new EtcdCommands(random, keys.stream().map(TestLog::string).toList(), 12, List.of(5L, 20L));
+        return random.nextInt(10) == 0 ? commands.compaction() : commands.next();
     }
 
     /** The rules of protocol version 8 are rare enough that most logs begin without them. */

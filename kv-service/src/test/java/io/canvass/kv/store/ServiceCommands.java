@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.stream.IntStream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Command;
@@ -90,6 +91,10 @@ final class ServiceCommands {
     }
 
     private Command drawn(long request, SplittableRandom random) {
+        if (idempotencyKeys > KEYS_BEFORE_UPGRADE && random.nextInt(5) == 0) {
+            List<ByteString> keys = IntStream.range(0, KEYS).mapToObj(number -> ByteString.copyFromUtf8("k" + number)).toList();
+            return new EtcdCommands(random, keys, revisions.values().stream().reduce(0L, Math::max), leases).next();
+        }
         int dice = random.nextInt(100);
         String key = key(random);
         if (dice < 12) {

@@ -182,8 +182,9 @@ final class ServiceMachine implements Machine {
     @Override
     public void received(Bytes command, long nowNanos) {
         Command asked = Commands.parse(command);
-        if (asked.hasLeaseKeepAlive()) {
-            long lease = asked.getLeaseKeepAlive().getLease();
+        List<Long> renewed =
+                asked.hasLeaseKeepAlive() ? List.of(asked.getLeaseKeepAlive().getLease()) : asked.getLeaseKeepAlives().getLeaseList();
+        for (long lease : renewed) {
             clock.received(lease, nowNanos);
             // The TTL restarts now, even if the proposal is lost.
             begun.computeIfPresent(lease, (id, from) -> Math.max(from, nowNanos));

@@ -78,7 +78,7 @@ final class ServiceWorkload implements Workload {
         commands.told(command, result);
         tokens.told(command, result);
         Optional.ofNullable(asked.remove(request))
-                .ifPresent(invoked -> leases.answered(entry.index(), result, invoked));
+                .ifPresent(invoked -> leases.answered(entry.index(), command, result, invoked));
     }
 
     @Override

@@ -15,6 +15,7 @@ import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Add;
 import io.canvass.proto.kv.v1.Added;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Compacted;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.Deleted;
@@ -136,12 +137,14 @@ final class StoreModel {
                     command.getDelete().getReturnPrevious(), () -> Result.newBuilder().setDeleted(
                             delete(command.getDelete().getKey(), command.getDelete().getReturnPrevious())));
             case RAISE_REVISION -> raise(command.getRaiseRevision().getBy());
-            case COMPACT -> compact(command.getCompact().getRevision());
+            case COMPACT -> compact(command.getCompact());
+            case FIRST_REVISION -> firstRevision();
             case DELETE_RANGE -> Result.newBuilder().setDeleted(
-                    Deleted.newBuilder().setDeleted(deleteAll(command.getDeleteRange().getRange())));
+                    deleteAll(command.getDeleteRange().getRange(), command.getDeleteRange().getReturnPrevious()));
             case TXN -> txn(command.getTxn(), entry.index());
             case ADD -> add(command.getAdd());
-            case LEASE_GRANT -> leases.grant(command.getLeaseGrant().getTtlMillis(), entry.index());
+            case LEASE_GRANT -> leases.grant(command.getLeaseGrant(), entry.index());
+            case LEASE_KEEP_ALIVES -> leases.keepAlive(command.getLeaseKeepAlives().getLeaseList());
             case LEASE_KEEP_ALIVE -> leases.keepAlive(command.getLeaseKeepAlive().getLease());
             case LEASE_REVOKE -> leases.revoke(command.getLeaseRevoke().getLease());
             case LEASE_EXPIRE -> leases.expire(command.getLeaseExpire(), entry.epoch());
@@ -158,6 +161,14 @@ final class StoreModel {
             open = new ArrayList<>();
         }
         return result.setRevision(revision()).build();
+    }
+
+    private Result.Builder firstRevision() {
+        if (revision() == 0) {
+            states.add(NONE);
+            changes.add(List.of());
+        }
+        return Result.newBuilder();
     }
 
     private Result.Builder raise(long by) {
@@ -199,8 +210,14 @@ final class StoreModel {
     }
 
     private Result.Builder put(Put put, long index) {
-        Optional<Refused.Reason> why = leases.whyNot(put);
+        Optional<Refused.Reason> why = leases.whyNot(put).or(() -> whyNotKept(put));
         return why.isPresent() ? refused(why.get()) : Result.newBuilder().setWritten(written(put, index));
+    }
+
+    private Optional<Refused.Reason> whyNotKept(Put put) {
+        return (put.getKeepValue() || put.getKeepLease()) && !items.containsKey(put.getKey())
+                ? Optional.of(Refused.Reason.KEY_NOT_FOUND)
+                : Optional.empty();
     }
 
     private Written written(Put put, long index) {
@@ -210,7 +227,9 @@ final class StoreModel {
         if (put.getReturnPrevious() && before != null) {
             written.setPrevious(before);
         }
-        return written.setEntry(write(put.getKey(), put.getValue(), lease).toBuilder().clearValue()).build();
+        KeyValue kept = items.getOrDefault(put.getKey(), KeyValue.getDefaultInstance());
+        ByteString value = put.getKeepValue() ? kept.getValue() : put.getValue();
+        return written.setEntry(write(put.getKey(), value, put.getKeepLease() ? kept.getLease() : lease).toBuilder().clearValue()).build();
     }
 
     private KeyValue write(ByteString key, ByteString value, long lease) {
@@ -250,13 +269,13 @@ final class StoreModel {
                 .toList();
     }
 
-    private int deleteAll(KeyRange range) {
-        List<ByteString> keys = items.keySet().stream().filter(key -> contains(range, key)).toList();
-        keys.forEach(key -> delete(key, false));
-        return keys.size();
+    private Deleted deleteAll(KeyRange range, boolean previous) {
+        List<KeyValue> found = items.values().stream().filter(item -> contains(range, item.getKey())).toList();
+        found.forEach(item -> delete(item.getKey(), false));
+        return Deleted.newBuilder().setDeleted(found.size()).addAllTaken(previous ? found : List.of()).build();
     }
 
-    private static boolean contains(KeyRange range, ByteString key) {
+    static boolean contains(KeyRange range, ByteString key) {
         if (range.hasPrefix()) {
             return key.startsWith(range.getStart());
         }
@@ -264,12 +283,21 @@ final class StoreModel {
                 && (range.hasUnbounded() || ORDER.compare(key, range.getEnd()) < 0);
     }
 
-    private Result.Builder compact(long revision) {
+    private Optional<Refused> whyNotReadable(long revision, long oldest) {
+        Refused.Builder refused = Refused.newBuilder().setActual(revision);
         if (revision > revision()) {
-            return Result.newBuilder().setRefused(Refused.newBuilder()
-                    .setReason(Refused.Reason.REVISION_IN_FUTURE)
-                    .setLimit(revision())
-                    .setActual(revision));
+            return Optional.of(refused.setReason(Refused.Reason.REVISION_IN_FUTURE).setLimit(revision()).build());
+        }
+        return revision < oldest
+                ? Optional.of(refused.setReason(Refused.Reason.REVISION_COMPACTED).setLimit(compactRevision).build())
+                : Optional.empty();
+    }
+
+    private Result.Builder compact(Compact compact) {
+        long revision = compact.getRevision();
+        Optional<Refused> refused = whyNotReadable(revision, compact.getMustAdvance() && compactRevision > 0 ? compactRevision + 1 : 0);
+        if (refused.isPresent()) {
+            return Result.newBuilder().setRefused(refused.get());
         }
         compactRevision = Math.max(compactRevision, revision);
         return Result.newBuilder().setCompacted(Compacted.newBuilder().setCompactRevision(compactRevision));
@@ -310,28 +338,48 @@ final class StoreModel {
     }
 
     private Result.Builder txn(Txn txn, long index) {
-        boolean succeeded = txn.getCompareList().stream().allMatch(this::holds);
-        List<Operation> operations = succeeded ? txn.getThenList() : txn.getOtherwiseList();
-        for (Operation operation : operations) {
-            Optional<Refused.Reason> why =
-                    operation.hasPut() ? leases.whyNot(operation.getPut()) : Optional.empty();
-            if (why.isPresent()) {
-                return refused(why.get());
-            }
-        }
-        TxnDone.Builder done = TxnDone.newBuilder().setSucceeded(succeeded);
-        operations.forEach(operation -> done.addResults(perform(operation, index)));
-        return Result.newBuilder().setTxn(done);
+        Set<Compare> holding = new HashSet<>();
+        Optional<Refused> refused = prepare(txn, holding);
+        return refused.isPresent() ? Result.newBuilder().setRefused(refused.get()) : Result.newBuilder().setTxn(run(txn, holding, index));
     }
 
-    private OperationResult perform(Operation operation, long index) {
+    /** Collects the comparisons that hold before the transaction, and checks the operations that will run. */
+    private Optional<Refused> prepare(Txn txn, Set<Compare> holding) {
+        txn.getCompareList().stream().filter(this::holds).forEach(holding::add);
+        for (Operation operation : holding.containsAll(txn.getCompareList()) ? txn.getThenList() : txn.getOtherwiseList()) {
+            Put put = operation.getPut();
+            long past = operation.getRange().getRevision();
+            Optional<Refused> refused = whyNotKept(put).or(() -> leases.whyNot(put))
+                    .map(reason -> refused(reason).getRefused())
+                    .or(() -> past == 0 ? Optional.empty() : whyNotReadable(past, compactRevision))
+                    .or(() -> prepare(operation.getTxn(), holding));
+            if (refused.isPresent()) {
+                return refused;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private TxnDone run(Txn txn, Set<Compare> holding, long index) {
+        boolean succeeded = holding.containsAll(txn.getCompareList());
+        TxnDone.Builder done = TxnDone.newBuilder().setSucceeded(succeeded);
+        (succeeded ? txn.getThenList() : txn.getOtherwiseList()).forEach(operation -> done.addResults(perform(operation, holding, index)));
+        return done.build();
+    }
+
+    private OperationResult perform(Operation operation, Set<Compare> holding, long index) {
         OperationResult.Builder result = OperationResult.newBuilder();
         return switch (operation.getKindCase()) {
             case PUT -> result.setWritten(written(operation.getPut(), index)).build();
             case DELETE -> result.setDeleted(
                     delete(operation.getDelete().getKey(), operation.getDelete().getReturnPrevious())).build();
-            case DELETE_RANGE -> result.setDeleted(
-                    Deleted.newBuilder().setDeleted(deleteAll(operation.getDeleteRange()))).build();
+            case DELETE_RANGE -> result.setDeleted(deleteAll(operation.getDeleteRange(), false)).build();
+            case TAKE_RANGE -> result.setDeleted(deleteAll(operation.getTakeRange(), true)).build();
+            case TXN -> result.setTxn(run(operation.getTxn(), holding, index)).build();
+            case RANGE -> {
+                long past = operation.getRange().getRevision();
+                yield result.setRanged(RangeModel.read(operation.getRange(), (past == 0 ? items : state(past)).values())).build();
+            }
             case GET -> {
                 KeyValue found = items.get(operation.getGet().getKey());
                 yield result.setGot(found == null ? Got.getDefaultInstance() : Got.newBuilder().setEntry(found).build())
@@ -342,15 +390,23 @@ final class StoreModel {
     }
 
     private boolean holds(Compare compare) {
-        KeyValue item = items.getOrDefault(compare.getKey(), KeyValue.getDefaultInstance());
-        boolean exists = items.containsKey(compare.getKey());
+        List<KeyValue> found = compare.hasRange()
+                ? items.values().stream().filter(item -> contains(compare.getRange(), item.getKey())).toList()
+                : item(compare.getKey()).stream().toList();
+        return found.isEmpty()
+                ? !compare.getMustExist() && holds(compare, KeyValue.getDefaultInstance(), false)
+                : found.stream().allMatch(item -> holds(compare, item, true));
+    }
+
+    private static boolean holds(Compare compare, KeyValue item, boolean exists) {
         int order = switch (compare.getTargetCase()) {
             // A missing key is neither equal to, less than nor greater than any value.
             case VALUE -> exists ? Integer.signum(ORDER.compare(item.getValue(), compare.getValue())) : 2;
             case VERSION -> Long.compare(item.getVersion(), compare.getVersion());
             case MOD_REVISION -> Long.compare(item.getModRevision(), compare.getModRevision());
             case CREATE_REVISION -> Long.compare(item.getCreateRevision(), compare.getCreateRevision());
-            case LEASE -> Long.compare(item.getLease(), compare.getLease());
+            case LEASE -> Long.compareUnsigned(item.getLease(), compare.getLease());
+            case SIGNED_LEASE -> Long.compare(item.getLease(), compare.getSignedLease());
             case EXISTS -> exists == compare.getExists() ? 0 : 2;
             case TARGET_NOT_SET -> throw new AssertionError();
         };

@@ -27,7 +27,7 @@ public final class StoreRefusals {
             case REVISION_IN_FUTURE -> EtcdError.FUTURE_REVISION.exception();
             case FORBIDDEN -> EtcdError.PERMISSION_DENIED.exception();
             case INVALID -> own(Status.INVALID_ARGUMENT, refused.getDetail());
-            case TOO_MANY_KEYS, RESULT_TOO_LARGE ->
+            case TOO_MANY_KEYS, RESULT_TOO_LARGE, SCAN_TOO_LARGE ->
                 own(Status.INVALID_ARGUMENT, refused.getDetail() + " The limit is " + refused.getLimit() + ".");
             case TOO_MANY_LEASES -> own(Status.RESOURCE_EXHAUSTED, refused.getDetail());
             default -> own(Status.FAILED_PRECONDITION, refused.getDetail());

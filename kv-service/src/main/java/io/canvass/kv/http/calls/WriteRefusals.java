@@ -38,6 +38,7 @@ public final class WriteRefusals {
                             + refused.getActual() + " bytes or more, but at most " + refused.getLimit() + " are allowed." + UNDONE
                             + " Read less at once.")
                     .withMembers(json -> bound(json, refused));
+            case SCAN_TOO_LARGE -> Problem.of(ProblemType.TOO_MANY_OPERATIONS, detail).withMembers(json -> bound(json, refused));
             case NOT_A_NUMBER -> Problem.of(ProblemType.NOT_A_NUMBER, "The key's value is not a decimal 64-bit number." + UNDONE
                             + " Use another name, or overwrite the key with a number.")
                     .withMembers(json -> current(json, refused));
@@ -56,7 +57,7 @@ public final class WriteRefusals {
             case TOO_MANY_ROLES, TOO_MANY_PRINCIPALS -> Problem.of(ProblemType.TOO_MANY_PRINCIPALS, detail)
                     .withMembers(json -> bound(json, refused));
             case LOCK_HELD, QUEUE_FULL, NOT_HOLDER, FORBIDDEN, IDEMPOTENCY_KEY_REUSED, RESULT_DISCARDED, DEADLINE_PASSED,
-                    SINCE_UNKNOWN, PART_TOO_EARLY, PART_TOO_LATE, UNKNOWN, UNRECOGNIZED ->
+                    SINCE_UNKNOWN, PART_TOO_EARLY, PART_TOO_LATE, KEY_NOT_FOUND, LEASE_EXISTS, REVISION_COMPACTED, UNKNOWN, UNRECOGNIZED ->
                 throw new IllegalStateException("The store refused a write for an unexpected reason: " + refused.getReason());
         };
     }

@@ -38,7 +38,7 @@ final class BatchOperations {
             case PUT -> command.setPut(operation.getPut());
             case DELETE -> command.setDelete(operation.getDelete());
             case DELETE_RANGE -> command.setDeleteRange(DeleteRange.newBuilder().setRange(operation.getDeleteRange()));
-            case GET, KIND_NOT_SET -> throw new IllegalArgumentException("Expected a write operation, but got "
+            case GET, RANGE, TAKE_RANGE, TXN, KIND_NOT_SET -> throw new IllegalArgumentException("Expected a write operation, but got "
                     + operation.getKindCase());
         }
         return command.build();
@@ -49,7 +49,7 @@ final class BatchOperations {
             case PUT -> operation.getPut().getKey();
             case DELETE -> operation.getDelete().getKey();
             case GET -> operation.getGet().getKey();
-            case DELETE_RANGE, KIND_NOT_SET -> ByteString.EMPTY;
+            case DELETE_RANGE, RANGE, TAKE_RANGE, TXN, KIND_NOT_SET -> ByteString.EMPTY;
         };
     }
 

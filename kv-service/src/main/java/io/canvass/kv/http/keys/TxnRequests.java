@@ -152,7 +152,7 @@ final class TxnRequests implements Endpoints {
                     json.writeNullProperty("get");
                 }
             }
-            case OUTCOME_NOT_SET -> throw new IllegalStateException("The store returned no result for an operation");
+            case RANGED, TXN, OUTCOME_NOT_SET -> throw new IllegalStateException("The store returned no result for an operation");
         }
     }
 
