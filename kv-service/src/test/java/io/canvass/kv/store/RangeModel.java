@@ -39,9 +39,9 @@ final class RangeModel {
     private static Comparator<KeyValue> order(Range range) {
         return switch (range.getOrder()) {
             case KEY -> Comparator.comparing(KeyValue::getKey, StoreModel.ORDER);
-            case VERSION -> Comparator.comparing(KeyValue::getVersion);
-            case CREATE_REVISION -> Comparator.comparing(KeyValue::getCreateRevision);
-            case MOD_REVISION -> Comparator.comparing(KeyValue::getModRevision);
+            case VERSION -> Comparator.comparingLong(KeyValue::getVersion);
+            case CREATE_REVISION -> Comparator.comparingLong(KeyValue::getCreateRevision);
+            case MOD_REVISION -> Comparator.comparingLong(KeyValue::getModRevision);
             case VALUE -> Comparator.comparing(KeyValue::getValue, StoreModel.ORDER);
             case UNRECOGNIZED -> throw new AssertionError();
         };
