@@ -15,19 +15,25 @@ update_apt() {
     APT_IS_CURRENT=yes
 }
 
-# Unpacks only the program, because installing the package prometheus would start a server.
-unpack_promtool() {
-    local package=prometheus folder
-    update_apt promtool
-    # Newer distributions have a separate package.
-    if apt-cache show promtool 2>/dev/null | grep '^Package:' >/dev/null; then
-        package=promtool
-    fi
+# unpack PROGRAM PACKAGE: unpacks only the program, because installing the package would start a server.
+unpack() {
+    local program=$1 package=$2 folder
+    update_apt "$program"
     folder=$(mktemp -d)
     (cd "$folder" && apt-get download -qq "$package" && dpkg-deb -x ./*.deb .)
     mkdir -p target/tools
-    mv "$folder/usr/bin/promtool" target/tools/
+    mv "$folder/usr/bin/$program" target/tools/
     rm -rf "$folder"
+}
+
+unpack_promtool() {
+    update_apt promtool
+    # Newer distributions have a separate package.
+    if apt-cache show promtool 2>/dev/null | grep '^Package:' >/dev/null; then
+        unpack promtool promtool
+    else
+        unpack promtool prometheus
+    fi
 }
 
 install_tools() {
@@ -50,6 +56,8 @@ install_tools() {
     fi
     PATH=$PATH:$PWD/target/tools
     has promtool || unpack_promtool
+    has etcd || unpack etcd etcd-server
+    has etcdctl || unpack etcdctl etcd-client
     echo "JDK for the project: $(require_java_home). Maven itself may run on an older one."
 }
 
