@@ -7,14 +7,24 @@ import io.canvass.kv.tasks.OutOfMemoryExit;
 import io.canvass.kv.tools.Kvctl;
 import org.springframework.boot.Banner;
 import org.springframework.boot.SpringApplication;
+import org.springframework.boot.autoconfigure.AutoConfigurationExcludeFilter;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
+import org.springframework.boot.context.TypeExcludeFilter;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
 import org.springframework.boot.web.server.context.WebServerPortFileWriter;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
+import org.springframework.context.annotation.ComponentScan;
+import org.springframework.context.annotation.ComponentScan.Filter;
+import org.springframework.context.annotation.FilterType;
 
 /** Entry point of the service and of {@code kvctl}, which share one jar. */
 @SpringBootApplication
+// EtcdConfiguration scans the etcd API's packages if its port is on. The other two filters are Spring Boot's defaults.
+@ComponentScan(excludeFilters = {
+    @Filter(type = FilterType.REGEX, pattern = "io\\.canvass\\.kv\\.etcd\\.[a-z]+\\..*"),
+    @Filter(type = FilterType.CUSTOM, classes = {TypeExcludeFilter.class, AutoConfigurationExcludeFilter.class})
+})
 public class CanvassApplication {
     /** How long the JVM caches DNS lookups. Its defaults are 30 seconds for a success and 10 for a failure. */
     private static final String NAME_SECONDS = "1";

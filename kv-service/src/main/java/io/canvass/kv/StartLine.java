@@ -6,9 +6,11 @@ import java.nio.file.Path;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.config.MemoryPlan;
+import io.canvass.kv.etcd.call.EtcdPort;
 import io.canvass.kv.replica.RaftAccess;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
 import org.springframework.context.event.EventListener;
 import org.springframework.core.env.Environment;
@@ -24,8 +26,16 @@ class StartLine {
     private final RaftAccess raft;
     private final Environment environment;
     private final MemoryPlan memory;
+    private final ObjectProvider<EtcdPort> etcd;
 
-    StartLine(ClusterPlan plan, KvProperties properties, RaftAccess raft, Environment environment, MemoryPlan memory) {
+    StartLine(
+            ClusterPlan plan,
+            KvProperties properties,
+            RaftAccess raft,
+            Environment environment,
+            MemoryPlan memory,
+            ObjectProvider<EtcdPort> etcd) {
+        this.etcd = etcd;
         this.plan = plan;
         this.properties = properties;
         this.raft = raft;
@@ -36,10 +46,11 @@ class StartLine {
     @EventListener(ApplicationReadyEvent.class)
     void ready() {
         LOG.info(
-                "{} is up: cluster {}, HTTP on port {}, peers on {}:{}, data in {}",
+                "{} is up: cluster {}, HTTP on port {}{}, peers on {}:{}, data in {}",
                 plan.nodeId(),
                 raft.status().clusterId(),
                 environment.getProperty("local.server.port", "none"),
+                etcd.stream().map(port -> ", etcd API on port " + port.port()).findAny().orElse(""),
                 plan.bindHost(),
                 plan.bindPort(),
                 Path.of(properties.dataDir()).toAbsolutePath().normalize());

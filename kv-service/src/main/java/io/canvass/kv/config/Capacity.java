@@ -106,10 +106,11 @@ public record Capacity(
 
     public static Capacity of(KvProperties settings, Port port, Resources resources) {
         FileShares files = FileShares.of(resources.openFiles());
-        long shared = Math.max(resources.heapBytes() - BASE_BYTES, LEAST_SHARED_BYTES);
-        long spare = Math.min(SPARE_BYTES, percent(shared, CONNECTIONS_PERCENT) / 2);
-        long room = percent(shared, CONNECTIONS_PERCENT) - spare;
-        long open = Math.min(port.wantedConnections(), files.clients());
+        long shared = sharedBytes(resources);
+        long spare = percent(shared, CONNECTIONS_PERCENT) - longLivedBytes(resources);
+        EtcdCapacity etcd = EtcdCapacity.of(settings.etcd(), port, resources);
+        long room = longLivedBytes(resources) - etcd.heapBytes();
+        long open = Math.min(port.wantedConnections(), files.clients() - etcd.connections());
         // Each waiting request also pays for its part of the connections that stay free.
         long perWaiting = port.waitingBytes() + port.connectionBytes() * FREE_CONNECTION_SHARE / (FREE_CONNECTION_SHARE - 1);
         long waiting = Math.min(room / perWaiting, open - Math.ceilDiv(open, FREE_CONNECTION_SHARE));
@@ -119,7 +120,7 @@ public record Capacity(
         long waitingBytes = (watches + waiters) * port.waitingBytes();
         int connections = (int) Math.min(open, (room - waitingBytes) / port.connectionBytes());
 
-        long rest = percent(shared - spare - waitingBytes - connections * port.connectionBytes(), USABLE_PERCENT);
+        long rest = percent(shared - spare - etcd.heapBytes() - waitingBytes - connections * port.connectionBytes(), USABLE_PERCENT);
         long largest = Math.max(settings.value().maxSize().toBytes(), settings.request().maxSize().toBytes());
         long bodyBytes = Math.max(percent(rest, BODY_PERCENT) / BODY_COPIES, 2 * largest);
         long active = Math.max(percent(rest, ACTIVE_PERCENT) / port.activeBytes(), LEAST_ACTIVE_REQUESTS);
@@ -135,6 +136,16 @@ public record Capacity(
                 percent(rest, SLOW_CLIENT_PERCENT),
                 LOG_PER_BODY * bodyBytes,
                 files);
+    }
+
+    /** The heap for the connections and waiting requests of all ports. */
+    static long longLivedBytes(Resources resources) {
+        long share = percent(sharedBytes(resources), CONNECTIONS_PERCENT);
+        return share - Math.min(SPARE_BYTES, share / 2);
+    }
+
+    private static long sharedBytes(Resources resources) {
+        return Math.max(resources.heapBytes() - BASE_BYTES, LEAST_SHARED_BYTES);
     }
 
     private static long percent(long bytes, int share) {

@@ -5,6 +5,7 @@ import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -56,6 +57,15 @@ public class ConfigConfiguration {
         LOG.info("{}", report.limits());
         report.lowered().ifPresent(lowered -> LOG.info("{}", lowered));
         return report.capacity();
+    }
+
+    @Bean
+    @ConditionalOnProperty("kv.etcd.port")
+    EtcdCapacity etcdCapacity(KvProperties properties, Environment environment) {
+        Capacity.Port port = new Capacity.Port(0, usesTls(environment), false);
+        EtcdCapacity capacity = EtcdCapacity.of(properties.etcd(), port, Resources.ofThisProcess());
+        LOG.info("The etcd port serves {} connections and {} calls at once", capacity.connections(), capacity.calls());
+        return capacity;
     }
 
     @Bean

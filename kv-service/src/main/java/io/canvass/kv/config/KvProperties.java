@@ -48,6 +48,7 @@ import org.springframework.validation.annotation.Validated;
  * @param read read consistency
  * @param memory memory budget
  * @param security authentication and auditing
+ * @param etcd the port for etcd's clients
  */
 @Validated
 @ConfigurationProperties(prefix = KvProperties.PREFIX, ignoreUnknownFields = false)
@@ -75,6 +76,7 @@ public record KvProperties(
         @Valid @DefaultValue Txn txn,
         @DefaultValue Memory memory,
         @Valid @DefaultValue Security security,
+        @Valid @DefaultValue Etcd etcd,
         @DefaultValue List<@NotEmpty(message = "must not contain an empty prefix") String>
                 requirePreconditionPrefixes) {
     public static final String PREFIX = "kv";
@@ -358,6 +360,24 @@ public record KvProperties(
      *     unset, the state store uses 32 MiB of cache and 16 MiB of write buffers
      */
     public record Memory(@DefaultValue("") String total) {}
+
+    /**
+     * @param port Port for etcd's v3 API, usually 2379. It uses the address and TLS settings of the HTTP port. The API is
+     *     off until this is set
+     * @param maxRequestSize Maximum size of one write on the etcd port
+     * @param maxConnections Maximum number of open connections on the etcd port
+     */
+    public record Etcd(
+            @Min(value = 0, message = "must be from 0 to 65535") @Max(value = 65_535, message = "must be from 0 to 65535")
+                    @Nullable Integer port,
+            @DataSizeBetween(min = "1KB", max = "64MB") @DefaultValue("1536KB") DataSize maxRequestSize,
+            @Min(value = 1, message = "must be from 1 to 1000000") @Max(value = 1_000_000, message = "must be from 1 to 1000000")
+                    @DefaultValue("10000")
+                    int maxConnections) {
+        public boolean isOn() {
+            return port != null;
+        }
+    }
 
     /** @param maxOps Maximum number of comparisons and operations in one transaction */
     public record Txn(

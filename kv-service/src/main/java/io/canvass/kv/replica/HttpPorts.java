@@ -25,6 +25,11 @@ final class HttpPorts {
     static void requireFree(Environment environment) {
         requireFree("server.port", api(environment));
         requireFree("management.server.port", address(environment, "management.server", 0));
+        int etcdPort = environment.getProperty("kv.etcd.port", Integer.class, 0);
+        InetSocketAddress api = api(environment);
+        if (!api.isUnresolved()) {
+            requireFree("kv.etcd.port", new InetSocketAddress(api.getAddress(), etcdPort));
+        }
     }
 
     private static InetSocketAddress address(Environment environment, String prefix, int otherwise) {

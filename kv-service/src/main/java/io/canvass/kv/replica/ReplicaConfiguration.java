@@ -50,7 +50,7 @@ public class ReplicaConfiguration {
         RaftListener listener = RaftListener.ofAll(listeners.orderedStream().toList());
         Replica replica = Replica.open(
                 plan, properties, capacity, limits(memory), answering(begin, plan, properties, environment, bundles, port), security,
-                services.orderedStream().toList(), listener, hooks.orderedStream().toList());
+                services.orderedStream(ReplicaConfiguration::isForPeers).toList(), listener, hooks.orderedStream().toList());
         versions.know(new LeaseReuse(replica.store().queries()));
         versions.knowVersionInUse(replica.store()::versionInUse);
         forwards.limitResults(new ResultSizes(replica.store().queries())::of, results);
@@ -104,5 +104,10 @@ public class ReplicaConfiguration {
     @Bean
     KvQueries kvQueries(KvStore store) {
         return store.queries();
+    }
+
+    /** The services of the etcd API belong to their own port. */
+    private static boolean isForPeers(Class<?> service) {
+        return !service.getPackageName().startsWith("io.canvass.kv.etcd.");
     }
 }

@@ -86,6 +86,30 @@ public final class Admitted implements AutoCloseable {
         holdings.hold(Part.THREAD, 0, budgets.takeThread(this).orElseThrow(budgets::tooManyActive));
     }
 
+    /**
+     * Like {@link #holdThread}, but waits for a place. For clients that do not retry. The API must limit its open requests.
+     *
+     * @throws Refusal if none becomes free in time
+     */
+    public void awaitThread() {
+        try {
+            holdings.hold(Part.THREAD, 0, budgets.awaitThread(this).orElseThrow(budgets::tooManyActive));
+        } catch (InterruptedException e) {
+            throw stopped();
+        }
+    }
+
+    /** For a request whose response is sent without its thread. The result's memory stays reserved. */
+    public void releaseThread() {
+        holdings.release(Part.THREAD);
+        holdings.release(Part.QUEUE_PLACE);
+    }
+
+    /** Gives back the thread, turn and memory of a request that has nothing to do until it is {@linkplain #park parked}. */
+    public void rest() {
+        holdings.releaseAll();
+    }
+
     /** For a request that has waited and may now send a long response. If no thread is free, it keeps its turn. */
     void tradeTurnForThread() {
         if (holdings.holds(Part.TURN)) {

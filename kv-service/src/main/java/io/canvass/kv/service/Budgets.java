@@ -76,11 +76,24 @@ final class Budgets implements MeterBinder {
             activeHolders.shortage();
             return Optional.empty();
         }
+        return Optional.of(holdThread(request));
+    }
+
+    /** Like {@link #takeThread}, but waits for one. */
+    Optional<Runnable> awaitThread(Admitted request) throws InterruptedException {
+        Optional<Runnable> free = takeThread(request);
+        if (free.isPresent() || !active.tryAcquire(longWait.toNanos(), TimeUnit.NANOSECONDS)) {
+            return free;
+        }
+        return Optional.of(holdThread(request));
+    }
+
+    private Runnable holdThread(Admitted request) {
         activeHolders.add(request);
-        return Optional.of(() -> {
+        return () -> {
             activeHolders.remove(request);
             active.release();
-        });
+        };
     }
 
     /** Takes a place among the requests that wait for a budget, and returns the action that gives it back. */

@@ -55,6 +55,14 @@ public final class ReadBarrier {
         });
     }
 
+    /** Waits on the calling thread until this node has applied a revision that is known to be committed. */
+    public void awaitRevision(long revision) {
+        if (!barrier(() -> Pending.join(replication.awaitRevision(revision, timeout)))) {
+            throw Refusal.of(Refusal.Kind.TOO_STALE, "This node did not reach revision " + revision + " in time. Nothing was"
+                    + " read. Use another node.");
+        }
+    }
+
     /** Returns the consistency achieved. A lease read may fall back to linearizable. */
     public Consistency awaitFreshness(Consistency consistency) {
         return awaitFreshness(consistency, timeout);

@@ -1,0 +1,53 @@
+package io.canvass.kv.etcd.call;
+
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+import io.canvass.kv.security.Caller;
+import io.canvass.kv.security.Security;
+import io.grpc.Metadata;
+import io.grpc.Status;
+
+/** Reads who sent a call. */
+final class Credentials {
+    private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> AUTHORIZATION = Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
+    private static final String BEARER = "Bearer ";
+
+    private Credentials() {}
+
+    /** @param denial etcd's answer if the caller is not, or is no longer, authenticated */
+    record Identity(Caller caller, Status denial) {}
+
+    static Identity identify(Metadata metadata, Link link, Security security) {
+        if (!security.isOn()) {
+            return new Identity(new Caller.Anybody(), EtcdError.INVALID_TOKEN.status());
+        }
+        Set<String> tokens = tokens(metadata, TOKEN);
+        if (tokens.isEmpty()) {
+            tokens = tokens(metadata, AUTHORIZATION);
+        }
+        if (tokens.isEmpty()) {
+            EtcdError denial = link.certificates().isEmpty() ? EtcdError.NO_USER : EtcdError.PERMISSION_DENIED;
+            return new Identity(security.identify(Optional.empty(), link.certificates()), denial.status());
+        }
+        // A proxy and this node might each use a different one of several tokens.
+        Caller caller = tokens.size() > 1
+                ? new Caller.Nobody("The call has several tokens.")
+                : security.identify(Optional.of(BEARER + tokens.iterator().next()), link.certificates());
+        return new Identity(caller, EtcdError.INVALID_TOKEN.status());
+    }
+
+    private static Set<String> tokens(Metadata metadata, Metadata.Key<String> key) {
+        Set<String> tokens = new HashSet<>();
+        Iterable<String> values = metadata.getAll(key);
+        if (values != null) {
+            for (String value : values) {
+                tokens.add(value.regionMatches(true, 0, BEARER, 0, BEARER.length()) ? value.substring(BEARER.length()) : value);
+            }
+        }
+        tokens.remove("");
+        return tokens;
+    }
+}

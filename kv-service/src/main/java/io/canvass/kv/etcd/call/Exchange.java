@@ -1,0 +1,410 @@
+package io.canvass.kv.etcd.call;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import com.google.protobuf.MessageLite;
+import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.security.Call;
+import io.canvass.kv.service.Admission.Effect;
+import io.canvass.kv.service.Admitted;
+import io.canvass.kv.service.Client;
+import io.canvass.kv.tracing.Spans;
+import io.grpc.ForwardingServerCall;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.ServerCallHandler;
+import io.grpc.Status;
+import io.micrometer.tracing.Tracer;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One call, between its transport and its handler. The call <em>ends</em> with its status or its cancellation. It is
+ * <em>over</em> when the transport has sent or dropped all output and the call's threads have finished. Only then does it give
+ * back its place and its memory. Thread-safe.
+ */
+public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> implements Client {
+    static final Status ONE_MESSAGE = Status.INVALID_ARGUMENT.withDescription("canvass: This method takes exactly one request.");
+
+    private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
+            "canvass: The request did not arrive within kv.request.body-timeout. Nothing was done.");
+    private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
+    private static final ScopedValue<Exchange<?, ?>> CURRENT = ScopedValue.newInstance();
+
+    private final Exchanges node;
+    private final Link link;
+    private final Call call;
+    private final Status denial;
+    private final boolean requiresLeader;
+    private final Spans.@Nullable Work span;
+    private final Thread loop = Thread.currentThread();
+    private final long startNanos = System.nanoTime();
+    private final Inbox inbox;
+    private final Outbox outbox;
+    private final AtomicBoolean ended = new AtomicBoolean();
+
+    /** The transport, and each thread that works for the call. */
+    private final AtomicInteger users = new AtomicInteger(1);
+
+    private final List<Runnable> whenOver = new ArrayList<>(2);
+    private volatile Status outcome = Status.CANCELLED;
+    private volatile long movedNanos = startNanos;
+    private volatile boolean gone;
+    private volatile Effect effect = Effect.READ;
+    private volatile @Nullable OpenStream<?> stream;
+
+    // Only the loop uses these.
+    private Listener<Q> handler = new Listener<>() {};
+    private int requestBytes;
+    private int requests;
+
+    Exchange(Exchanges node, ServerCall<Q, R> transport, Link link, Call call, Status denial, boolean requiresLeader,
+            Spans.@Nullable Work span) {
+        super(transport);
+        this.node = node;
+        this.link = link;
+        this.call = call;
+        this.denial = denial;
+        this.requiresLeader = requiresLeader;
+        this.span = span;
+        inbox = new Inbox(node, this, transport);
+        outbox = new Outbox(transport, node.backlog, () -> onLoop(this::tellReady));
+    }
+
+    /** The call whose handler the event loop is running. */
+    static Exchange<?, ?> current() {
+        return CURRENT.get();
+    }
+
+    /** Starts the handler, unless the call is refused. Returns the listener for the transport's events. */
+    public Listener<Q> start(ServerCallHandler<Q, R> next, Metadata metadata) {
+        Status refusal = node.refusal(this);
+        if (refusal != null) {
+            fail(refusal);
+        } else {
+            guarded(() -> handler = next.startCall(this, metadata));
+        }
+        return new Events();
+    }
+
+    /** The transport reports that the client's next message begins, and its size or an upper bound. Call it on the loop. */
+    public void announce(int bytes) {
+        moved();
+        guarded(() -> inbox.announce(bytes));
+    }
+
+    /** The transport reports that the client has sent or taken bytes. */
+    public void moved() {
+        movedNanos = System.nanoTime();
+    }
+
+    /** Ends the call with an error. Does nothing after the end. */
+    public void fail(Status status) {
+        close(status, new Metadata());
+    }
+
+    @Override
+    public void request(int messages) {
+        if (Thread.currentThread() == loop) {
+            inbox.request(messages);
+        } else {
+            onLoop(() -> inbox.request(messages));
+        }
+    }
+
+    @Override
+    public void sendHeaders(Metadata headers) {
+        outbox.sendHeaders(headers);
+    }
+
+    @Override
+    public void sendMessage(R message) {
+        if (!outbox.hasUnsent()) {
+            moved();
+        }
+        // The budget for results covers a large unary response until the call is over.
+        long bytes = message instanceof MessageLite known ? known.getSerializedSize() : Admitted.SMALL_BYTES;
+        boolean covered = stream == null && getMethodDescriptor().getType().serverSendsOneMessage();
+        outbox.send(() -> delegate().sendMessage(message), covered ? Math.min(bytes, Admitted.SMALL_BYTES) : bytes);
+    }
+
+    @Override
+    public boolean isReady() {
+        return !hasEnded() && outbox.isReady();
+    }
+
+    @Override
+    public void close(Status status, Metadata trailers) {
+        if (outcome.getCode() == Status.Code.CANCELLED) {
+            // The audit log shows what the work did, even if the client has left.
+            outcome = status;
+        }
+        if (ended.compareAndSet(false, true)) {
+            moved();
+            outbox.close(status.getCode() == Status.Code.UNAUTHENTICATED ? denial : status, trailers);
+            tellEnd();
+        }
+    }
+
+    private void tellEnd() {
+        OpenStream<?> open = stream;
+        if (open != null) {
+            open.ended();
+        }
+    }
+
+    private void tellReady() {
+        OpenStream<?> open = stream;
+        if (isReady()) {
+            handler.onReady();
+            if (open != null) {
+                open.ready();
+            }
+        }
+    }
+
+    @Override
+    public boolean isGone() {
+        return gone;
+    }
+
+    @Override
+    public void disconnectIfBlocked(Duration silence) {
+        // A stream's steps never wait for the client, so its unsent output keeps no other request waiting.
+        if (stream == null || inbox.awaitedNanos(System.nanoTime()) > 0) {
+            cutIfStalled(silence);
+        }
+    }
+
+    /** Ends the call if it waits for its client, and no bytes have moved for this long. */
+    void cutIfStalled(Duration silence) {
+        long now = System.nanoTime();
+        if (now - movedNanos < silence.toNanos()) {
+            return;
+        }
+        if (outbox.hasUnsent() || hasEnded()) {
+            link.abort();
+        } else if (inbox.awaitedNanos(now) > 0) {
+            onLoop(() -> failIfAwaiting(EtcdError.TOO_MANY_REQUESTS.status()));
+        }
+    }
+
+    /** Ends the call if its request takes too long, or if the caller of a stream has been revoked. */
+    void check(long now, long bodyNanos) {
+        if (inbox.awaitedNanos(now) > bodyNanos) {
+            onLoop(() -> failIfAwaiting(TOO_SLOW));
+        }
+        if (stream != null && !hasEnded()) {
+            guarded(this::requireKnown);
+        }
+    }
+
+    /** On the loop, because a request that has just arrived may already be running. */
+    private void failIfAwaiting(Status status) {
+        if (inbox.awaitedNanos(System.nanoTime()) > 0) {
+            fail(status);
+        }
+    }
+
+    void requireKnown() {
+        node.admission.authorize(call, List::of);
+    }
+
+    /** Begins the request in the service layer. */
+    Admitted admit(Effect admitted) {
+        effect = admitted;
+        Admitted request = node.admission.admit(call, this);
+        whenOver(request::close);
+        return request;
+    }
+
+    void opened(OpenStream<?> opened) {
+        stream = opened;
+        if (hasEnded()) {
+            opened.ended();
+        }
+    }
+
+    void endIfStream(Status status) {
+        // A stream that needs no credentials, such as the health watch, is not an OpenStream.
+        if (stream != null || !getMethodDescriptor().getType().serverSendsOneMessage()) {
+            fail(status);
+        }
+    }
+
+    /** Runs the action when the stream's queued steps have run or were dropped. */
+    void afterSteps(Runnable action) {
+        OpenStream<?> open = stream;
+        if (open == null) {
+            action.run();
+        } else {
+            open.afterSteps(action);
+        }
+    }
+
+    /** Call it only while the call is not over. */
+    void whenOver(Runnable action) {
+        synchronized (whenOver) {
+            whenOver.add(action);
+        }
+    }
+
+    /** Runs work under the call's request ID and span. An exception ends the call. */
+    void guarded(Runnable work) {
+        try (RequestScope _ = RequestScope.open(call.id());
+                Tracer.SpanInScope _ = span == null ? null : span.enter()) {
+            try {
+                ScopedValue.where(CURRENT, this).run(work);
+            } catch (RuntimeException | Error e) {
+                fail(node.failures.statusOf(e));
+            }
+        }
+    }
+
+    /** Like {@link #guarded}, on a virtual thread. */
+    void spawn(Runnable work) {
+        boolean retained = retain();
+        node.spawn(() -> {
+            try {
+                guarded(work);
+            } finally {
+                if (retained) {
+                    release();
+                }
+            }
+        });
+    }
+
+    /** Like {@link #guarded}, later on the event loop. */
+    void onLoop(Runnable work) {
+        try {
+            link.loop().execute(() -> guarded(work));
+        } catch (RejectedExecutionException _) {
+            // The port has closed, and has cancelled its calls.
+        }
+    }
+
+    /** Keeps the call from being over until {@link #release}. Returns false if it is over already. */
+    boolean retain() {
+        return users.getAndUpdate(count -> count == 0 ? 0 : count + 1) > 0;
+    }
+
+    void release() {
+        if (users.decrementAndGet() > 0) {
+            return;
+        }
+        inbox.close();
+        synchronized (whenOver) {
+            whenOver.forEach(Runnable::run);
+        }
+        node.remove(this);
+        report(outcome.getCode());
+    }
+
+    private void report(Status.Code code) {
+        String method = getMethodDescriptor().getFullMethodName();
+        long nanos = System.nanoTime() - startNanos;
+        node.meters.record(method, code, nanos);
+        if (span != null) {
+            span.tag("status", code.name()).end();
+        }
+        if (LOG.isDebugEnabled()) {
+            guarded(() -> LOG.debug("{} from {}: {} after {} ms", method, call.remote(), code, nanos / 1_000_000));
+        }
+        // A denial has its own entry.
+        if (node.admission.isAudited(effect) && code != Status.Code.UNAUTHENTICATED && code != Status.Code.PERMISSION_DENIED) {
+            spawn(() -> node.admission.audit(call, effect, Statuses.http(code)));
+        }
+    }
+
+    boolean isAwaitingAnswer() {
+        return stream == null && getMethodDescriptor().getType().serverSendsOneMessage();
+    }
+
+    boolean hasEnded() {
+        return ended.get();
+    }
+
+    boolean requiresLeader() {
+        return requiresLeader;
+    }
+
+    /** The size of the client's latest message. Only the loop may ask. */
+    int requestBytes() {
+        return requestBytes;
+    }
+
+    Call call() {
+        return call;
+    }
+
+    Link link() {
+        return link;
+    }
+
+    /** The transport's events, all on the loop. */
+    private final class Events extends Listener<Q> {
+        private final boolean oneRequest = getMethodDescriptor().getType().clientSendsOneMessage();
+
+        @Override
+        public void onMessage(Q message) {
+            if (oneRequest && ++requests > 1) {
+                fail(ONE_MESSAGE);
+            }
+            if (!hasEnded()) {
+                requestBytes = message instanceof MessageLite known ? known.getSerializedSize() : 0;
+                guarded(() -> {
+                    handler.onMessage(message);
+                    inbox.delivered();
+                });
+            }
+        }
+
+        @Override
+        public void onHalfClose() {
+            inbox.halfClosed();
+            if (oneRequest && requests == 0) {
+                fail(ONE_MESSAGE);
+            }
+            if (!hasEnded()) {
+                guarded(handler::onHalfClose);
+            }
+        }
+
+        @Override
+        public void onReady() {
+            if (outbox.drained()) {
+                moved();
+                guarded(Exchange.this::tellReady);
+            }
+        }
+
+        @Override
+        public void onCancel() {
+            gone = true;
+            finish(handler::onCancel);
+        }
+
+        @Override
+        public void onComplete() {
+            gone = true;
+            finish(handler::onComplete);
+        }
+
+        private void finish(Runnable tellHandler) {
+            ended.set(true);
+            outbox.drop();
+            guarded(() -> {
+                tellEnd();
+                tellHandler.run();
+            });
+            release();
+        }
+    }
+}

@@ -1,0 +1,208 @@
+package io.canvass.kv.etcd.call;
+
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.canvass.kv.config.EtcdCapacity;
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.logging.RequestScope;
+import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.service.Admission;
+import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.kv.tracing.Spans;
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.event.ContextClosedEvent;
+import org.springframework.context.event.EventListener;
+import org.springframework.stereotype.Component;
+
+/** The open calls of both protocols. It limits their number, and regularly ends those that must end. Thread-safe. */
+@Component
+public final class Exchanges implements AutoCloseable {
+    /** The limit's name in metrics. */
+    static final String LIMIT = "capacity.etcd_calls";
+
+    private static final Metadata.Key<String> HAS_LEADER = Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> REQUEST_ID = Metadata.Key.of("x-request-id", Metadata.ASCII_STRING_MARSHALLER);
+    private static final long SWEEP_MILLIS = 250;
+
+    /** One call in this many is kept from streams, so that short calls always get through. */
+    private static final int SHORT_CALL_SHARE = 5;
+
+    final Admission admission;
+    final Backlog backlog;
+    final CallMeters meters;
+    final Failures failures;
+
+    private final Security security;
+    private final ReadBarrier reads;
+    private final Spans spans;
+    private final int maxCalls;
+    private final long leaderlessNanos;
+    private final long bodyNanos;
+    private final Set<Exchange<?, ?>> open = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger streams = new AtomicInteger();
+    private final AtomicInteger working = new AtomicInteger();
+    private final GuardedScheduler sweeper = new GuardedScheduler("kv-etcd-calls");
+    private volatile boolean crowded;
+    private volatile boolean stopping;
+
+    /** Only the sweeper uses it. */
+    private long leaderSeenNanos = System.nanoTime();
+
+    Exchanges(
+            Admission admission,
+            Backlog backlog,
+            CallMeters meters,
+            Failures failures,
+            Security security,
+            ReadBarrier reads,
+            ObjectProvider<Spans> spans,
+            EtcdCapacity capacity,
+            KvProperties settings) {
+        this.admission = admission;
+        this.backlog = backlog;
+        this.meters = meters;
+        this.failures = failures;
+        this.security = security;
+        this.reads = reads;
+        this.spans = spans.getIfAvailable(() -> Spans.OFF);
+        maxCalls = capacity.calls();
+        leaderlessNanos = settings.raft().electionTimeout().multipliedBy(3).toNanos();
+        bodyNanos = settings.request().bodyTimeout().toNanos();
+        meters.gauge("kv.etcd.calls", "Open calls on the etcd port, including streams", open::size);
+        meters.gauge("kv.etcd.backlog.bytes", "Memory held for unsent output and waiting input on the etcd port", backlog::usedBytes);
+        Future<?> _ = sweeper.scheduleWithFixedDelay(this::sweep, SWEEP_MILLIS, SWEEP_MILLIS, TimeUnit.MILLISECONDS);
+    }
+
+    /** Wraps a transport's new call. Call {@link Exchange#start} next, on the same event loop. */
+    public <Q, R> Exchange<Q, R> open(ServerCall<Q, R> transport, Metadata metadata, Link link) {
+        String method = transport.getMethodDescriptor().getFullMethodName();
+        Credentials.Identity identity = Credentials.identify(metadata, link, security);
+        Call call = new Call(identity.caller(), "POST", "/" + method, link.address(), requestId(metadata));
+        Spans.Work span = spans.areOn()
+                ? spans.serve("etcd " + method, name -> metadata.get(Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER)))
+                : null;
+        Exchange<Q, R> exchange =
+                new Exchange<>(this, transport, link, call, identity.denial(), "true".equals(metadata.get(HAS_LEADER)), span);
+        open.add(exchange);
+        return exchange;
+    }
+
+    private static String requestId(Metadata metadata) {
+        String named = metadata.get(REQUEST_ID);
+        return named != null && RequestScope.isSound(named)
+                ? named
+                : HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    }
+
+    /** Why a new call may not begin; null if it may. */
+    @Nullable Status refusal(Exchange<?, ?> exchange) {
+        if (open.size() > maxCalls) {
+            return tooMany();
+        }
+        if (backlog.isOverrun()) {
+            meters.refused(Backlog.LIMIT);
+            return EtcdError.TOO_MANY_REQUESTS.status();
+        }
+        return exchange.requiresLeader() && reads.view().leaderId().isEmpty() ? EtcdError.NO_LEADER.status() : null;
+    }
+
+    private Status tooMany() {
+        crowded = true;
+        meters.refused(LIMIT);
+        return EtcdError.TOO_MANY_REQUESTS.status();
+    }
+
+    /** Counts the call as a stream until it is over. */
+    void countStream(Exchange<?, ?> exchange) {
+        exchange.whenOver(streams::decrementAndGet);
+        if (streams.incrementAndGet() > maxCalls - maxCalls / SHORT_CALL_SHARE) {
+            throw tooMany().asRuntimeException();
+        }
+        if (stopping) {
+            throw EtcdError.STOPPED.exception();
+        }
+    }
+
+    void remove(Exchange<?, ?> exchange) {
+        open.remove(exchange);
+    }
+
+    /** Runs work on a virtual thread. The node waits for it before it stops. */
+    void spawn(Runnable work) {
+        working.incrementAndGet();
+        Thread.startVirtualThread(() -> {
+            try {
+                work.run();
+            } finally {
+                working.decrementAndGet();
+            }
+        });
+    }
+
+    /** Whether no client waits for an answer, and no work is in progress. */
+    public boolean isIdle() {
+        return working.get() == 0 && open.stream().noneMatch(Exchange::isAwaitingAnswer);
+    }
+
+    /** Lets the clients of streams resume on another node. */
+    @EventListener(ContextClosedEvent.class)
+    void nodeStops() {
+        stopping = true;
+        open.forEach(exchange -> exchange.endIfStream(EtcdError.STOPPED.status()));
+    }
+
+    private void sweep() {
+        long now = System.nanoTime();
+        if (!reads.view().leaderId().isEmpty()) {
+            leaderSeenNanos = now;
+        }
+        boolean leaderless = now - leaderSeenNanos > leaderlessNanos;
+        boolean shortage = crowded || backlog.isFull();
+        crowded = false;
+        Status ending = ending();
+        for (Exchange<?, ?> exchange : open) {
+            if (ending != null) {
+                exchange.endIfStream(ending);
+            } else if (leaderless && exchange.requiresLeader()) {
+                exchange.endIfStream(EtcdError.NO_LEADER.status());
+            }
+            exchange.check(now, bodyNanos);
+            if (shortage) {
+                exchange.cutIfStalled(Backlog.PATIENCE);
+            }
+        }
+        backlog.resumeIfFree();
+    }
+
+    /** The status with which all streams must end; null if they may continue. */
+    private @Nullable Status ending() {
+        if (stopping) {
+            return EtcdError.STOPPED.status();
+        }
+        try {
+            reads.awaitFreshness(Consistency.LOCAL);
+            return null;
+        } catch (Refusal notAMember) {
+            return Statuses.of(notAMember);
+        }
+    }
+
+    @Override
+    public void close() {
+        sweeper.shutdownNow();
+    }
+}

@@ -1,0 +1,20 @@
+package io.canvass.kv.etcd.call;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** The transport of one call. Thread-safe. */
+public interface Link {
+    /** The client's IP address. */
+    String address();
+
+    /** The client's verified chain, leaf first; empty if it showed none. */
+    List<X509Certificate> certificates();
+
+    /** The connection's event loop. */
+    Executor loop();
+
+    /** Ends the call without a status, and drops its unsent output. The call's listener is then cancelled. */
+    void abort();
+}

@@ -1,0 +1,128 @@
+package io.canvass.kv.etcd.call;
+
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.grpc.Metadata;
+import io.grpc.ServerCall;
+import io.grpc.Status;
+
+/**
+ * Orders a call's output, and counts it in the {@link Backlog} until the transport has written all of it. Encoding a large
+ * response takes long, so no lock is held meanwhile. One thread at a time may send, but any thread may close. Thread-safe.
+ */
+final class Outbox {
+    /** A stream pauses when this much may be unsent. */
+    private static final long MAX_UNSENT_BYTES = 64 << 10;
+
+    /** The objects around a queued message. */
+    private static final long OVERHEAD_BYTES = 256;
+
+    private final ServerCall<?, ?> transport;
+    private final Backlog backlog;
+    private final Runnable resume;
+    private final AtomicBoolean paused = new AtomicBoolean();
+
+    // Guarded by this.
+    private volatile long unsent;
+    private boolean sending;
+    private boolean closed;
+    private Runnable afterSend = () -> {};
+
+    /** @param resume called, without blocking, when the backlog no longer holds the call back */
+    Outbox(ServerCall<?, ?> transport, Backlog backlog, Runnable resume) {
+        this.transport = transport;
+        this.backlog = backlog;
+        this.resume = resume;
+        // The transport is then ready only while it has nothing to write.
+        transport.setOnReadyThreshold(1);
+    }
+
+    synchronized void sendHeaders(Metadata headers) {
+        if (!closed) {
+            transport.sendHeaders(headers);
+        }
+    }
+
+    /** Does nothing after the close. */
+    void send(Runnable write, long bytes) {
+        synchronized (this) {
+            if (closed) {
+                return;
+            }
+            sending = true;
+            unsent += bytes + OVERHEAD_BYTES;
+            backlog.add(bytes + OVERHEAD_BYTES);
+        }
+        try {
+            write.run();
+        } finally {
+            sent();
+        }
+    }
+
+    private void sent() {
+        boolean missed;
+        synchronized (this) {
+            sending = false;
+            afterSend.run();
+            missed = !closed && !transport.getMethodDescriptor().getType().serverSendsOneMessage() && drained();
+        }
+        if (missed) {
+            // The transport wrote the message before this thread got here.
+            resume.run();
+        }
+    }
+
+    synchronized void close(Status status, Metadata trailers) {
+        if (closed) {
+            return;
+        }
+        closed = true;
+        if (sending) {
+            afterSend = () -> transport.close(status, trailers);
+        } else {
+            transport.close(status, trailers);
+        }
+    }
+
+    /** Returns true, and gives the memory back, if the transport has written everything. */
+    synchronized boolean drained() {
+        if (sending || closed || !transport.isReady()) {
+            return false;
+        }
+        forget();
+        return true;
+    }
+
+    /** The transport has finished with the call. */
+    synchronized void drop() {
+        closed = true;
+        forget();
+    }
+
+    private void forget() {
+        backlog.add(-unsent);
+        unsent = 0;
+    }
+
+    /** Whether output waits for the client. */
+    synchronized boolean hasUnsent() {
+        return unsent > 0 && !sending;
+    }
+
+    boolean isReady() {
+        if (unsent >= MAX_UNSENT_BYTES) {
+            return false;
+        }
+        if (!backlog.isFull()) {
+            return true;
+        }
+        if (paused.compareAndSet(false, true)) {
+            backlog.pause(() -> {
+                paused.set(false);
+                resume.run();
+            });
+        }
+        return false;
+    }
+}

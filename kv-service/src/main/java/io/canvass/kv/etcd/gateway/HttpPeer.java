@@ -1,0 +1,29 @@
+package io.canvass.kv.etcd.gateway;
+
+import java.security.cert.X509Certificate;
+import java.util.List;
+import java.util.concurrent.Executor;
+
+/** The gateway's view of a connection. Methods that change it must run on its event loop, except where noted. */
+public interface HttpPeer {
+    String address();
+
+    List<X509Certificate> certificates();
+
+    Executor loop();
+
+    /** Runs the task later on the loop, unless the port has closed. Any thread may call it. */
+    void onLoop(Runnable task);
+
+    void pauseInput();
+
+    void resumeInput();
+
+    /** A connection without a call may be closed in favour of a new one. */
+    void callBegan();
+
+    void callEnded();
+
+    /** Drops unsent output. Any thread may call it. */
+    void close();
+}

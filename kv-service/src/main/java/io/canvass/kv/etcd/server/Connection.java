@@ -1,0 +1,160 @@
+package io.canvass.kv.etcd.server;
+
+import java.net.InetSocketAddress;
+import java.security.cert.X509Certificate;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
+import javax.net.ssl.SSLPeerUnverifiedException;
+
+import io.canvass.kv.etcd.call.Backlog;
+import io.canvass.kv.etcd.gateway.HttpPeer;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
+import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+
+/**
+ * One client's connection, in either protocol. It reads nothing while the client does not take its output, because each request
+ * or ping would add to that output. Only the event loop changes it.
+ */
+final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer {
+    /** What Netty holds for a connection that is not writable, and the answers to its last read. */
+    private static final long BLOCKED_BYTES = 128 << 10;
+
+    private final Channel channel;
+    private final Backlog backlog;
+    private final String address;
+    private List<X509Certificate> certificates = List.of();
+    private int calls;
+    private boolean inputWanted = true;
+
+    /** When the last call ended, or the connection began; 0 during a call. */
+    private volatile long idleSinceNanos = System.nanoTime();
+
+    /** When the connection stopped being writable; 0 while it is writable. */
+    private volatile long blockedSinceNanos;
+
+    private volatile boolean used;
+
+    Connection(Channel channel, Backlog backlog) {
+        this.channel = channel;
+        this.backlog = backlog;
+        address = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getAddress().getHostAddress() : "";
+    }
+
+    /** Call it when the TLS handshake, if any, is complete. */
+    void identify() {
+        SslHandler tls = channel.pipeline().get(SslHandler.class);
+        if (tls == null) {
+            return;
+        }
+        try {
+            certificates = Arrays.stream(tls.engine().getSession().getPeerCertificates()).map(X509Certificate.class::cast).toList();
+        } catch (SSLPeerUnverifiedException _) {
+            // The client showed no certificate.
+        }
+    }
+
+    @Override
+    public void channelWritabilityChanged(ChannelHandlerContext context) {
+        setBlocked(channel.isActive() && !channel.isWritable() ? System.nanoTime() : 0);
+        context.fireChannelWritabilityChanged();
+    }
+
+    @Override
+    public void channelInactive(ChannelHandlerContext context) {
+        setBlocked(0);
+        context.fireChannelInactive();
+    }
+
+    private void setBlocked(long sinceNanos) {
+        backlog.add((sinceNanos == 0 ? 0 : BLOCKED_BYTES) - (blockedSinceNanos == 0 ? 0 : BLOCKED_BYTES));
+        blockedSinceNanos = sinceNanos;
+        adjustReading();
+    }
+
+    @Override
+    public void pauseInput() {
+        inputWanted = false;
+        adjustReading();
+    }
+
+    @Override
+    public void resumeInput() {
+        inputWanted = true;
+        adjustReading();
+    }
+
+    private void adjustReading() {
+        channel.config().setAutoRead(inputWanted && blockedSinceNanos == 0);
+    }
+
+    @Override
+    public void callBegan() {
+        calls++;
+        idleSinceNanos = 0;
+        used = true;
+    }
+
+    @Override
+    public void callEnded() {
+        if (--calls == 0) {
+            idleSinceNanos = System.nanoTime();
+        }
+    }
+
+    /** Whether the client has begun a call, or has chosen HTTP/2. */
+    boolean isUsed() {
+        return used;
+    }
+
+    void markUsed() {
+        used = true;
+    }
+
+    /** For how long the connection has had no call; 0 during one. */
+    long idleNanos(long now) {
+        return since(idleSinceNanos, now);
+    }
+
+    /** For how long the connection has not been writable. */
+    long blockedNanos(long now) {
+        return since(blockedSinceNanos, now);
+    }
+
+    private static long since(long thenNanos, long now) {
+        return thenNanos == 0 ? 0 : Math.max(1, now - thenNanos);
+    }
+
+    @Override
+    public String address() {
+        return address;
+    }
+
+    @Override
+    public List<X509Certificate> certificates() {
+        return certificates;
+    }
+
+    @Override
+    public Executor loop() {
+        return channel.eventLoop();
+    }
+
+    @Override
+    public void onLoop(Runnable task) {
+        try {
+            channel.eventLoop().execute(task);
+        } catch (RejectedExecutionException _) {
+            // The port has closed, with all its connections.
+        }
+    }
+
+    /** Closes the socket at once. The handlers of gRPC and TLS would first wait for the client. */
+    @Override
+    public void close() {
+        onLoop(() -> channel.unsafe().close(channel.voidPromise()));
+    }
+}

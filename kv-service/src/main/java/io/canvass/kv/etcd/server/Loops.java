@@ -1,0 +1,60 @@
+package io.canvass.kv.etcd.server;
+
+import java.util.concurrent.TimeUnit;
+
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
+import io.grpc.netty.shaded.io.netty.channel.EventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.IoHandlerFactory;
+import io.grpc.netty.shaded.io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.grpc.netty.shaded.io.netty.channel.ServerChannel;
+import io.grpc.netty.shaded.io.netty.channel.epoll.Epoll;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.epoll.EpollServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.channel.nio.NioIoHandler;
+import io.grpc.netty.shaded.io.netty.channel.socket.nio.NioServerSocketChannel;
+import io.grpc.netty.shaded.io.netty.util.concurrent.DefaultThreadFactory;
+import io.grpc.netty.shaded.io.netty.util.concurrent.Future;
+
+/** The port's I/O threads. The peer port has its own, so that a large response cannot delay a heartbeat. */
+final class Loops {
+    private static final int MAX_WORKERS = 8;
+    private static final long CLOSE_SECONDS = 5;
+
+    private final boolean epoll = Epoll.isAvailable();
+    private final EventLoopGroup acceptor = group(1, "kv-etcd-accept");
+    private final EventLoopGroup workers =
+            group(Math.clamp(Runtime.getRuntime().availableProcessors() / 2, 1, MAX_WORKERS), "kv-etcd-io");
+
+    private EventLoopGroup group(int threads, String name) {
+        IoHandlerFactory handler = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
+        return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handler) {
+            /** gRPC registers each connection that it gets, but by then the first bytes have been read. */
+            @Override
+            public ChannelFuture register(Channel channel) {
+                return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);
+            }
+        };
+    }
+
+    EventLoopGroup acceptor() {
+        return acceptor;
+    }
+
+    EventLoopGroup workers() {
+        return workers;
+    }
+
+    ServerChannel newServerChannel() {
+        return epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+    }
+
+    /** Closes all connections. */
+    void close() {
+        // A connection that closes reports to the accepting loop.
+        for (EventLoopGroup group : new EventLoopGroup[] {workers, acceptor}) {
+            Future<?> end = group.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS);
+            end.awaitUninterruptibly(CLOSE_SECONDS, TimeUnit.SECONDS);
+        }
+    }
+}
