@@ -12,7 +12,8 @@ import io.grpc.stub.StreamObserver;
 /**
  * Admits, runs, audits and times the calls of the etcd API, over gRPC and JSON alike. A service calls one of these methods
  * first, on the event loop. Work runs inside the call's {@link Admitted}, for an authenticated caller, and only when the
- * store's revision is at least 1. Its exceptions become the call's status. Thread-safe.
+ * store's revision is at least 1. Its exceptions become the call's status. The {@link Admitted} closes when the response
+ * has been written. Thread-safe.
  */
 public interface Calls {
     /** Runs work that may block on a virtual thread, and sends its response. */
@@ -65,6 +66,9 @@ public interface Calls {
 
         /** Ends the call after the messages that were sent. A second end does nothing. */
         void end(Status status);
+
+        /** The first end; {@code CANCELLED} if the client left or its deadline passed. Empty while the call is open. */
+        Optional<Status> endStatus();
 
         /** Adds what runs once, without blocking, when the call has ended for any reason. */
         void onEnd(Runnable action);

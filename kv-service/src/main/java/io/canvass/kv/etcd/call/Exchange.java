@@ -3,9 +3,10 @@ package io.canvass.kv.etcd.call;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 import com.google.protobuf.MessageLite;
 import io.canvass.kv.logging.RequestScope;
@@ -47,7 +48,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     private final long startNanos = System.nanoTime();
     private final Inbox inbox;
     private final Outbox outbox;
-    private final AtomicBoolean ended = new AtomicBoolean();
+    private final AtomicReference<@Nullable Status> end = new AtomicReference<>();
 
     /** The transport, and each thread that works for the call. */
     private final AtomicInteger users = new AtomicInteger(1);
@@ -145,7 +146,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             // The audit log shows what the work did, even if the client has left.
             outcome = status;
         }
-        if (ended.compareAndSet(false, true)) {
+        if (end.compareAndSet(null, status)) {
             moved();
             outbox.close(status.getCode() == Status.Code.UNAUTHENTICATED ? denial : status, trailers);
             tellEnd();
@@ -328,7 +329,11 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     }
 
     boolean hasEnded() {
-        return ended.get();
+        return end.get() != null;
+    }
+
+    Optional<Status> endStatus() {
+        return Optional.ofNullable(end.get());
     }
 
     boolean requiresLeader() {
@@ -398,7 +403,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         }
 
         private void finish(Runnable tellHandler) {
-            ended.set(true);
+            end.compareAndSet(null, Status.CANCELLED);
             outbox.drop();
             guarded(() -> {
                 tellEnd();

@@ -4,6 +4,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.service.Admitted;
@@ -151,6 +152,11 @@ final class OpenStream<R> implements Calls.Stream<R> {
     @Override
     public void end(Status status) {
         exchange.fail(status);
+    }
+
+    @Override
+    public Optional<Status> endStatus() {
+        return exchange.endStatus();
     }
 
     /** Called when the call has ended. A second call does nothing. */

@@ -3,7 +3,6 @@ package io.canvass.kv.etcd.server;
 import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.call.CallMeters;
 import io.grpc.netty.shaded.io.netty.buffer.ByteBuf;
-import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2CodecUtil;
@@ -68,8 +67,7 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
             return true;
         });
         if (last) {
-            // gRPC notices the end of a request only in a DATA frame.
-            int _ = super.onDataRead(ctx, id, Unpooled.EMPTY_BUFFER, 0, true);
+            stream.endedWithoutData();
         }
     }
 

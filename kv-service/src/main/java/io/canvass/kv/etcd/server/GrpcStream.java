@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 final class GrpcStream implements Link {
     static final ScopedValue<GrpcStream> OPENING = ScopedValue.newInstance();
 
-    private static final Status TRUNCATED = Status.INVALID_ARGUMENT.withDescription("canvass: The request ends inside a message.");
+    private static final Status TRUNCATED = Status.INVALID_ARGUMENT.withDescription("canvass: The request lacks all or part of a message.");
     private static final int PREFIX_BYTES = 5;
 
     /** The objects around a buffered frame. */
@@ -132,6 +132,13 @@ final class GrpcStream implements Link {
     /** The client has sent everything. */
     void halfClosed() {
         if (exchange != null && (prefixBytes > 0 || missingBytes > 0)) {
+            exchange.fail(TRUNCATED);
+        }
+    }
+
+    /** gRPC notices the end of a request only in a DATA frame. */
+    void endedWithoutData() {
+        if (exchange != null) {
             exchange.fail(TRUNCATED);
         }
     }
