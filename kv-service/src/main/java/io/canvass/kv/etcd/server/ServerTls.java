@@ -34,7 +34,7 @@ final class ServerTls {
 
     /** Empty if the HTTP port has no TLS. */
     static Optional<ServerTls> of(Optional<Ssl> settings, SslBundles bundles) {
-        return settings.filter(Ssl::isEnabled).map(ssl -> new ServerTls(ssl, bundles));
+        return settings.filter(ssl -> ssl.isEnabled()).map(ssl -> new ServerTls(ssl, bundles));
     }
 
     SslHandler newHandler() {
