@@ -16,7 +16,7 @@ import io.canvass.proto.kv.v1.Result;
 import org.springframework.stereotype.Component;
 
 /** Deletes a range of any size. One that does not fit into a log entry is deleted in parts, which is not atomic. Thread-safe. */
-@Component
+@Component("serviceRangeDeletes")
 public final class RangeDeletes {
     /** The most memory that the returned entries may need. */
     private static final long MAX_RETURNED_BYTES = 4 * ApplyLimits.MAX_RESULT_BYTES;
