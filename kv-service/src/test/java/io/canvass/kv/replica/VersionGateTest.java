@@ -1,5 +1,11 @@
 package io.canvass.kv.replica;
 
+import io.canvass.proto.kv.v1.Range;
+import io.canvass.proto.kv.v1.FirstRevision;
+import io.canvass.proto.kv.v1.Operation;
+import io.canvass.proto.kv.v1.LeaseKeepAlives;
+import io.canvass.proto.kv.v1.Compare;
+import io.canvass.proto.kv.v1.KeyRange;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -61,6 +67,23 @@ class VersionGateTest {
     }
 
     @Test
+    void aVersionInUseAlsoAdmitsEarlierCommandsButNoLaterOnes() {
+        VersionGate gate = VersionGate.ofThisRelease();
+        Command txn = Command.newBuilder().setTxn(Txn.getDefaultInstance()).build();
+        Command nested = Command.newBuilder()
+                .setTxn(Txn.newBuilder().addOtherwise(Operation.newBuilder().setTxn(Txn.getDefaultInstance())))
+                .build();
+        Configuration joining = Configuration.ofVoters(List.of(member("kv-1", 9), member("kv-2", 0)));
+
+        gate.knowVersionInUse(() -> Commands.AT_MOST_ONCE_VERSION);
+        assertThat(VersionGate.refusal(gate.requiredVersion(txn), joining)).isEmpty();
+        assertThat(VersionGate.refusal(gate.requiredVersion(nested), joining)).isPresent();
+
+        gate.knowVersionInUse(() -> Commands.ETCD_VERSION);
+        assertThat(VersionGate.refusal(gate.requiredVersion(nested), joining)).isEmpty();
+    }
+
+    @Test
     void commandsOfTheFirstVersionAreAlwaysAccepted() {
         Configuration untold = Configuration.ofVoters(List.of(member("kv-1", 0), member("kv-2", 0)));
         assertThat(VersionGate.refusal(Commands.FIRST_VERSION, untold)).isEmpty();
@@ -95,7 +118,7 @@ class VersionGateTest {
         assertThat(List.of(put, delete)).allMatch(command -> Commands.requiredVersion(command) == Commands.FIRST_VERSION);
         Command raise = Command.newBuilder().setRaiseRevision(RaiseRevision.getDefaultInstance()).build();
         assertThat(Commands.requiredVersion(raise)).isEqualTo(RaftConfig.MEMBERS_VERSION);
-        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(19);
+        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(21);
         List<Command> ofTransactions = List.of(
                 Command.newBuilder().setCompact(Compact.getDefaultInstance()).build(),
                 Command.newBuilder().setDeleteRange(DeleteRange.getDefaultInstance()).build(),
@@ -147,6 +170,21 @@ class VersionGateTest {
                 put.toBuilder().setIdempotency(Idempotency.newBuilder().setPart(SeriesPart.getDefaultInstance())).build(),
                 Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setCheckRights(true)).build());
         assertThat(atMostOnce).allMatch(command -> Commands.requiredVersion(command) == Commands.AT_MOST_ONCE_VERSION);
+        List<Command.Builder> ofEtcd = List.of(
+                Command.newBuilder().setFirstRevision(FirstRevision.getDefaultInstance()),
+                Command.newBuilder().setLeaseKeepAlives(LeaseKeepAlives.getDefaultInstance()),
+                Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setId(1)),
+                Command.newBuilder().setCompact(Compact.newBuilder().setMustAdvance(true)),
+                Command.newBuilder().setDeleteRange(DeleteRange.newBuilder().setReturnPrevious(true)),
+                Command.newBuilder().setPut(Put.newBuilder().setKeepLease(true)),
+                Command.newBuilder().setTxn(Txn.newBuilder().setDeletesMayOverlap(true)),
+                Command.newBuilder().setTxn(Txn.newBuilder().addCompare(Compare.newBuilder().setSignedLease(0))),
+                Command.newBuilder().setTxn(Txn.newBuilder().addCompare(Compare.newBuilder().setMustExist(true))),
+                Command.newBuilder().setTxn(Txn.newBuilder().addCompare(Compare.newBuilder().setRange(KeyRange.getDefaultInstance()))),
+                Command.newBuilder().setTxn(Txn.newBuilder().addThen(Operation.newBuilder().setRange(Range.getDefaultInstance()))),
+                Command.newBuilder().setTxn(Txn.newBuilder().addThen(Operation.newBuilder().setTakeRange(KeyRange.getDefaultInstance()))),
+                Command.newBuilder().setTxn(Txn.newBuilder().addThen(Operation.newBuilder().setPut(Put.newBuilder().setKeepValue(true)))));
+        assertThat(ofEtcd).allMatch(command -> Commands.requiredVersion(command.build()) == Commands.ETCD_VERSION);
         assertThatIllegalArgumentException().isThrownBy(() -> Commands.requiredVersion(Command.getDefaultInstance()));
     }
 

@@ -30,7 +30,8 @@ import io.canvass.raft.simulation.Workload;
 final class ServiceWorkload implements Workload {
     /** These refusals leave the idempotency key unused. */
     private static final List<Refused.Reason> NOT_STORED = List.of(
-            Refused.Reason.SINCE_UNKNOWN, Refused.Reason.DEADLINE_PASSED, Refused.Reason.PART_TOO_EARLY, Refused.Reason.PART_TOO_LATE);
+            Refused.Reason.SINCE_UNKNOWN, Refused.Reason.DEADLINE_PASSED, Refused.Reason.PART_TOO_EARLY, Refused.Reason.PART_TOO_LATE,
+            Refused.Reason.DUPLICATE_KEY);
 
     private record Read(long applied, List<StoredValue> items) {}
 
