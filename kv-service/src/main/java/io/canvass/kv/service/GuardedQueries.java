@@ -89,7 +89,7 @@ public final class GuardedQueries implements KvQueries {
         return queries.lease(id).filter(this::isUsable);
     }
 
-    private boolean isUsable(LeaseInfo lease) {
+    boolean isUsable(LeaseInfo lease) {
         return !security.isOn()
                 || (security.current().caller() instanceof Caller.Known known
                         && security.principal(security.auth(), known)
@@ -101,6 +101,11 @@ public final class GuardedQueries implements KvQueries {
     @Override
     public LeasePage leases(long after, int limit) {
         require(RequiredPermission.of(Right.ADMIN));
+        return everyonesLeases(after, limit);
+    }
+
+    /** Checks no right. Return only the leases that pass {@link #isUsable}. */
+    LeasePage everyonesLeases(long after, int limit) {
         return scan(() -> queries.leases(after, limit), ResultBytes::of);
     }
 

@@ -1,0 +1,187 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.stream.LongStream;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.lease.LeaseDeadlines;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.Right;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseGrant;
+import io.canvass.proto.kv.v1.LeaseInfo;
+import io.canvass.proto.kv.v1.LeaseRevoke;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.raft.core.Bytes;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.stereotype.Component;
+
+/**
+ * The operations on leases that take several reads or writes. All are linearizable, see only the current caller's leases, and
+ * may block. Thread-safe.
+ */
+@Lazy
+@Component
+public final class LeaseOperations {
+    /**
+     * Random IDs are far from the small numbers that clients choose. They have 12 hexadecimal and 14 decimal digits, so they
+     * survive JavaScript's numbers and Lua's formatting.
+     */
+    private static final long FIRST_RANDOM_ID = 1L << 44;
+    private static final long RANDOM_IDS_END = 1L << 46;
+
+    private static final RequiredPermission HOLDERS = RequiredPermission.of(Right.WRITE, Right.LOCK);
+    private static final int PAGE_ITEMS = 1000;
+    private static final long LISTED_LEASE_BYTES = 64;
+
+    /** A new leader starts its lease clock only after a moment. */
+    private static final Duration LEADER_PATIENCE = Duration.ofSeconds(1);
+    private static final Duration LEADER_PAUSE = Duration.ofMillis(25);
+
+    private final Writes writes;
+    private final ReadBarrier reads;
+    private final GuardedQueries queries;
+    private final LeaseDeadlines deadlines;
+    private final Security security;
+    private final KvProperties settings;
+
+    /** @param remainingMillis empty if the leader did not answer */
+    public record Timed(LeaseInfo lease, OptionalLong remainingMillis) {}
+
+    LeaseOperations(
+            Writes writes,
+            ReadBarrier reads,
+            GuardedQueries queries,
+            LeaseDeadlines deadlines,
+            Security security,
+            KvProperties settings) {
+        this.writes = writes;
+        this.reads = reads;
+        this.queries = queries;
+        this.deadlines = deadlines;
+        this.security = security;
+        this.settings = settings;
+    }
+
+    /** Grants a lease under a random ID. */
+    public Result grant(long ttlMillis) {
+        while (true) {
+            Result result = grant(ttlMillis, ThreadLocalRandom.current().nextLong(FIRST_RANDOM_ID, RANDOM_IDS_END));
+            if (result.getRefused().getReason() != Refused.Reason.LEASE_EXISTS) {
+                return result;
+            }
+        }
+    }
+
+    /** @param id not 0 */
+    public Result grant(long ttlMillis, long id) {
+        LeaseGrant grant = LeaseGrant.newBuilder().setTtlMillis(ttlMillis).setId(id).build();
+        return writes.write(Command.newBuilder().setLeaseGrant(grant).build(), Repeat.UNSAFE);
+    }
+
+    /** Revokes a lease, and returns when all its keys are deleted. That takes several revisions for a large lease. */
+    public Result revoke(long id) {
+        Result result = writes.write(Command.newBuilder().setLeaseRevoke(LeaseRevoke.newBuilder().setLease(id)).build(), Repeat.SAFE);
+        // A lease that is already ending counts as not found.
+        if (result.getLeaseEnded().getMore() || result.getRefused().getReason() == Refused.Reason.LEASE_NOT_FOUND) {
+            awaitEnd(id);
+            return result.toBuilder().setRevision(queries.revision()).build();
+        }
+        return result;
+    }
+
+    /** Waits as long as the leader keeps deleting. */
+    private void awaitEnd(long id) {
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
+        long attached = Long.MAX_VALUE;
+        long progressNanos = System.nanoTime();
+        for (Optional<LeaseInfo> lease = ending(id); lease.isPresent(); lease = ending(id)) {
+            if (lease.get().getAttached() < attached) {
+                attached = lease.get().getAttached();
+                progressNanos = System.nanoTime();
+            } else if (System.nanoTime() - progressNanos > settings.request().timeout().toNanos()) {
+                throw Refusal.unknown("The lease is revoked, but " + attached + " of its keys are not deleted yet.", Repeat.SAFE);
+            }
+            pause();
+        }
+    }
+
+    private Optional<LeaseInfo> ending(long id) {
+        return queries.lease(id).filter(LeaseInfo::getEnding);
+    }
+
+    /** Returns a lease with its remaining time, or empty if there is none. */
+    public Optional<Timed> timed(long id) {
+        security.requireCurrent(HOLDERS);
+        long startNanos = System.nanoTime();
+        while (true) {
+            reads.awaitFreshness(Consistency.LINEARIZABLE);
+            Optional<LeaseInfo> lease = queries.lease(id);
+            if (lease.isEmpty()) {
+                return Optional.empty();
+            }
+            Long millis = deadlines.remainingMillis(List.of(id), LeaseDeadlines.Whom.LEADER).get(id);
+            if (millis != null || System.nanoTime() - startNanos > LEADER_PATIENCE.toNanos()) {
+                return Optional.of(new Timed(lease.get(), millis == null ? OptionalLong.empty() : OptionalLong.of(millis)));
+            }
+            pause();
+        }
+    }
+
+    /** Returns all keys of a lease in ascending order. Call {@link #timed} first. */
+    public List<Bytes> keys(long id) {
+        List<Bytes> keys = new ArrayList<>();
+        long bytes = 0;
+        List<Bytes> page;
+        do {
+            page = queries.leaseKeys(id, keys.isEmpty() ? Optional.empty() : Optional.of(keys.getLast()), PAGE_ITEMS);
+            keys.addAll(page);
+            bytes += ResultBytes.ofKeys(page);
+            hold(bytes);
+        } while (page.size() == PAGE_ITEMS);
+        return keys;
+    }
+
+    /** Returns the IDs of the caller's leases, in unsigned order. An admin gets all. */
+    public long[] ids() {
+        security.requireCurrent(HOLDERS);
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
+        LongStream.Builder ids = LongStream.builder();
+        long count = 0;
+        long after = 0;
+        KvQueries.LeasePage page;
+        do {
+            page = queries.everyonesLeases(after, PAGE_ITEMS);
+            for (LeaseInfo lease : page.leases()) {
+                after = lease.getId();
+                if (queries.isUsable(lease)) {
+                    ids.add(after);
+                    count++;
+                }
+            }
+            hold(count * LISTED_LEASE_BYTES);
+        } while (page.more());
+        return ids.build().toArray();
+    }
+
+    private static void hold(long bytes) {
+        Admitted.current().orElseThrow().holdResult(bytes);
+    }
+
+    private static void pause() {
+        try {
+            Thread.sleep(LEADER_PAUSE);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw Refusal.unknown("This node stopped while it waited for the leader.", Repeat.SAFE);
+        }
+    }
+}

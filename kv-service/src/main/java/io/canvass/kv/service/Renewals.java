@@ -1,0 +1,239 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.replica.Replication;
+import io.canvass.kv.replica.ReplicationException;
+import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.service.ClusterRefusals.Attempt;
+import io.canvass.kv.store.ApplyLimits;
+import io.canvass.proto.kv.v1.Authority;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseKeepAlives;
+import io.canvass.proto.kv.v1.Result;
+import org.jspecify.annotations.Nullable;
+import org.springframework.context.annotation.Lazy;
+import org.springframework.stereotype.Component;
+
+/**
+ * Renews leases in shared log entries. Each principal has one entry in flight, and the renewals that arrive meanwhile share
+ * the next one. A renewal never joins an entry that was already sent, because its TTL must start after its arrival.
+ *
+ * <p>Commits are so fast that this alone would still cost hundreds of entries a second. A shared entry is therefore followed
+ * by a pause that grows with its size. A client that sends one renewal at a time never waits. Thread-safe.
+ */
+@Lazy
+@Component
+public final class Renewals {
+    /** The most renewals that one entry answers. A full entry is sent without a pause. */
+    public static final int PER_ENTRY = ApplyLimits.MAX_RENEWED_LEASES;
+
+    static final int MAX_WAITING = 100_000;
+
+    private static final long PAUSE_PER_RENEWAL_NANOS = Duration.ofMillis(5).toNanos();
+    private static final long MAX_PAUSE_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** Renewing twice is harmless, and giving up at a change of leader could cost the client its lease. */
+    private static final Set<Reason> RETRIED = Set.of(Reason.OUTCOME_UNKNOWN, Reason.NO_QUORUM, Reason.OVERLOADED);
+
+    private final Replication replication;
+    private final Security security;
+    private final Timers timers;
+    private final Duration timeout;
+    private final AtomicInteger unanswered = new AtomicInteger();
+
+    /** The principals that have an entry in flight or are pausing. Guarded by this. */
+    private final Map<Authority, Lane> lanes = new HashMap<>();
+
+    /**
+     * @param revision the store's revision at the renewal; 0 for the ID 0, which no lease has
+     * @param ttlMillis 0 if the caller has no such lease
+     */
+    public record Renewed(long revision, long ttlMillis) {}
+
+    private record Renewal(long lease, long deadlineNanos, CompletableFuture<Renewed> answer) {}
+
+    /** The fields are guarded by the enclosing instance. */
+    private static final class Lane {
+        final Authority principal;
+        final Deque<Renewal> waiting = new ArrayDeque<>();
+
+        /** Null while an entry is in flight. */
+        @Nullable Object pause;
+
+        Lane(Authority principal) {
+            this.principal = principal;
+        }
+    }
+
+    Renewals(Replication replication, Security security, Timers timers, KvProperties settings) {
+        this.replication = replication;
+        this.security = security;
+        this.timers = timers;
+        this.timeout = settings.request().timeout();
+    }
+
+    /**
+     * Starts to renew leases for the current request.
+     *
+     * @return a future for each ID, which fails with a {@link Refusal} if the request timeout passes without a renewal
+     * @throws Refusal if too many renewals are waiting
+     */
+    public List<CompletableFuture<Renewed>> renew(List<Long> leases) {
+        Authority principal = security.onBehalf(command(leases)).getAuthority();
+        if (unanswered.get() + leases.size() > MAX_WAITING) {
+            throw Budgets.overloaded(MAX_WAITING + " lease renewals are waiting on this node", "lease renewals", MAX_WAITING);
+        }
+        long deadlineNanos = System.nanoTime() + timeout.toNanos();
+        List<CompletableFuture<Renewed>> answers = new ArrayList<>(leases.size());
+        List<Renewal> renewals = new ArrayList<>(leases.size());
+        for (long lease : leases) {
+            if (lease == 0) {
+                answers.add(CompletableFuture.completedFuture(new Renewed(0, 0)));
+            } else {
+                answers.add(new CompletableFuture<>());
+                renewals.add(new Renewal(lease, deadlineNanos, answers.getLast()));
+            }
+        }
+        unanswered.addAndGet(renewals.size());
+        enqueue(principal, renewals);
+        return answers;
+    }
+
+    private void enqueue(Authority principal, List<Renewal> renewals) {
+        Lane lane;
+        List<Renewal> batch;
+        synchronized (this) {
+            boolean idle = !lanes.containsKey(principal);
+            lane = lanes.computeIfAbsent(principal, Lane::new);
+            lane.waiting.addAll(renewals);
+            if (!idle && (lane.pause == null || lane.waiting.size() < PER_ENTRY)) {
+                return;
+            }
+            batch = take(lane);
+        }
+        send(lane, batch);
+    }
+
+    /** Ends the lane if nothing is waiting. Call it with the lock. */
+    private List<Renewal> take(Lane lane) {
+        lane.pause = null;
+        List<Renewal> batch = new ArrayList<>();
+        while (batch.size() < PER_ENTRY && !lane.waiting.isEmpty()) {
+            batch.add(lane.waiting.remove());
+        }
+        if (batch.isEmpty()) {
+            lanes.remove(lane.principal);
+        }
+        return batch;
+    }
+
+    private void send(Lane lane, List<Renewal> batch) {
+        if (batch.isEmpty()) {
+            return;
+        }
+        Map<Long, Integer> positions = new LinkedHashMap<>();
+        batch.forEach(renewal -> positions.putIfAbsent(renewal.lease(), positions.size()));
+        Command.Builder command = command(positions.keySet()).toBuilder();
+        if (!lane.principal.equals(Authority.getDefaultInstance())) {
+            command.setAuthority(lane.principal);
+        }
+        long leftNanos = Math.max(batch.getFirst().deadlineNanos() - System.nanoTime(), MAX_PAUSE_NANOS);
+        // The result arrives on a replica thread, which must not send the responses.
+        CompletableFuture<?> _ = propose(command.build(), Duration.ofNanos(leftNanos)).whenCompleteAsync((result, failure) -> {
+            if (failure == null) {
+                answered(lane, batch, positions, result);
+            } else {
+                failed(lane, batch, failure);
+            }
+        }, Thread::startVirtualThread);
+    }
+
+    private CompletableFuture<Result> propose(Command command, Duration within) {
+        try {
+            return replication.write(command, within);
+        } catch (RuntimeException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+    }
+
+    private void answered(Lane lane, List<Renewal> batch, Map<Long, Integer> positions, Result result) {
+        // Before the answers, so that a client's next renewal finds the lane free.
+        proceed(lane, Math.min(MAX_PAUSE_NANOS, (batch.size() - 1) * PAUSE_PER_RENEWAL_NANOS));
+        if (!result.hasLeasesRenewed()) {
+            // The command is valid, so the principal has lost its right.
+            fail(batch, Refusal.of(Refusal.Kind.FORBIDDEN, result.getRefused().getDetail()));
+            return;
+        }
+        unanswered.addAndGet(-batch.size());
+        for (Renewal renewal : batch) {
+            long ttlMillis = result.getLeasesRenewed().getTtlMillis(positions.getOrDefault(renewal.lease(), -1));
+            renewal.answer().complete(new Renewed(result.getRevision(), ttlMillis));
+        }
+    }
+
+    private void failed(Lane lane, List<Renewal> batch, Throwable failure) {
+        boolean retried = failure instanceof ReplicationException known && RETRIED.contains(known.reason());
+        List<Renewal> over = new ArrayList<>();
+        synchronized (this) {
+            if (retried) {
+                batch.reversed().forEach(lane.waiting::addFirst);
+            } else {
+                over.addAll(batch);
+            }
+            long now = System.nanoTime();
+            while (!lane.waiting.isEmpty() && lane.waiting.getFirst().deadlineNanos() - now <= 0) {
+                over.add(lane.waiting.remove());
+            }
+        }
+        // Even a full entry waits, so that a failure that is reported at once cannot spin.
+        Future<?> _ = timers.after(MAX_PAUSE_NANOS, () -> Thread.startVirtualThread(() -> proceed(lane, 0)));
+        fail(over, failure instanceof ReplicationException known
+                ? ClusterRefusals.explained(Attempt.REPEATABLE_WRITE, known, replication, timeout)
+                : failure);
+    }
+
+    private void fail(List<Renewal> renewals, Throwable failure) {
+        unanswered.addAndGet(-renewals.size());
+        renewals.forEach(renewal -> renewal.answer().completeExceptionally(failure));
+    }
+
+    private void proceed(Lane lane, long pauseNanos) {
+        List<Renewal> batch;
+        synchronized (this) {
+            if (pauseNanos > 0 && lane.waiting.size() < PER_ENTRY) {
+                Object pause = new Object();
+                lane.pause = pause;
+                Future<?> _ = timers.after(pauseNanos, () -> Thread.startVirtualThread(() -> resume(lane, pause)));
+                return;
+            }
+            batch = take(lane);
+        }
+        send(lane, batch);
+    }
+
+    private void resume(Lane lane, Object pause) {
+        List<Renewal> batch;
+        synchronized (this) {
+            batch = pause.equals(lane.pause) ? take(lane) : List.of();
+        }
+        send(lane, batch);
+    }
+
+    private static Command command(Iterable<Long> leases) {
+        return Command.newBuilder().setLeaseKeepAlives(LeaseKeepAlives.newBuilder().addAllLease(leases)).build();
+    }
+}
