@@ -25,7 +25,7 @@ final class SystemReads {
 
     static LeasePage leases(ReadView view, long after, int limit) {
         List<LeaseInfo> leases = new ArrayList<>();
-        try (Cursor rows = view.rows(SystemLayout.all(SystemLayout.LEASE).startingAt(SystemLayout.lease(after + 1)))) {
+        try (Cursor rows = view.rows(SystemLayout.all(SystemLayout.LEASE).startingAt(KeyLayout.after(SystemLayout.lease(after))))) {
             for (rows.first(); rows.isValid(); rows.next()) {
                 if (leases.size() == limit) {
                     return new LeasePage(view.state().appliedIndex(), leases, true);

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
 
 import io.canvass.kv.http.calls.IdempotencyKeys;
 import io.canvass.kv.http.calls.ReadParameters;
@@ -62,9 +61,6 @@ final class LeaseRequests implements Endpoints {
     private static final String KEYS = "keys";
     private static final String LIMIT = "limit";
     private static final String CURSOR = "cursor";
-    /** Matches only the canonical hexadecimal form. */
-    private static final Pattern ID = Pattern.compile("[1-9a-f][0-9a-f]{0,15}");
-
     private final GuardedQueries reader;
     private final ReadBarrier reads;
     private final Writes writes;
@@ -237,10 +233,11 @@ final class LeaseRequests implements Endpoints {
 
     /** @throws ProblemException 400 {@code invalid-request} if the text is not a lease ID */
     static long id(String text) {
-        if (!ID.matcher(text).matches()) {
+        long id = LeaseIds.parse(text).orElse(0);
+        if (id == 0) {
             throw QueryParameters.invalid("'" + Excerpt.of(text) + "' is not a lease ID. Use the lower-case hexadecimal ID that"
                     + " was returned with the lease, such as 7f3a.");
         }
-        return Long.parseUnsignedLong(text, 16);
+        return id;
     }
 }

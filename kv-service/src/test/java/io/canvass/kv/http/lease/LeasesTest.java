@@ -10,6 +10,7 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
@@ -104,6 +105,37 @@ class LeasesTest extends ApiTest {
     void anInvalidLeaseIdIsRejected(String id) {
         assertProblem(http.get("/v1/leases/" + id), 400, "invalid-request");
         assertProblem(post("/v1/leases/" + id + "/keepalive", ""), 400, "invalid-request");
+    }
+
+    private void grantAs(long id) {
+        store.apply(Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(30_000).setId(id)).build());
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "-1, ffffffffffffffff, ffffffffffffffff", "-9223372036854775808, 8000000000000000, 8000000000000000",
+        "9223372036854775807, 7fffffffffffffff, 7fffffffffffffff", "42, 000000000000002a, 2a"})
+    void anyChosenIdWorks(long id, String sent, String shown) {
+        grantAs(id);
+        assertThat(http.put("/v1/kv/a?lease=" + sent, "v").status()).isEqualTo(201);
+        assertThat(http.get("/v1/kv/a").header("Kv-Lease")).contains(shown);
+        assertThat(http.get("/v1/export").text()).contains("\"lease\":\"" + shown + "\"");
+        assertThat(post("/v1/leases/" + sent + "/keepalive", "").json().path("id").asString()).isEqualTo(shown);
+        assertThat(http.get("/v1/leases/" + sent + "?keys=true").json().path("count").asInt()).isEqualTo(1);
+        assertThat(http.delete("/v1/leases/" + sent).json().path("removed").asInt()).isEqualTo(1);
+    }
+
+    @Test
+    void leasesArePagedByUnsignedIdAndNoPageFollowsTheHighest() {
+        List<Long> ids = List.of(1L, Long.MAX_VALUE, Long.MIN_VALUE, -1L);
+        ids.forEach(this::grantAs);
+        String cursor = "";
+        for (long id : ids) {
+            assertThat(http.get("/v1/leases?limit=1" + cursor).json().path("items").path(0).path("id").asString())
+                    .isEqualTo(Long.toHexString(id));
+            cursor = "&cursor=" + PageCursors.of(id);
+        }
+        assertThat(http.get("/v1/leases?limit=1" + cursor).json().path("count").asInt()).isZero();
     }
 
     @Test
