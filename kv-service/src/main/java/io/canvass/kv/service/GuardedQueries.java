@@ -40,6 +40,11 @@ public final class GuardedQueries implements KvQueries {
         this.security = security;
     }
 
+    /** For reads whose data is never returned to a caller. */
+    KvQueries unguarded() {
+        return queries;
+    }
+
     @Override
     public Lookup get(Bytes key) {
         require(RequiredPermission.on(Right.READ, key));

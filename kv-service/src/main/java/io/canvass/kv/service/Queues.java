@@ -43,7 +43,7 @@ public final class Queues {
         if (claim.waitTime().isZero()) {
             return Pending.of(new QueueWait(claim, writes, queries).acquireNow());
         }
-        QueueWatch.Waiter waiter = watch.enter().orElseThrow(this::tooMany);
+        QueueWatch.Waiter waiter = enter();
         Wait wait;
         try {
             wait = waits.beginCounted(need);
@@ -57,6 +57,11 @@ public final class Queues {
         Run run = new Run(new QueueWait(claim, writes, queries), request, wait, waiter);
         Thread.startVirtualThread(run::advance);
         return new Pending<>(run.outcome, run::result);
+    }
+
+    /** Counts a request that waits for a lock or election. Close the result once. */
+    QueueWatch.Waiter enter() {
+        return watch.enter().orElseThrow(this::tooMany);
     }
 
     private Refusal tooMany() {

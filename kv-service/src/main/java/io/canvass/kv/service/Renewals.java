@@ -97,6 +97,8 @@ public final class Renewals {
         if (unanswered.get() + leases.size() > MAX_WAITING) {
             throw Budgets.overloaded(MAX_WAITING + " lease renewals are waiting on this node", "lease renewals", MAX_WAITING);
         }
+        // The leases run while the request waits for its next step.
+        Admitted.current().ifPresent(Admitted::markUrgent);
         long deadlineNanos = System.nanoTime() + timeout.toNanos();
         List<CompletableFuture<Renewed>> answers = new ArrayList<>(leases.size());
         List<Renewal> renewals = new ArrayList<>(leases.size());

@@ -163,7 +163,7 @@ public final class Watches {
         }
     }
 
-    private Refusal refusal(WatchRefusedException e) {
+    Refusal refusal(WatchRefusedException e) {
         return switch (e.why()) {
             case TOO_MANY -> Refusal.of(Refusal.Kind.TOO_MANY_WATCHES, e.getMessage() + " The watch was not started. Watch one"
                             + " prefix instead of several keys, close some watches, use another node, or raise " + LIMIT_PROPERTY + ".")

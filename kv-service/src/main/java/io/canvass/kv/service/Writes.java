@@ -22,6 +22,7 @@ import io.canvass.proto.kv.v1.FirstRevision;
 import io.canvass.proto.kv.v1.LockRelease;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
+import io.canvass.proto.kv.v1.Txn;
 import org.springframework.stereotype.Component;
 
 /**
@@ -180,6 +181,11 @@ public final class Writes {
     /** Removes a waiter from its queue. Skips authorization, because a caller that has lost its right must still leave. */
     Result withdraw(LockRelease place) {
         return replicate(Command.newBuilder().setLockRelease(place).build(), Repeat.SAFE).get();
+    }
+
+    /** Like {@link #withdraw(LockRelease)}, for a waiter that is a key. */
+    Result withdraw(Txn deletion) {
+        return replicate(Command.newBuilder().setTxn(deletion).build(), Repeat.SAFE).get();
     }
 
     private Command authorized(Command command) {

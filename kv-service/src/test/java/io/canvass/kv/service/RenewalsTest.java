@@ -1,0 +1,131 @@
+package io.canvass.kv.service;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.LongStream;
+
+import io.canvass.kv.api.Rights;
+import io.canvass.kv.api.TestServer;
+import io.canvass.kv.replica.ReplicationException.Reason;
+import io.canvass.kv.security.DeniedException;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.service.Renewals.Renewed;
+import io.canvass.kv.store.Right;
+import io.canvass.proto.kv.v1.Result;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+@Timeout(60)
+class RenewalsTest extends ServiceTest {
+    private final Timers timers = new Timers();
+    private Renewals renewals = renewals("1m");
+
+    private Renewals renewals(String timeout) {
+        return new Renewals(store, SERVER.bean(Security.class), timers, TestServer.settings("request.timeout=" + timeout));
+    }
+
+    @AfterEach
+    void stopTimers() {
+        timers.close();
+    }
+
+    private List<CompletableFuture<Renewed>> renew(Admitted request, List<Long> leases) {
+        return request.run(() -> renewals.renew(leases));
+    }
+
+    private static List<Long> ttls(List<CompletableFuture<Renewed>> answers) {
+        return answers.stream().map(answer -> answer.join().ttlMillis()).toList();
+    }
+
+    private List<List<Long>> entries() {
+        return store.commands().stream().map(command -> command.getLeaseKeepAlives().getLeaseList()).toList();
+    }
+
+    /** Leaves the next write unanswered, and applies later ones. */
+    private CompletableFuture<Result> holdNextWrite() {
+        CompletableFuture<Result> held = new CompletableFuture<>();
+        AtomicInteger writes = new AtomicInteger();
+        store.answerWritesBy(() -> writes.getAndIncrement() == 0 ? held : applyLast());
+        return held;
+    }
+
+    @Test
+    void renewalsThatArriveDuringAnEntryShareTheNextAndNameEachLeaseOnce() {
+        grant(1, 1000);
+        grant(-2, 2000);
+        CompletableFuture<Result> held = holdNextWrite();
+        renew(admin(), List.of(1L));
+        List<CompletableFuture<Renewed>> one = renew(admin(), List.of(-2L, 9L, 0L));
+        List<CompletableFuture<Renewed>> other = renew(admin(), List.of(1L, -2L));
+        held.complete(applyLast().join());
+
+        assertThat(ttls(one)).containsExactly(2000L, 0L, 0L);
+        assertThat(ttls(other)).containsExactly(1000L, 2000L);
+        assertThat(entries()).containsExactly(List.of(1L), List.of(-2L, 9L, 1L));
+    }
+
+    @Test
+    void aLoneRenewalAndAFullEntryWaitForNoTimer() {
+        timers.close();
+        for (long lease = 1; lease <= 3; lease++) {
+            ttls(renew(admin(), List.of(lease)));
+        }
+        ttls(renew(admin(), LongStream.rangeClosed(1, 2L * Renewals.PER_ENTRY).boxed().toList()));
+        assertThat(entries()).map(List::size).containsExactly(1, 1, 1, Renewals.PER_ENTRY, Renewals.PER_ENTRY);
+
+        renew(admin(), Collections.nCopies(Renewals.PER_ENTRY - 1, 1L));
+        assertThat(entries()).as("a shared entry is followed by a pause").hasSize(5);
+        assertThat(ttls(renew(admin(), List.of(1L)))).containsExactly(0L);
+    }
+
+    @Test
+    void aRenewalIsSentAgainWhenTheLeaderChanges() {
+        grant(1, 1000);
+        CompletableFuture<Result> held = holdNextWrite();
+        List<CompletableFuture<Renewed>> answers = renew(admin(), List.of(1L));
+        held.completeExceptionally(failure(Reason.OUTCOME_UNKNOWN).exceptionNow());
+
+        assertThat(ttls(answers)).containsExactly(1000L);
+        assertThat(entries()).hasSize(2);
+    }
+
+    @Test
+    void aRenewalFailsAtTheRequestTimeoutAndLaterOnesWork() {
+        renewals = renewals("300ms");
+        grant(1, 1000);
+        store.answerWritesBy(() -> failure(Reason.NO_QUORUM));
+        assertThatThrownBy(() -> ttls(renew(admin(), List.of(1L))))
+                .cause().isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(Refusal.Kind.NO_QUORUM));
+
+        store.answerWritesBy(this::applyLast);
+        assertThat(ttls(renew(admin(), List.of(1L)))).containsExactly(1000L);
+    }
+
+    @Test
+    void theNumberOfWaitingRenewalsIsLimited() {
+        holdNextWrite();
+        renew(admin(), Collections.nCopies(Renewals.MAX_WAITING, 1L));
+        assertThatThrownBy(() -> renew(admin(), List.of(1L)))
+                .isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(Refusal.Kind.OVERLOADED));
+    }
+
+    @Test
+    void aPrincipalRenewsOnlyItsOwnLeasesAndWaitsForNoOther() {
+        Admitted owner = request(rights.token("owner", Rights.grant(Right.WRITE, "a")));
+        Admitted other = request(rights.token("other", Rights.grant(Right.WRITE, "a")));
+        Admitted reader = request(rights.token("reader", Rights.grant(Right.READ, "a")));
+        owner.run(() -> SERVER.bean(LeaseOperations.class).grant(1000, 7));
+        holdNextWrite();
+        renew(admin(), List.of(7L));
+
+        assertThat(ttls(renew(owner, List.of(7L)))).containsExactly(1000L);
+        assertThat(ttls(renew(other, List.of(7L)))).containsExactly(0L);
+        assertThatThrownBy(() -> renew(reader, List.of(7L))).isInstanceOf(DeniedException.class);
+    }
+}
