@@ -1725,14 +1725,19 @@ components:
         else: {type: array, items: {$ref: '#/components/schemas/Operation'}}
     Compare:
       type: object
-      description: Tests whether a key exists, or compares its revision, createRevision, version, value or lease using eq, ne, gt, gte, lt or lte
-      examples: [{key: a, revision: {eq: 17}}, {key: b, exists: false}, {key: c, value: {eq: x}}]
+      description: >-
+        Tests whether a key exists, or compares its revision, createRevision, version, value or lease using eq, ne, gt, gte, lt or lte.
+        With prefix, start, end or all in place of key, it must hold for every key of the range. An empty range compares like a missing key
+      examples: [{key: a, revision: {eq: 17}}, {key: b, exists: false}, {key: c, value: {eq: x}}, {prefix: jobs/, revision: {lte: 17}}]
     Operation:
       type: object
-      description: One of put, delete and get
+      description: >-
+        One of put, delete, get and, in a transaction, range. A range has prefix, start, end or all, and optionally limit, reverse, keysOnly,
+        countOnly and sortBy (key, revision, createRevision, version or value). Its result has items, count and more. In a transaction,
+        a delete of a range with prev returns the deleted entries in prevItems
       minProperties: 1
       maxProperties: 1
-      examples: [{put: {key: a, value: '1'}}, {delete: {prefix: tmp/}}, {get: {key: b}}]
+      examples: [{put: {key: a, value: '1'}}, {delete: {prefix: tmp/}}, {get: {key: b}}, {range: {prefix: jobs/, limit: 1}}]
     TxnDone:
       type: object
       additionalProperties: true

@@ -48,7 +48,7 @@ public final class Batch {
 
     /** Deletes up to 10,000 keys in one revision. */
     public Batch delete(KeyRange range) {
-        return add("delete", range.toDelete());
+        return add("delete", range.members());
     }
 
     /** Reads a key. The read sees the earlier writes of this batch. */

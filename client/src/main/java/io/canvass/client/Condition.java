@@ -5,7 +5,10 @@ import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
 
-/** A condition in a {@link Transaction}. */
+/**
+ * A condition in a {@link Transaction}. A condition on a range must hold for every key in it, and an empty range compares like a
+ * missing key.
+ */
 public final class Condition {
     private final Map<String, Object> json = new LinkedHashMap<>();
 
@@ -31,6 +34,11 @@ public final class Condition {
 
     private Condition(byte[] key, String what, Object expected) {
         json.put("key64", KeyRange.base64(key));
+        json.put(what, expected);
+    }
+
+    private Condition(KeyRange range, String what, Object expected) {
+        json.putAll(range.members());
         json.put(what, expected);
     }
 
@@ -85,6 +93,37 @@ public final class Condition {
     /** Compares the ID of the key's lease, see {@link Lease#id}. */
     public static Condition lease(String key, Is is, String leaseId) {
         return new Condition(key, "lease", Map.of(is.word, leaseId));
+    }
+
+    /** The range has at least one key. */
+    public static Condition notEmpty(KeyRange range) {
+        return new Condition(range, "exists", true);
+    }
+
+    /** The range has no keys. */
+    public static Condition empty(KeyRange range) {
+        return new Condition(range, "exists", false);
+    }
+
+    /** Compares the revision of each key's last write. It does not notice keys that were deleted. */
+    public static Condition revision(KeyRange range, Is is, long revision) {
+        return new Condition(range, "revision", Map.of(is.word, revision));
+    }
+
+    public static Condition createRevision(KeyRange range, Is is, long revision) {
+        return new Condition(range, "createRevision", Map.of(is.word, revision));
+    }
+
+    public static Condition version(KeyRange range, Is is, long version) {
+        return new Condition(range, "version", Map.of(is.word, version));
+    }
+
+    public static Condition value(KeyRange range, Is is, byte[] value) {
+        return new Condition(range, "value64", Map.of(is.word, Base64.getEncoder().encodeToString(value)));
+    }
+
+    public static Condition lease(KeyRange range, Is is, String leaseId) {
+        return new Condition(range, "lease", Map.of(is.word, leaseId));
     }
 
     /** Whether a condition compares a number that has a meaning only in one cluster. */

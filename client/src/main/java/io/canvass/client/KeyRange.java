@@ -56,8 +56,8 @@ public final class KeyRange {
         return request;
     }
 
-    /** The parameters that select this range for a deletion. */
-    Map<String, Object> toDelete() {
+    /** The parameters that select this range for a deletion, or in a transaction. */
+    Map<String, Object> members() {
         return bounds.isEmpty() ? Map.of("all", true) : Map.copyOf(bounds);
     }
 }

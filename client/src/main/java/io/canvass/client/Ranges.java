@@ -134,7 +134,7 @@ final class Ranges {
 
     private static Request deletion(KeyRange range) {
         Request request = Request.of("DELETE", "/v1/kv");
-        range.toDelete().forEach(request::query);
+        range.members().forEach(request::query);
         return request;
     }
 }

@@ -99,6 +99,13 @@ public final class ReadOption {
         return Stream.of("revision", "min-revision", "before").anyMatch(parameters::containsKey) ? request.withRevision() : request;
     }
 
+    /** The options as members of a transaction's operation. The node refuses those that do not apply. */
+    static Map<String, Object> members(ReadOption... options) {
+        Map<String, Object> members = new LinkedHashMap<>();
+        merged(options).forEach((name, value) -> members.put(name.equals("keys-only") ? "keysOnly" : name, value));
+        return members;
+    }
+
     static long limitOf(ReadOption... options) {
         return merged(options).get(LIMIT) instanceof Long limit ? limit : Long.MAX_VALUE;
     }

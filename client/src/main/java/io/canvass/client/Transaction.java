@@ -22,6 +22,21 @@ public final class Transaction {
     /** The clusters of the transaction's leases and revisions. */
     private final List<Optional<String>> clusters = new ArrayList<>();
 
+    /** The field by which {@link #list(KeyRange, SortBy, ReadOption...)} sorts. Entries that tie are in the order of their keys. */
+    public enum SortBy {
+        KEY("key"),
+        REVISION("revision"),
+        CREATE_REVISION("createRevision"),
+        VERSION("version"),
+        VALUE("value");
+
+        private final String word;
+
+        SortBy(String word) {
+            this.word = word;
+        }
+    }
+
     Transaction(CanvassClient client) {
         this.client = client;
     }
@@ -68,7 +83,7 @@ public final class Transaction {
 
     /** Deletes a range. A transaction can delete up to 10,000 keys. */
     public Transaction delete(KeyRange range) {
-        return add("delete", range.toDelete());
+        return add("delete", range.members());
     }
 
     /** Reads a binary key. */
@@ -83,6 +98,33 @@ public final class Transaction {
     /** Reads a key. The read sees the earlier writes of this transaction. */
     public Transaction get(String key) {
         return add("get", named(key));
+    }
+
+    /**
+     * Reads a range into {@link TransactionResult#ranges}. The read sees the earlier writes of this transaction. A transaction can
+     * read up to 10,000 keys and 8 MiB.
+     *
+     * @param options {@link ReadOption#limit}, {@link ReadOption#reverse} and {@link ReadOption#keysOnly} apply
+     */
+    public Transaction list(KeyRange range, ReadOption... options) {
+        return list(range, SortBy.KEY, options);
+    }
+
+    /** Like {@link #list(KeyRange, ReadOption...)}, but sorts the whole range before it applies the limit. */
+    public Transaction list(KeyRange range, SortBy field, ReadOption... options) {
+        Map<String, Object> list = ReadOption.members(options);
+        list.put("sortBy", field.word);
+        return add("range", range, list);
+    }
+
+    /** Counts the keys of a range into {@link TransactionResult#ranges}. They count towards the limit of 10,000 keys. */
+    public Transaction count(KeyRange range) {
+        return add("range", range, Map.of("countOnly", true));
+    }
+
+    /** Deletes a range, and returns its entries in {@link TransactionResult#ranges}. */
+    public Transaction getAndDelete(KeyRange range) {
+        return add("delete", range, Map.of("prev", true));
     }
 
     /** The following operations are executed if a condition does not hold. */
@@ -125,6 +167,12 @@ public final class Transaction {
         Map<String, Object> json = named(key);
         json.put("value64", Base64.getEncoder().encodeToString(value));
         return json;
+    }
+
+    private Transaction add(String kind, KeyRange range, Map<String, Object> options) {
+        Map<String, Object> operation = new LinkedHashMap<>(range.members());
+        operation.putAll(options);
+        return add(kind, operation);
     }
 
     private Transaction add(String kind, Map<String, Object> operation) {

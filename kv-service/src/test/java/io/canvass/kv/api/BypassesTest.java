@@ -63,6 +63,8 @@ class BypassesTest {
     void bothBranchesOfATransactionAreAuthorized() {
         for (String list : List.of("then", "else")) {
             assertForbidden(txn("{\"" + list + "\":[{\"get\":{\"key\":\"b\"}}]}", reader));
+            assertForbidden(txn("{\"" + list + "\":[{\"range\":{\"start\":\"a\"}}]}", reader));
+            assertForbidden(txn("{\"" + list + "\":[{\"delete\":{\"prefix\":\"a\",\"prev\":true}}]}", writer));
             assertForbidden(txn("{\"" + list + "\":[{\"put\":{\"key\":\"b\",\"value\":\"x\"}}]}", writer));
             assertForbidden(txn("{\"" + list + "\":[{\"delete\":{\"key\":\"b\"}}]}", writer));
             assertForbidden(txn("{\"" + list + "\":[{\"delete\":{\"start\":\"a\"}}]}", writer));
@@ -75,6 +77,7 @@ class BypassesTest {
     /** The result of a comparison reveals the key's state. */
     @Test
     void aComparisonIsARead() {
+        assertForbidden(txn("{\"if\":[{\"start\":\"a\",\"exists\":true}]}", reader));
         assertForbidden(txn("{\"if\":[{\"key\":\"b\",\"value\":{\"eq\":\"secret\"}}]}", reader));
         assertForbidden(txn("{\"if\":[{\"key\":\"a\",\"exists\":true}],\"then\":[{\"delete\":{\"key\":\"a\"}}]}", writer));
     }

@@ -28,6 +28,7 @@ import io.canvass.client.PreconditionFailedException;
 import io.canvass.client.ReadOption;
 import io.canvass.client.RevisionCompactedException;
 import io.canvass.client.Transaction;
+import io.canvass.client.TransactionResult;
 import io.canvass.client.UnavailableException;
 import io.canvass.client.WatchListener;
 import io.canvass.client.WatchTarget;
@@ -131,6 +132,31 @@ class JavaKeysTest extends ApiTest {
                 .containsExactly("2");
         assertThat(client.list(KeyRange.prefix(new byte[] {(byte) 0xff})).map(Entry::keyBytes)).containsExactly(key);
         assertThat(client.delete(key)).isTrue();
+    }
+
+    @Test
+    void aTransactionComparesReadsAndDeletesRanges() {
+        KeyRange jobs = KeyRange.prefix("jobs/");
+        client.put("jobs/b", "1");
+        long revision = client.put("jobs/a", "2").revision();
+        TransactionResult result = client.transaction()
+                .when(Condition.notEmpty(jobs), Condition.empty(KeyRange.prefix("paused/")), Condition.revision(jobs, Is.LESS_OR_EQUAL, revision),
+                        Condition.createRevision(jobs, Is.GREATER, 0), Condition.version(jobs, Is.EQUAL, 1),
+                        Condition.value(jobs, Is.LESS, bytes("3")), Condition.lease(jobs, Is.EQUAL, "0"))
+                .list(jobs, Transaction.SortBy.CREATE_REVISION, ReadOption.limit(1))
+                .get("jobs/a")
+                .list(KeyRange.all(), ReadOption.reverse(), ReadOption.keysOnly())
+                .count(jobs)
+                .delete(KeyRange.prefix("none/"))
+                .getAndDelete(jobs)
+                .commit();
+        assertThat(result.read()).extracting(entry -> entry.orElseThrow().text()).containsExactly("2");
+        assertThat(result.ranges())
+                .extracting(range -> range.entries().stream().map(entry -> entry.key() + "=" + entry.text()).toList() + " " + range.count()
+                        + " " + range.more())
+                .containsExactly("[jobs/b=1] 1 true", "[jobs/b=, jobs/a=] 2 false", "[] 2 false", "[jobs/a=2, jobs/b=1] 2 false");
+        assertThat(client.transaction().when(Condition.notEmpty(jobs)).count(jobs).commit().ranges()).isEmpty();
+        assertThatThrownBy(() -> client.transaction().list(jobs, ReadOption.local()).commit()).hasMessageContaining("consistency");
     }
 
     @Test

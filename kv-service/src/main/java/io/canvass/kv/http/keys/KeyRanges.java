@@ -18,7 +18,7 @@ import io.canvass.kv.store.KeySpan;
 import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.raft.core.Bytes;
 
-/** Parses the range of a delete: a prefix, a half-open interval, or explicitly all keys. */
+/** Parses the range of a command: a prefix, a half-open interval, or all keys. A delete must name all keys explicitly. */
 final class KeyRanges {
     static final String ALL = "all";
     static final List<String> PARAMETERS =
@@ -69,6 +69,19 @@ final class KeyRanges {
         }
         KeyRange.Builder range = KeyRange.newBuilder().setStart(unsafe(from));
         return (end.isPresent() ? range.setEnd(unsafe(end.get())) : range.setUnbounded(true)).build();
+    }
+
+    /** Like {@link #of}, but the default is all keys, and an end that equals the start gives an empty range, as in a query. */
+    static KeyRange toRead(
+            Optional<Bytes> prefix,
+            Optional<Bytes> start,
+            Optional<Bytes> end,
+            boolean all,
+            Function<String, ProblemException> invalid) {
+        if (!all && prefix.isEmpty() && isSomething(end) && end.equals(start)) {
+            return KeyRange.newBuilder().setStart(unsafe(end.get())).setEnd(unsafe(end.get())).build();
+        }
+        return of(prefix, start, end, all || !(isSomething(prefix) || isSomething(start) || end.isPresent()), invalid);
     }
 
     /** @param range a range created by this class */

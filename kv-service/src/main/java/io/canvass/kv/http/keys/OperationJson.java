@@ -18,6 +18,7 @@ import io.canvass.kv.service.CommandLimits;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.Get;
+import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Precondition;
 import io.canvass.proto.kv.v1.Put;
@@ -26,12 +27,16 @@ import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Parses one operation: {@code {"put":{…}}}, {@code {"delete":{…}}} or {@code {"get":{…}}}. Binary keys use {@code key64}
- * (base64url), and binary values use {@code value64} (base64). Not thread-safe.
+ * Parses one operation: {@code {"put":{…}}}, {@code {"delete":{…}}}, {@code {"get":{…}}} or, in a transaction,
+ * {@code {"range":{…}}}. Binary keys use {@code key64} (base64url), and binary values use {@code value64} (base64). Not
+ * thread-safe.
  */
 final class OperationJson {
     static final List<String> KINDS = List.of("put", "delete", "get");
+    /** The members that name a range. */
+    static final List<String> RANGE = List.of("prefix", "prefix64", "start", "start64", "end", "end64", "all");
 
+    private static final List<String> TRANSACTION_KINDS = List.of("put", "delete", "get", "range");
     private static final List<String> PUT = List.of("key", "key64", "value", "value64", "ttl", "lease", "prev");
     private static final List<String> DELETE =
             List.of("key", "key64", "prefix", "prefix64", "start", "start64", "end", "end64", "all", "prev");
@@ -75,18 +80,20 @@ final class OperationJson {
     Operation read() {
         budget.operation();
         Operation.Builder operation = Operation.newBuilder();
-        json.object(KINDS, kind -> {
+        String kinds = conditional ? "put, delete and get" : "put, delete, get and range";
+        json.object(conditional ? KINDS : TRANSACTION_KINDS, kind -> {
             if (operation.getKindCase() != Operation.KindCase.KIND_NOT_SET) {
-                throw json.invalid("is a second operation in one object; use only one of put, delete and get");
+                throw json.invalid("is a second operation in one object; use only one of " + kinds);
             }
             switch (kind) {
                 case "put" -> operation.setPut(put());
                 case "delete" -> delete(operation);
+                case "range" -> operation.setRange(RangeJson.read(json, new Slots()));
                 default -> operation.setGet(get());
             }
         });
         if (operation.getKindCase() == Operation.KindCase.KIND_NOT_SET) {
-            throw json.invalid("is empty; it needs one of put, delete and get");
+            throw json.invalid("is empty; it needs one of " + kinds);
         }
         return operation.build();
     }
@@ -124,26 +131,26 @@ final class OperationJson {
     private void delete(Operation.Builder operation) {
         Slots slots = new Slots();
         Conditions conditions = new Conditions();
-        boolean[] flags = new boolean[2];
+        boolean[] flags = new boolean[1];
         json.object(conditional ? CONDITIONAL_DELETE : DELETE, name -> {
             switch (name) {
                 case "ifRevision", "ifExists" -> conditions.read(name);
                 case "prev" -> flags[0] = json.flag();
-                case "all" -> flags[1] = json.flag();
                 default -> slots.read(name);
             }
         });
         boolean prev = flags[0];
-        boolean all = flags[1];
         if (slots.key == null) {
-            if (prev || conditions.found().isPresent()) {
+            if (conditional && (prev || conditions.found().isPresent())) {
                 throw json.invalid("deletes a range, but prev and conditions apply only to single keys");
             }
-            operation.setDeleteRange(KeyRanges.of(slots.prefix(), slots.start(), slots.end(), all, json::invalid));
+            KeyRange range = KeyRanges.of(slots.prefix(), slots.start(), slots.end(), slots.all, json::invalid);
+            if (prev) {
+                operation.setTakeRange(range);
+            } else {
+                operation.setDeleteRange(range);
+            }
             return;
-        }
-        if (all || slots.prefix != null || slots.start != null || slots.end != null) {
-            throw json.invalid("names both a key and a range");
         }
         Delete.Builder delete = Delete.newBuilder().setKey(slots.requireKey()).setReturnPrevious(prev);
         conditions.found().ifPresent(delete::setPrecondition);
@@ -192,6 +199,7 @@ final class OperationJson {
         private @Nullable Bytes start;
         private @Nullable Bytes end;
         private @Nullable Bytes value;
+        private boolean all;
 
         void read(String name) {
             switch (name) {
@@ -203,6 +211,7 @@ final class OperationJson {
                 case "start64" -> start = bound(start, base64url());
                 case "end" -> end = bound(end, json.utf8());
                 case "end64" -> end = bound(end, base64url());
+                case "all" -> all = json.flag();
                 case "value" -> value = value(value, json.utf8());
                 case "value64" -> value = value(value, base64());
                 default -> throw new IllegalArgumentException("Expected a key or value field, but got " + name);
@@ -213,7 +222,23 @@ final class OperationJson {
             if (key == null) {
                 throw json.invalid("has neither key nor key64");
             }
+            if (namesRange()) {
+                throw json.invalid("names both a key and a range");
+            }
             return UnsafeByteOperations.unsafeWrap(key.array());
+        }
+
+        boolean namesOnlyRange() {
+            return key == null && namesRange();
+        }
+
+        private boolean namesRange() {
+            return all || prefix != null || start != null || end != null;
+        }
+
+        /** The range of a read or comparison. */
+        KeyRange rangeToRead() {
+            return KeyRanges.toRead(prefix(), start(), end(), all, json::invalid);
         }
 
         ByteString requireValue() {

@@ -5,6 +5,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;
@@ -18,8 +19,10 @@ import io.canvass.proto.kv.v1.Txn;
 /** Parses a transaction: {@code if}, {@code then} and {@code else}. Not thread-safe. */
 final class TxnJson {
     private static final List<String> MEMBERS = List.of("if", "then", "else");
-    private static final List<String> COMPARE = List.of("key", "key64", "revision", "createRevision", "version", "value",
-            "value64", "exists", "lease");
+    private static final List<String> TARGETS = List.of("revision", "createRevision", "version", "value", "value64", "exists", "lease");
+    private static final List<String> COMPARE = Stream.of(List.of("key", "key64"), OperationJson.RANGE, TARGETS)
+            .flatMap(List::stream)
+            .toList();
     private static final List<String> RELATIONS = List.of("eq", "ne", "gt", "gte", "lt", "lte");
 
     private final JsonReader json;
@@ -77,16 +80,17 @@ final class TxnJson {
         Compare.Builder compare = Compare.newBuilder();
         OperationJson.Slots slots = operations.new Slots();
         json.object(COMPARE, name -> {
-            switch (name) {
-                case "key", "key64" -> slots.read(name);
-                default -> target(compare, name);
+            if (TARGETS.contains(name)) {
+                target(compare, name);
+            } else {
+                slots.read(name);
             }
         });
         if (compare.getTargetCase() == Compare.TargetCase.TARGET_NOT_SET) {
             throw json.invalid("compares nothing: give one of revision, createRevision, version, value, value64, exists and"
                     + " lease");
         }
-        return compare.setKey(slots.requireKey()).build();
+        return (slots.namesOnlyRange() ? compare.setRange(slots.rangeToRead()) : compare.setKey(slots.requireKey())).build();
     }
 
     private void target(Compare.Builder compare, String name) {

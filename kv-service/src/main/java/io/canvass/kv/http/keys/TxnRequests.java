@@ -21,6 +21,7 @@ import io.canvass.kv.http.request.RequestBody;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.Repeat;
 import io.canvass.kv.service.Writes;
+import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.Right;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.proto.kv.v1.Command;
@@ -71,7 +72,7 @@ final class TxnRequests implements Endpoints {
         RequestHeaders.requireContentType(request, MediaType.APPLICATION_JSON);
         long maxBytes = settings.request().maxSize().toBytes();
         Txn txn = TxnJson.read(RequestBody.parsed(request, RAW_PER_BYTE * maxBytes + RAW_OVERHEAD_BYTES, maxBytes), settings);
-        if (failIs412 && txn.getOtherwiseList().stream().anyMatch(operation -> !operation.hasGet())) {
+        if (failIs412 && txn.getOtherwiseList().stream().anyMatch(operation -> !operation.hasGet() && !operation.hasRange())) {
             throw QueryParameters.invalid("With on-fail=412, 'else' can only read, because a 412 response means that nothing"
                     + " was changed.");
         }
@@ -141,6 +142,9 @@ final class TxnRequests implements Endpoints {
                 if (operation.getDelete().getReturnPrevious()) {
                     KvJson.previous(json, stored(deleted.hasPrevious(), deleted.getPrevious()));
                 }
+                if (operation.hasTakeRange()) {
+                    RangeJson.items(json, "prevItems", deleted.getTakenList(), RangeQuery.Content.ENTRIES);
+                }
                 json.writeEndObject();
             }
             case GOT -> {
@@ -152,7 +156,12 @@ final class TxnRequests implements Endpoints {
                     json.writeNullProperty("get");
                 }
             }
-            case RANGED, TXN, OUTCOME_NOT_SET -> throw new IllegalStateException("The store returned no result for an operation");
+            case RANGED -> {
+                json.writeObjectPropertyStart("range");
+                RangeJson.write(json, operation.getRange(), result.getRanged());
+                json.writeEndObject();
+            }
+            case TXN, OUTCOME_NOT_SET -> throw new IllegalStateException("The store returned no result for an operation");
         }
     }
 
