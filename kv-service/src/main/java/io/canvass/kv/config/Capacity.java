@@ -13,6 +13,7 @@ package io.canvass.kv.config;
  * @param connections open connections on the HTTP port; always more than can wait
  * @param slowClientBytes incomplete headers, and output that clients have not taken
  * @param logBytes uncommitted log entries on a leader, and forwarded writes in flight on a follower
+ * @param responseBytes responses that are too large for the heap, and wait in direct buffers until they are sent
  * @param files how the file descriptors are divided
  */
 public record Capacity(
@@ -25,6 +26,7 @@ public record Capacity(
         int connections,
         long slowClientBytes,
         long logBytes,
+        long responseBytes,
         FileShares files) {
     private static final long KIB = 1 << 10;
     private static final long MIB = 1 << 20;
@@ -135,6 +137,7 @@ public record Capacity(
                 connections,
                 percent(rest, SLOW_CLIENT_PERCENT),
                 LOG_PER_BODY * bodyBytes,
+                responseBytes(resources.heapBytes()),
                 files);
     }
 
@@ -146,6 +149,14 @@ public record Capacity(
 
     private static long sharedBytes(Resources resources) {
         return Math.max(resources.heapBytes() - BASE_BYTES, LEAST_SHARED_BYTES);
+    }
+
+    /**
+     * The JVM allows as much direct memory as heap, and the peers need a part of it. A container has only a small reserve for it,
+     * so the share is lower for a larger heap. A gRPC message must be smaller than 2 GiB.
+     */
+    private static long responseBytes(long heapBytes) {
+        return Math.min(percent(heapBytes, 60), Math.clamp(heapBytes / 4, 160 * MIB, 2000 * MIB));
     }
 
     private static long percent(long bytes, int share) {

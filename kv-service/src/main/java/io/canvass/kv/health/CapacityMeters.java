@@ -24,6 +24,7 @@ final class CapacityMeters implements MeterBinder {
                 "active_requests", capacity.activeRequests(),
                 "body_bytes", capacity.bodyBytes(),
                 "result_bytes", capacity.resultBytes(),
+                "response_bytes", capacity.responseBytes(),
                 "watch_buffer_bytes", capacity.watchBufferBytes(),
                 "slow_client_bytes", capacity.slowClientBytes(),
                 "log_bytes", capacity.logBytes());

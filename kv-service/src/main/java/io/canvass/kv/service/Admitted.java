@@ -22,6 +22,8 @@ public final class Admitted implements AutoCloseable {
 
     /** A request that has done nothing yet waits only long enough to even out a burst. */
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
+    /** A large response takes seconds to send, and several may be ahead in the queue. */
+    private static final Duration RESPONSE_WAIT = Duration.ofSeconds(30);
     private static final ScopedValue<Admitted> CURRENT = ScopedValue.newInstance();
 
     private final Call call;
@@ -174,6 +176,11 @@ public final class Admitted implements AutoCloseable {
         if (bytes > SMALL_BYTES) {
             reserve(Part.RESULT, budgets.results, bytes, patience());
         }
+    }
+
+    /** Reserves direct memory for the whole response, until the request is closed. Call it once, and without a result. */
+    void holdResponse(long bytes) {
+        reserve(Part.RESPONSE, budgets.responses, bytes, RESPONSE_WAIT);
     }
 
     /** Call this when a long request has sent its results so far. */

@@ -21,6 +21,7 @@ final class Budgets implements MeterBinder {
     // The names of the limits, in refusals and in metrics.
     static final String BODIES = "capacity.body_bytes";
     static final String RESULTS = ResultMemory.LIMIT;
+    static final String RESPONSES = "capacity.response_bytes";
     static final String ACTIVE_REQUESTS = "capacity.active_requests";
     static final String LOG = "capacity.log_bytes";
     static final String WAITERS = "capacity.waiters";
@@ -32,6 +33,7 @@ final class Budgets implements MeterBinder {
 
     final Memory bodies;
     final Memory results;
+    final Memory responses;
     final Turns turns;
     /** The longest wait for a budget by a request that has begun its work. */
     final Duration longWait;
@@ -60,6 +62,7 @@ final class Budgets implements MeterBinder {
     Budgets(Capacity capacity, ResultMemory resultMemory, KvProperties settings, Timers timers) {
         bodies = new Memory(BODIES, "request bodies", new MemoryBudget(capacity.bodyBytes()), timers);
         results = new Memory(RESULTS, "results", resultMemory, timers);
+        responses = new Memory(RESPONSES, "large responses", new MemoryBudget(capacity.responseBytes()), timers);
         // A quarter of the threads is kept for the steps of waiting requests.
         int steps = Math.ceilDiv(capacity.activeRequests(), 4);
         turns = new Turns(steps, timers);
@@ -127,6 +130,7 @@ final class Budgets implements MeterBinder {
     public void bindTo(MeterRegistry registry) {
         used(registry, "body_bytes", () -> bodies.budget().usedBytes());
         used(registry, "result_bytes", () -> results.budget().usedBytes());
+        used(registry, "response_bytes", () -> responses.budget().usedBytes());
         used(registry, "active_requests", () -> maxActive - active.availablePermits());
     }
 

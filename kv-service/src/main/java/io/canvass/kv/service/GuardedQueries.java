@@ -18,6 +18,7 @@ import io.canvass.kv.store.KvQueries.LeasePage;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RangePage;
+import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.Right;
@@ -71,6 +72,31 @@ public final class GuardedQueries implements KvQueries {
                 ? new RequiredPermission(List.of(Right.READ, Right.WRITE), query.span(), false)
                 : RequiredPermission.on(Right.READ, query.span()));
         return scan(() -> queries.range(query), ResultBytes::of);
+    }
+
+    /** The view is closed with the current request at the latest. */
+    @Override
+    public PinnedView pin() {
+        return pin(() -> {});
+    }
+
+    /** @param beforeScan may end the read by throwing */
+    PinnedView pin(Runnable beforeScan) {
+        PinnedView view = queries.pin();
+        view.guardWith(new PinnedView.Guard() {
+            @Override
+            public void require(RequiredPermission need) {
+                GuardedQueries.this.require(need);
+            }
+
+            @Override
+            public <T> T scan(Supplier<T> slice) {
+                beforeScan.run();
+                return GuardedQueries.scan(slice, _ -> 0);
+            }
+        });
+        Admitted.current().ifPresent(request -> request.onClose(view::close));
+        return view;
     }
 
     @Override

@@ -18,6 +18,7 @@ final class Holdings {
     enum Part {
         BODY,
         RESULT,
+        RESPONSE,
         QUEUE_PLACE,
         THREAD,
         TURN

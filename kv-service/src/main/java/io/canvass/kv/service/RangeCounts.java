@@ -4,14 +4,16 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
 
+import io.canvass.kv.store.KeyCount;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.raft.core.Bytes;
 import org.springframework.stereotype.Component;
 
 /**
- * Counts a range of any size at one revision. Counting in slices keeps memory constant, holds store resources only briefly
+ * Counts a range of any size at one revision. Counting in slices keeps memory constant, holds store locks only briefly
  * and lets the request time out. Thread-safe.
  */
 @Component
@@ -35,19 +37,30 @@ public final class RangeCounts {
      * @param startNanos the {@link System#nanoTime} at which the request started
      * @throws Refusal if the count times out
      */
-    @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted, so a long count would delay other requests.
     public Count count(KeySpan span, RangeQuery.Order order, Optional<Bytes> separator, ReadOptions options, long startNanos) {
-        // The store tracks its total key count. Any other count needs a scan.
-        boolean isKnown = span.equals(KeySpan.ALL) && separator.isEmpty() && options.revision().isEmpty();
-        KvQueries.RangePage slice = reader.range(new RangeQuery(
-                span, isKnown ? Integer.MAX_VALUE : SLICE, 0, order, RangeQuery.Content.COUNT, separator, options.revision(),
-                Optional.empty()));
+        return separator.isEmpty() ? keys(span, options, startNanos) : folded(span, order, separator, options, startNanos);
+    }
+
+    private Count keys(KeySpan span, ReadOptions options, long startNanos) {
+        try (PinnedView view = reader.pin()) {
+            KeyCount keys = new KeyCount(view, span, options.revision());
+            OptionalLong count = keys.step();
+            while (count.isEmpty()) {
+                requireTime(options, startNanos, keys.atLeast());
+                count = keys.step();
+            }
+            return new Count(keys.revision(), count.getAsLong());
+        }
+    }
+
+    @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted, so a long count would delay other requests.
+    private Count folded(KeySpan span, RangeQuery.Order order, Optional<Bytes> separator, ReadOptions options, long startNanos) {
+        KvQueries.RangePage slice = reader.range(
+                new RangeQuery(span, SLICE, 0, order, RangeQuery.Content.COUNT, separator, options.revision(), Optional.empty()));
         long revision = slice.revision();
         long count = slice.count();
         while (slice.more()) {
-            if (System.nanoTime() - startNanos > options.timeout().toNanos()) {
-                throw tooLong(options.timeout(), count);
-            }
+            requireTime(options, startNanos, count);
             Thread.yield();
             slice = reader.range(new RangeQuery(
                     span, SLICE, 0, order, RangeQuery.Content.COUNT, separator, OptionalLong.of(revision),
@@ -55,6 +68,12 @@ public final class RangeCounts {
             count += slice.count();
         }
         return new Count(revision, count);
+    }
+
+    private static void requireTime(ReadOptions options, long startNanos, long count) {
+        if (System.nanoTime() - startNanos > options.timeout().toNanos()) {
+            throw tooLong(options.timeout(), count);
+        }
     }
 
     private static Refusal tooLong(Duration timeout, long count) {

@@ -12,6 +12,7 @@ import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.DamagedStateException;
 import io.canvass.kv.store.RevisionCompactedException;
 import io.canvass.kv.store.RevisionInFutureException;
+import io.canvass.kv.store.ViewLostException;
 
 /** Why a request failed. It has no stack trace, because it does not indicate a bug. Immutable. */
 public final class Refusal extends RuntimeException {
@@ -95,6 +96,7 @@ public final class Refusal extends RuntimeException {
             case BusyStoreException _ ->
                 of(Kind.OVERLOADED, message + " Nothing was done. Use another node, or retry after a second.")
                         .ofLimit(Budgets.STORE_READS, BusyStoreException.LIMIT);
+            case ViewLostException _ -> of(Kind.STARTING, message + " Send the request again.");
             case RevisionCompactedException compacted ->
                 of(Kind.REVISION_COMPACTED, message).with("compactRevision", compacted.compactRevision());
             case RevisionInFutureException _ -> of(Kind.REVISION_IN_FUTURE,

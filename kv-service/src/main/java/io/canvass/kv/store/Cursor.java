@@ -125,6 +125,11 @@ final class Cursor implements AutoCloseable {
         return rows.value();
     }
 
+    /** Copies as much of the value as fits, and returns its whole length. */
+    int value(byte[] beginning) {
+        return rows.value(beginning);
+    }
+
     /** Returns false if RocksDB gave up the move at a long run of deleted rows. */
     private boolean arrived() {
         key = rows.isValid() ? rows.key() : null;

@@ -4,8 +4,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 import io.canvass.raft.storage.RocksManifest;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,8 @@ final class Database implements AutoCloseable {
     private final ReadOptions latest = new ReadOptions();
     private final RecentKeys recent = new RecentKeys(RecentKeys.MAX_BYTES);
     private final ResultSummaries resultSummaries = new ResultSummaries();
+    private final KnownCounts counts = new KnownCounts(KnownCounts.MAX_BYTES);
+    private final Set<ReadView> pinned = new HashSet<>();
     private final EmptySpans withoutKeys = new EmptySpans();
     private final EmptySpans withoutRows = new EmptySpans();
     private final HistorySpace historySpace;
@@ -234,6 +238,36 @@ final class Database implements AutoCloseable {
         }
     }
 
+    /** The length of a row's value; negative if there is no such row. */
+    int length(ColumnFamilyHandle family, ReadOptions options, byte[] key) {
+        try {
+            return rocks.get(family, options, key, new byte[1]);
+        } catch (RocksDBException e) {
+            throw cannotRead(e);
+        }
+    }
+
+    KnownCounts counts() {
+        return counts;
+    }
+
+    /** Keeps the view open until {@link #unpin} is called or the database is closed. */
+    void pin(ReadView view) {
+        synchronized (pinned) {
+            view.keepOpen();
+            pinned.add(view);
+        }
+    }
+
+    /** May overlap or follow {@link #close}. */
+    void unpin(ReadView view) {
+        synchronized (pinned) {
+            if (pinned.remove(view)) {
+                view.release();
+            }
+        }
+    }
+
     HistorySpace historySpace() {
         return historySpace;
     }
@@ -394,6 +428,10 @@ final class Database implements AutoCloseable {
     /** Discards unflushed writes. */
     @Override
     public void close() {
+        synchronized (pinned) {
+            pinned.forEach(ReadView::release);
+            pinned.clear();
+        }
         handles.forEach(ColumnFamilyHandle::close);
         historySpace.close();
         latest.close();

@@ -213,6 +213,15 @@ final class KeyLayout {
         return Optional.of(new StoredValue(key, value, createRevision, revision, version, lease));
     }
 
+    /** Decodes the first {@link #VALUE_OFFSET} bytes of a {@link #PUT} record that is {@code recordBytes} long. */
+    static KeyState stateOf(byte[] head, int recordBytes, long revision) {
+        if (recordBytes < VALUE_OFFSET || head[0] != PUT) {
+            throw StoreException.damaged("the stored version of a key at revision " + revision + " cannot be read");
+        }
+        ByteBuffer in = ByteBuffer.wrap(head, 1, VALUE_OFFSET - 1);
+        return new KeyState(in.getLong(), revision, in.getLong(), in.getLong());
+    }
+
     /** Encodes one change. A row of {@code changes} is a concatenation of these. */
     static byte[] change(byte kind, byte[] key) {
         return ByteBuffer.allocate(1 + Integer.BYTES + key.length).put(kind).putInt(key.length).put(key).array();

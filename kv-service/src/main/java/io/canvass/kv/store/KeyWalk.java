@@ -1,5 +1,7 @@
 package io.canvass.kv.store;
 
+import java.util.Arrays;
+
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.ReadOptions;
 
@@ -23,6 +25,12 @@ abstract sealed class KeyWalk implements AutoCloseable {
     abstract byte[] key();
 
     abstract StoredValue entry();
+
+    /** The key's metadata, without reading its value. */
+    abstract KeyState state();
+
+    /** The length of the key's value, without copying it. */
+    abstract int valueBytes();
 
     @Override
     public abstract void close();
@@ -76,7 +84,17 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         @Override
         StoredValue entry() {
-            return Reads.existing(database, options, Bytes.wrap(index.key()), KeyState.decode(index.value()));
+            return Reads.existing(database, options, Bytes.wrap(index.key()), state());
+        }
+
+        @Override
+        KeyState state() {
+            return KeyState.decode(index.value());
+        }
+
+        @Override
+        int valueBytes() {
+            return Reads.valueBytes(database, options, Bytes.wrap(index.key()), state().modRevision());
         }
 
         @Override
@@ -87,10 +105,18 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
     /** Iterates over the keys that existed at a past revision by reading the {@code versions} column family. */
     static final class Past extends KeyWalk {
+        /** A step costs a fraction of a seek, and most keys have few versions. */
+        private static final int STEPS_BEFORE_SEEK = 2;
+        /** A key with more versions may end in a long run of reclaimed rows, which a step would visit and a seek does not. */
+        private static final int MAX_STEPPED_VERSION = 64;
+
         private final Cursor versions;
         private final long revision;
         /** The user key at the iterator's position, while the iterator is valid. */
         private byte[] key = new byte[0];
+        /** The record at the iterator's position, up to its value. */
+        private final byte[] head = new byte[KeyLayout.VALUE_OFFSET];
+        private int recordBytes;
 
         Past(Database database, ReadOptions options, KeySpan span, long revision) {
             versions = database.cursor(database.versions(), options, KeyLayout.versionsOf(span));
@@ -117,7 +143,11 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         @Override
         void next() {
-            versions.seek(KeyLayout.versionsEnd(key));
+            if (state().version() <= MAX_STEPPED_VERSION) {
+                advanceTo(KeyLayout.versionsEnd(key));
+            } else {
+                versions.seek(KeyLayout.versionsEnd(key));
+            }
             settleForward();
         }
 
@@ -127,15 +157,26 @@ abstract sealed class KeyWalk implements AutoCloseable {
             settleBackward();
         }
 
+        /** Moves to the first row at or after {@code target}, which must be after the current row. */
+        private void advanceTo(byte[] target) {
+            for (int steps = 0; steps < STEPS_BEFORE_SEEK; steps++) {
+                versions.next();
+                if (!versions.isValid() || Arrays.compareUnsigned(versions.key(), target) >= 0) {
+                    return;
+                }
+            }
+            versions.seek(target);
+        }
+
         private void settleForward() {
             while (versions.isValid()) {
                 byte[] row = versions.key();
                 key = KeyLayout.keyOf(row);
                 if (KeyLayout.revisionOf(row) > revision) {
                     byte[] wanted = KeyLayout.versionKey(key, revision);
-                    versions.seek(wanted);
+                    advanceTo(wanted);
                     if (!versions.isValid() || !KeyLayout.sameKey(versions.key(), wanted)) {
-                        // The key was created after the requested revision, so the seek has already moved past it.
+                        // The key was created after the requested revision, so the cursor has already moved past it.
                         continue;
                     }
                 }
@@ -159,7 +200,8 @@ abstract sealed class KeyWalk implements AutoCloseable {
         }
 
         private boolean existed() {
-            return versions.value()[0] != KeyLayout.DELETE;
+            recordBytes = versions.value(head);
+            return head[0] != KeyLayout.DELETE || recordBytes != 1;
         }
 
         @Override
@@ -176,6 +218,16 @@ abstract sealed class KeyWalk implements AutoCloseable {
         StoredValue entry() {
             return KeyLayout.stored(Bytes.wrap(key), KeyLayout.revisionOf(versions.key()), versions.value())
                     .orElseThrow();
+        }
+
+        @Override
+        KeyState state() {
+            return KeyLayout.stateOf(head, recordBytes, KeyLayout.revisionOf(versions.key()));
+        }
+
+        @Override
+        int valueBytes() {
+            return recordBytes - KeyLayout.VALUE_OFFSET;
         }
 
         @Override

@@ -23,6 +23,9 @@ public interface KvQueries extends KvReader {
 
     RangePage range(RangeQuery query);
 
+    /** Pins the current state for a read of any length. Close the result. */
+    PinnedView pin();
+
     /**
      * Returns a key's versions, newest first, back to the compact revision. A deletion is a version without a value.
      *

@@ -52,6 +52,11 @@ final class Queries implements KvQueries {
     }
 
     @Override
+    public PinnedView pin() {
+        return store.read((database, view) -> new PinnedView(store, database, view));
+    }
+
+    @Override
     public History history(Bytes key, OptionalLong before, int limit, long maxBytes) {
         requireBounds(limit, maxBytes);
         return store.read((database, view) -> Histories.versions(database, view, key, before, limit, maxBytes));

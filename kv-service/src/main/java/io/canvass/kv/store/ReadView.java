@@ -11,6 +11,7 @@ final class ReadView implements AutoCloseable {
     private final Snapshot snapshot;
     private final ReadOptions options;
     private final StoreState state;
+    private boolean keptOpen;
 
     ReadView(Database database) {
         this.database = database;
@@ -64,8 +65,19 @@ final class ReadView implements AutoCloseable {
         }
     }
 
+    /** From now on, only {@link #release} ends the view. */
+    void keepOpen() {
+        keptOpen = true;
+    }
+
     @Override
     public void close() {
+        if (!keptOpen) {
+            release();
+        }
+    }
+
+    void release() {
         options.close();
         database.release(snapshot);
     }

@@ -46,6 +46,15 @@ final class Reads {
         return find(database, options, key, revision).orElseThrow(() -> missing(key, revision));
     }
 
+    /** The length of the value that {@link #version} returns. */
+    static int valueBytes(Database database, ReadOptions options, Bytes key, long revision) {
+        int recordBytes = database.length(database.versions(), options, KeyLayout.versionKey(key.array(), revision));
+        if (recordBytes < KeyLayout.VALUE_OFFSET) {
+            throw missing(key, revision);
+        }
+        return recordBytes - KeyLayout.VALUE_OFFSET;
+    }
+
     private static Optional<StoredValue> find(Database database, ReadOptions options, Bytes key, long revision) {
         return database.get(database.versions(), options, KeyLayout.versionKey(key.array(), revision))
                 .flatMap(record -> KeyLayout.stored(key, revision, record));

@@ -31,6 +31,7 @@ import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RangePage;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.RequiredPermission;
 import io.canvass.kv.store.StoreObserver;
@@ -318,6 +319,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     @Override
     public RangePage range(RangeQuery query) {
         return queries().range(query);
+    }
+
+    @Override
+    public PinnedView pin() {
+        return queries().pin();
     }
 
     @Override

@@ -253,6 +253,8 @@ class RangesTest extends ApiTest {
             store.seed(Bytes.ofUtf8("k" + i), new byte[0]);
         }
         assertThat(http.get("/v1/kv?count-only=true&prefix=k").json().path("count").asInt()).isEqualTo(10_001);
+        // The count at the first revision is known by now.
+        store.seed(Bytes.ofUtf8("k"), new byte[0]);
 
         ReadOptions options = ReadOptions.plain(server.bean(KvProperties.class));
         long longAgo = System.nanoTime() - 2 * options.timeout().toNanos();

@@ -43,7 +43,8 @@ class BurstTest {
     void requestsBeyondTheBudgetWaitWithoutBuffersAndAreServedLater() throws IOException {
         Capacity small = Capacity.of(TestServer.SMALL, Capacity.Port.DEFAULT, new Resources(64 << 20, 20_000));
         Capacity capacity = new Capacity(small.watches(), small.waiters(), small.bodyBytes(), small.resultBytes(),
-                small.watchBufferBytes(), small.activeRequests(), 2 * REQUESTS, small.slowClientBytes(), small.logBytes(), small.files());
+                small.watchBufferBytes(), small.activeRequests(), 2 * REQUESTS, small.slowClientBytes(), small.logBytes(),
+                small.responseBytes(), small.files());
         TestServer server = TestServer.start(TestServer.SMALL, List.of(capacity, new ServletRegistrationBean<>(new Blocking(), "/block")));
         try (Clients clients = new Clients()) {
             long before = Clients.liveBytes();

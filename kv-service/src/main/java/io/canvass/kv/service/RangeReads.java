@@ -1,0 +1,152 @@
+package io.canvass.kv.service;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.store.Branches;
+import io.canvass.kv.store.Comparisons;
+import io.canvass.kv.store.PinnedView;
+import io.canvass.kv.store.RangeComparisons;
+import io.canvass.kv.store.RangeRead;
+import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.Right;
+import io.canvass.kv.store.Validity;
+import io.canvass.proto.kv.v1.KeyRange;
+import io.canvass.proto.kv.v1.Operation;
+import io.canvass.proto.kv.v1.Range;
+import io.canvass.proto.kv.v1.Txn;
+import org.springframework.stereotype.Component;
+
+/**
+ * Runs a transaction without writes on this node, at one revision and over any number of keys. A compaction during the read does
+ * not affect it. Thread-safe.
+ *
+ * <p>The result is measured first. Then its memory is reserved at once, so two large reads never wait for each other's half.
+ */
+@Component
+public final class RangeReads {
+    /** A result that needs more heap is read page by page while it is encoded. */
+    private static final long MAX_HEAP_BYTES = 2 << 20;
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+    private final GuardedQueries queries;
+    private final Security security;
+    private final Budgets budgets;
+
+    RangeReads(GuardedQueries queries, Security security, Budgets budgets) {
+        this.queries = queries;
+        this.security = security;
+        this.budgets = budgets;
+    }
+
+    /**
+     * Call it inside a request, after the read barrier. The caller needs the rights for all branches. Every read has the result
+     * of a range, also that of a single key.
+     *
+     * @throws Refusal if the result is too large, or its memory is not free in time
+     */
+    public ReadResult read(Txn txn, RangeRead.Encoding encoding) {
+        requireRights(txn);
+        Admitted request = Admitted.current().orElseThrow();
+        PinnedView view = queries.pin(() -> requireClient(request));
+        try {
+            Branches branches = new Branches(txn, compare -> RangeComparisons.holds(view, compare));
+            List<RangeRead> reads = new ArrayList<>();
+            branches.operations().forEach(operation -> reads.add(new RangeRead(view, rangeOf(operation), encoding)));
+            boolean isLarge = reserve(reads, request);
+            reads.forEach(RangeRead::prepare);
+            return isLarge ? ReadResult.paged(view, branches, reads, request) : ReadResult.whole(view, branches, reads, request);
+        } catch (RuntimeException | Error e) {
+            view.close();
+            throw e;
+        }
+    }
+
+    /** Nothing else limits the time of a read. */
+    private static void requireClient(Admitted request) {
+        if (request.client().isGone()) {
+            throw Refusal.of(Refusal.Kind.TOO_STALE, "The client disconnected during the read.");
+        }
+    }
+
+    private void requireRights(Txn txn) {
+        if (!security.isOn()) {
+            return;
+        }
+        Branches.everyComparison(txn)
+                .forEach(compare -> security.requireCurrent(RequiredPermission.on(Right.READ, Comparisons.span(compare))));
+        Branches.everyOperation(txn).stream()
+                .filter(operation -> !operation.hasTxn())
+                .map(operation -> Validity.span(rangeOf(operation).getRange()))
+                .forEach(span -> security.requireCurrent(RequiredPermission.on(Right.READ, span)));
+    }
+
+    private static Range rangeOf(Operation operation) {
+        if (operation.hasRange()) {
+            return operation.getRange();
+        }
+        if (!operation.hasGet()) {
+            throw new IllegalArgumentException("Expected a read, but got " + operation.getKindCase());
+        }
+        ByteString key = operation.getGet().getKey();
+        return Range.newBuilder().setRange(KeyRange.newBuilder().setStart(key).setEnd(key.concat(ZERO))).build();
+    }
+
+    /** Returns whether the result is too large for the heap. */
+    private boolean reserve(List<RangeRead> reads, Admitted request) {
+        long sortBytes = survey(reads);
+        // The budget counts each byte twice, but the sorted keys have no copy.
+        long sortShare = sortBytes / 2;
+        long maxShare = budgets.results.budget().maxBytes();
+        if (sortShare > maxShare) {
+            throw tooLarge("Sorting the range needs " + sortBytes + " bytes, but this node has " + 2 * maxShare + " for it",
+                    Budgets.RESULTS, maxShare, "Set a lower limit, sort by key");
+        }
+        request.holdResult(sortShare);
+        RangeRead.Size size = RangeRead.Size.NONE;
+        for (RangeRead read : reads) {
+            read.measure();
+            size = size.plus(read.size());
+            requireFits(size.encodedBytes());
+        }
+        request.releaseResult();
+        if (size.heapBytes() <= MAX_HEAP_BYTES) {
+            request.holdResult(sortShare + size.heapBytes());
+            return false;
+        }
+        request.holdResponse(size.encodedBytes());
+        requireClient(request);
+        request.holdResult(sortShare + ReadResult.PAGE_BYTES + size.largestBytes());
+        return true;
+    }
+
+    /** Returns the heap that sorting needs. */
+    private long survey(List<RangeRead> reads) {
+        long keptBytes = 0;
+        long encodedBytes = 0;
+        long sortBytes = 0;
+        for (RangeRead read : reads) {
+            read.survey(Admitted.SMALL_BYTES - keptBytes, budgets.responses.budget().maxBytes() - encodedBytes);
+            encodedBytes += read.size().encodedBytes();
+            requireFits(encodedBytes);
+            keptBytes += read.keptBytes();
+            sortBytes += read.sortBytes();
+        }
+        return sortBytes;
+    }
+
+    private void requireFits(long encodedBytes) {
+        long maxBytes = budgets.responses.budget().maxBytes();
+        if (encodedBytes > maxBytes) {
+            throw tooLarge("The response would have more than " + maxBytes + " bytes", Budgets.RESPONSES, maxBytes,
+                    "Read the range in pages or as a stream");
+        }
+    }
+
+    private static Refusal tooLarge(String what, String name, long limit, String advice) {
+        return Refusal.of(Refusal.Kind.INVALID, what + " (" + name + "). " + advice + ", or give the node a larger heap.")
+                .ofLimit(name, limit);
+    }
+}

@@ -1,0 +1,74 @@
+package io.canvass.kv.service;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Consumer;
+
+import io.canvass.kv.store.Branches;
+import io.canvass.kv.store.PinnedView;
+import io.canvass.kv.store.RangeRead;
+import io.canvass.kv.store.StoredValue;
+import io.canvass.proto.kv.v1.OperationResult;
+import io.canvass.proto.kv.v1.Ranged;
+import io.canvass.proto.kv.v1.TxnDone;
+
+/**
+ * What {@link RangeReads} found.
+ *
+ * @param revision the store's revision when the transaction ran
+ * @param done has the entries, unless {@code paged} has them
+ * @param paged for a large result, the entries of each range in {@code done}, depth first; otherwise empty
+ */
+public record ReadResult(long revision, TxnDone done, List<Entries> paged) {
+    static final long PAGE_BYTES = 256 << 10;
+
+    /** The entries of one range, which are still in the store. */
+    public interface Entries {
+        long encodedBytes();
+
+        /** Reads the entries. Call it once, inside the request, and for the ranges in their order. */
+        void forEach(Consumer<StoredValue> action);
+    }
+
+    static ReadResult whole(PinnedView view, Branches branches, List<RangeRead> reads, Admitted request) {
+        List<OperationResult> results = new ArrayList<>();
+        for (RangeRead read : reads) {
+            Ranged.Builder ranged = read.summary().toBuilder();
+            drain(read, request, entry -> ranged.addEntries(entry.message()));
+            results.add(OperationResult.newBuilder().setRanged(ranged).build());
+        }
+        view.close();
+        return new ReadResult(view.revision(), branches.done(results.iterator()), List.of());
+    }
+
+    static ReadResult paged(PinnedView view, Branches branches, List<RangeRead> reads, Admitted request) {
+        List<Entries> paged = new ArrayList<>();
+        for (RangeRead read : reads) {
+            boolean isLast = paged.size() == reads.size() - 1;
+            paged.add(new Entries() {
+                @Override
+                public long encodedBytes() {
+                    return read.size().encodedBytes();
+                }
+
+                @Override
+                public void forEach(Consumer<StoredValue> action) {
+                    drain(read, request, action);
+                    if (isLast) {
+                        view.close();
+                        request.releaseResult();
+                    }
+                }
+            });
+        }
+        TxnDone outline = branches.done(reads.stream().map(read -> OperationResult.newBuilder().setRanged(read.summary()).build()).iterator());
+        return new ReadResult(view.revision(), outline, List.copyOf(paged));
+    }
+
+    private static void drain(RangeRead read, Admitted request, Consumer<StoredValue> action) {
+        while (read.hasMorePages()) {
+            read.nextPage(PAGE_BYTES).forEach(action);
+            request.madeProgress();
+        }
+    }
+}

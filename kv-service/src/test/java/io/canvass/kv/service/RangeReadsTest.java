@@ -1,0 +1,142 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.api.Rights;
+import io.canvass.kv.api.TestServer;
+import io.canvass.kv.replica.MemoryBudget;
+import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Security;
+import io.canvass.kv.store.RangeRead;
+import io.canvass.kv.store.Right;
+import io.canvass.proto.kv.v1.Compare;
+import io.canvass.proto.kv.v1.KeyRange;
+import io.canvass.proto.kv.v1.Operation;
+import io.canvass.proto.kv.v1.Range;
+import io.canvass.proto.kv.v1.Txn;
+import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.awaitility.Awaitility.await;
+
+/** The rights and budgets of transactions without writes. */
+class RangeReadsTest {
+    private static final TestServer SERVER = TestServer.guarded();
+    private static final RangeRead.Encoding VALUES = (_, valueBytes) -> valueBytes;
+    private static final int KEYS = 50;
+    private static final int VALUE_BYTES = 60_000;
+
+    private final RangeReads reads = SERVER.bean(RangeReads.class);
+    private final Budgets budgets = SERVER.bean(Budgets.class);
+    private final MemoryBudget responses = budgets.responses.budget();
+    private Call reader;
+
+    @BeforeEach
+    void fill() {
+        SERVER.store().reset();
+        String header = new Rights(SERVER.store()).token("reader", Rights.grant(Right.READ, "a"));
+        reader = new Call(SERVER.bean(Security.class).identify(Optional.of(header.split(": ", 2)[1]), List.of()), "POST", "/test", "127.0.0.1", "test");
+        for (int i = 0; i < KEYS; i++) {
+            SERVER.store().seed(Bytes.ofUtf8("a/" + i), new byte[VALUE_BYTES]);
+        }
+    }
+
+    @AfterEach
+    void everythingIsGivenBack() {
+        assertThat(responses.usedBytes()).isZero();
+        assertThat(budgets.results.budget().usedBytes()).isZero();
+    }
+
+    @AfterAll
+    static void stop() {
+        SERVER.stop();
+    }
+
+    private static KeyRange prefix(String prefix) {
+        return KeyRange.newBuilder().setStart(ByteString.copyFromUtf8(prefix)).setPrefix(true).build();
+    }
+
+    private static Operation range(String prefix) {
+        return Operation.newBuilder().setRange(Range.newBuilder().setRange(prefix(prefix))).build();
+    }
+
+    private Admitted admit(Client client) {
+        return SERVER.bean(Admission.class).admit(reader, client);
+    }
+
+    private Refusal refusal(Txn.Builder txn, RangeRead.Encoding encoding, Client client) {
+        try (Admitted request = admit(client)) {
+            Throwable failure = catchThrowable(() -> request.run(() -> reads.read(txn.build(), encoding)));
+            assertThat(failure).isNotNull();
+            return Refusal.from(failure).orElseThrow();
+        }
+    }
+
+    @Test
+    void theBranchThatDoesNotRunNeedsItsRightsToo() {
+        Compare compare = Compare.newBuilder().setRange(prefix("")).setRelation(Compare.Relation.EQUAL).setExists(true).build();
+        for (Txn.Builder inner : List.of(Txn.newBuilder().addThen(range("b")), Txn.newBuilder().addCompare(compare))) {
+            Txn.Builder txn = Txn.newBuilder().addThen(range("a/1")).addOtherwise(Operation.newBuilder().setTxn(inner));
+            assertThat(refusal(txn, VALUES, Client.NONE).kind()).isEqualTo(Refusal.Kind.FORBIDDEN);
+        }
+    }
+
+    @Test
+    void aLargeReadWaitsForItsMemoryAndKeepsItUntilTheRequestEnds() throws Exception {
+        try (Admitted large = admit(Client.NONE); Admitted smaller = admit(Client.NONE)) {
+            CompletableFuture<ReadResult> waiting;
+            try (MemoryBudget.Hold _ = responses.reserve(responses.maxBytes(), Duration.ZERO).orElseThrow()) {
+                waiting = CompletableFuture.supplyAsync(
+                        () -> large.run(() -> reads.read(Txn.newBuilder().addThen(range("a/")).build(), VALUES)), Thread::startVirtualThread);
+                await().until(responses::hasWaiters);
+                ReadResult result = smaller.run(() -> reads.read(Txn.newBuilder().addThen(range("a/1")).build(), VALUES));
+                assertThat(result.done().getResults(0).getRanged().getEntriesCount()).isEqualTo(11);
+                SERVER.store().compact(SERVER.store().seed(Bytes.ofUtf8("a/new"), new byte[0]).modRevision());
+            }
+            ReadResult.Entries entries = waiting.get().paged().getFirst();
+            AtomicInteger count = new AtomicInteger();
+            large.run(() -> {
+                entries.forEach(_ -> count.incrementAndGet());
+                return true;
+            });
+            assertThat(count).hasValue(KEYS);
+            assertThat(responses.usedBytes()).isGreaterThanOrEqualTo((long) KEYS * VALUE_BYTES);
+        }
+    }
+
+    @Test
+    void aResponseMayFillTheBudgetAndALargerOneIsRefused() {
+        Txn.Builder txn = Txn.newBuilder().addThen(range("a/"));
+        long perKey = responses.maxBytes() / KEYS;
+        try (Admitted request = admit(Client.NONE)) {
+            assertThat(request.run(() -> reads.read(txn.build(), (_, _) -> perKey)).paged()).hasSize(1);
+        }
+        Refusal refusal = refusal(txn, (_, _) -> perKey + 1, Client.NONE);
+        assertThat(refusal.kind()).isEqualTo(Refusal.Kind.INVALID);
+        assertThat(refusal.detail()).contains("capacity.response_bytes", Long.toString(responses.maxBytes()));
+    }
+
+    @Test
+    void aReadEndsWhenItsClientHasLeft() {
+        Client gone = new Client() {
+            @Override
+            public boolean isGone() {
+                return true;
+            }
+
+            @Override
+            public void disconnectIfBlocked(Duration silence) {}
+        };
+        assertThat(refusal(Txn.newBuilder().addThen(range("a/1")), VALUES, gone).detail()).contains("disconnected");
+    }
+}
