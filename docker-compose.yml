@@ -4,6 +4,7 @@
 #
 #   docker compose --profile monitoring up     Prometheus on port 9090, Grafana on port 3000
 #   docker compose --profile chaos up chaos    pauses, disconnects and kills nodes; see docker/chaos --help
+#   docker compose -f docker-compose.yml -f docker/etcd.yml up     the etcd API on ports 2379 to 2381
 #
 # Variables, from the environment or a .env file: CANVASS_IMAGE (use this image instead of building one), CANVASS_JAR
 # and CANVASS_BUILD_BASE (see the Dockerfile), CANVASS_MEMORY (per node), CANVASS_ELECTION_TIMEOUT (raise it on a busy

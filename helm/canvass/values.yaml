@@ -60,6 +60,13 @@ service:
     enabled: true
     annotations: {}
 
+etcd:
+  enabled: false
+  port: 2379
+  servicePort: 2379
+  nodePort: null
+  url: ""
+
 persistence:
   size: 10Gi
   storageClass: null

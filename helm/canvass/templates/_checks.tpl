@@ -21,6 +21,7 @@
 {{- if eq (int .Values.ports.http) (int .Values.ports.peer) }}
 {{- fail (printf "ports: http and peer are both %d. Use different ports. Nothing was changed." (int .Values.ports.http)) }}
 {{- end }}
+{{- include "canvass.checkEtcd" . }}
 {{- $name := include "canvass.fullname" . }}
 {{- if not (regexMatch "^[a-z][-a-z0-9]*$" $name) }}
 {{- fail (printf "fullnameOverride: %s cannot be the name of a Service. Set fullnameOverride to a name that begins with a letter and has no dot. Nothing was changed." $name) }}

@@ -10,6 +10,12 @@
   value: /data/node
 - name: SERVER_PORT
   value: {{ .Values.ports.http | toString | quote }}
+{{- with include "canvass.etcdPort" . }}
+- name: KV_ETCD_PORT
+  value: {{ . | quote }}
+- name: KV_ETCD_URL
+  value: {{ default (include "canvass.etcdUrl" (dict "root" $ "pod" "$(KV_NODE_ID)")) $.Values.etcd.url | quote }}
+{{- end }}
 # For kubectl exec POD -- kvctl.
 - name: KVCTL_URL
   value: $(KV_NODE_URL)

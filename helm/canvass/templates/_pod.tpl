@@ -113,6 +113,11 @@ containers:
       - name: peer
         containerPort: {{ .Values.ports.peer }}
         protocol: TCP
+      {{- with include "canvass.etcdPort" . }}
+      - name: etcd
+        containerPort: {{ . }}
+        protocol: TCP
+      {{- end }}
     {{- if not (.Values.maintenance).enabled }}
     # A node that is replaying its log or waiting for bootstrap is live but not ready.
     startupProbe:

@@ -23,6 +23,10 @@ spec:
     - ports:
         - port: http
           protocol: TCP
+        {{- if include "canvass.etcdPort" . }}
+        - port: etcd
+          protocol: TCP
+        {{- end }}
       {{- with .Values.networkPolicy.httpFrom }}
       from:
         # This release's own pods: nodes, Jobs and the test pod.

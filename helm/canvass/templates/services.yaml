@@ -27,6 +27,12 @@ spec:
       port: {{ .Values.ports.peer }}
       targetPort: peer
       protocol: TCP
+    {{- if include "canvass.etcdPort" . }}
+    - name: etcd
+      port: {{ include "canvass.etcdPort" . }}
+      targetPort: etcd
+      protocol: TCP
+    {{- end }}
 ---
 # Routes clients to ready pods.
 apiVersion: v1
@@ -54,6 +60,15 @@ spec:
       {{- if and .Values.service.nodePort (ne .Values.service.type "ClusterIP") }}
       nodePort: {{ .Values.service.nodePort }}
       {{- end }}
+    {{- if include "canvass.etcdPort" . }}
+    - name: etcd
+      port: {{ include "canvass.etcdServicePort" . }}
+      targetPort: etcd
+      protocol: TCP
+      {{- if and .Values.etcd.nodePort (ne .Values.service.type "ClusterIP") }}
+      nodePort: {{ .Values.etcd.nodePort }}
+      {{- end }}
+    {{- end }}
 {{- if (.Values.service.localReads).enabled }}
 ---
 # Routes to all pods, so that reads with consistency=local still work without a majority.
@@ -80,4 +95,10 @@ spec:
       targetPort: http
       protocol: TCP
       appProtocol: {{ include "canvass.scheme" . }}
+    {{- if include "canvass.etcdPort" . }}
+    - name: etcd
+      port: {{ include "canvass.etcdServicePort" . }}
+      targetPort: etcd
+      protocol: TCP
+    {{- end }}
 {{- end }}

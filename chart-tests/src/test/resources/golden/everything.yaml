@@ -32,6 +32,8 @@ spec:
     - ports:
         - port: http
           protocol: TCP
+        - port: etcd
+          protocol: TCP
       from:
         # This release's own pods: nodes, Jobs and the test pod.
         - podSelector:
@@ -267,6 +269,10 @@ spec:
       port: 9080
       targetPort: peer
       protocol: TCP
+    - name: etcd
+      port: 2379
+      targetPort: etcd
+      protocol: TCP
 ---
 # Source: canvass/templates/services.yaml
 # Routes clients to ready pods.
@@ -294,6 +300,10 @@ spec:
       targetPort: http
       protocol: TCP
       appProtocol: https
+    - name: etcd
+      port: 2379
+      targetPort: etcd
+      protocol: TCP
 ---
 # Source: canvass/templates/services.yaml
 # Routes to all pods, so that reads with consistency=local still work without a majority.
@@ -322,6 +332,10 @@ spec:
       targetPort: http
       protocol: TCP
       appProtocol: https
+    - name: etcd
+      port: 2379
+      targetPort: etcd
+      protocol: TCP
 ---
 # Source: canvass/templates/tests/status.yaml
 # helm test: checks that the cluster has a leader and a member for each pod, and that every voter is reachable.
@@ -447,7 +461,7 @@ spec:
         app.kubernetes.io/instance: kv
         app.kubernetes.io/component: node
       annotations:
-        canvass.io/revision: "c571fda6c062727e"
+        canvass.io/revision: "481e333e6b1081b9"
         canvass.io/application.yaml: |
           server.address: "0.0.0.0"
           spring.ssl.bundle.pem.canvass.keystore.certificate: "file:/etc/canvass/tls/tls.crt"
@@ -533,6 +547,10 @@ spec:
               value: /data/node
             - name: SERVER_PORT
               value: "8080"
+            - name: KV_ETCD_PORT
+              value: "2379"
+            - name: KV_ETCD_URL
+              value: "https://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:2379"
             # For kubectl exec POD -- kvctl.
             - name: KVCTL_URL
               value: $(KV_NODE_URL)
@@ -555,6 +573,9 @@ spec:
               protocol: TCP
             - name: peer
               containerPort: 9080
+              protocol: TCP
+            - name: etcd
+              containerPort: 2379
               protocol: TCP
           # A node that is replaying its log or waiting for bootstrap is live but not ready.
           startupProbe:
@@ -761,7 +782,7 @@ spec:
           \"true\"\nserver.ssl.bundle: \"canvass\"\nserver.ssl.client-auth: \"none\"\nkv.peer.tls.bundle:
           \"canvass\"\nkv.peer.tls.mode: \"require\"\nkv.peer.tls.identity: \"dns:{id}.kv-canvass-headless.stores.svc.cluster.local\"\nkv.security.authentication:
           \"true\"\nkv.security.admin-token-file: \"/etc/canvass/admin/token\"\n\"kv.history.max-revisions\":
-          \"2000000\"\n\"kv.raft.election-timeout\": \"2s\"\n","canvass.io/revision":"c571fda6c062727e"},"labels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"spec":{"affinity":{"podAntiAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"podAffinityTerm":{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"topologyKey":"kubernetes.io/hostname"},"weight":100}]}},"automountServiceAccountToken":false,"containers":[{"env":[{"name":"KV_NODE_ID","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}},{"name":"KV_CLUSTER_VOTERS","valueFrom":{"configMapKeyRef":{"key":"voters","name":"kv-canvass"}}},{"name":"KV_CLUSTER_CONFIRMNEW","valueFrom":{"configMapKeyRef":{"key":"new","name":"kv-canvass","optional":true}}},{"name":"KV_NODE_URL","value":"https://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"},{"name":"KV_PEER_ADVERTISE","value":"$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"},{"name":"KV_DATADIR","value":"/data/node"},{"name":"SERVER_PORT","value":"8080"},{"name":"KVCTL_URL","value":"$(KV_NODE_URL)"},{"name":"KVCTL_CA","value":"/etc/canvass/tls/ca.crt"},{"name":"KVCTL_TOKEN_FILE","value":"/etc/canvass/admin/token"},{"name":"SPRING_CONFIG_ADDITIONALLOCATION","value":"file:/etc/canvass/config/"},{"name":"MANAGEMENT_INFO_ENV_ENABLED","value":"true"},{"name":"INFO_POD_REVISION","valueFrom":{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/revision'']"}}}],"image":"canvass:0.1.0-SNAPSHOT","imagePullPolicy":"IfNotPresent","lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTPS"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","ports":[{"containerPort":8080,"name":"http","protocol":"TCP"},{"containerPort":9080,"name":"peer","protocol":"TCP"}],"readinessProbe":{"failureThreshold":3,"httpGet":{"path":"/readyz","port":"http","scheme":"HTTPS"},"periodSeconds":5,"timeoutSeconds":2},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"2Gi"}},"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true},"startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTPS"},"periodSeconds":5,"timeoutSeconds":2},"volumeMounts":[{"mountPath":"/data","name":"data"},{"mountPath":"/tmp","name":"tmp"},{"mountPath":"/etc/canvass/config","name":"config","readOnly":true},{"mountPath":"/etc/canvass/tls","name":"tls","readOnly":true},{"mountPath":"/etc/canvass/admin","name":"admin-token","readOnly":true}]}],"enableServiceLinks":false,"securityContext":{"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}},"serviceAccountName":"kv-canvass","terminationGracePeriodSeconds":60,"topologySpreadConstraints":[{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}],"volumes":[{"emptyDir":{"sizeLimit":"1Gi"},"name":"tmp"},{"downwardAPI":{"items":[{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/application.yaml'']"},"path":"application.yaml"}]},"name":"config"},{"name":"tls","secret":{"defaultMode":288,"secretName":"kv-canvass-tls"}},{"name":"admin-token","secret":{"defaultMode":288,"items":[{"key":"token","path":"token"}],"secretName":"canvass-admin"}}]}}'
+          \"2000000\"\n\"kv.raft.election-timeout\": \"2s\"\n","canvass.io/revision":"481e333e6b1081b9"},"labels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"spec":{"affinity":{"podAntiAffinity":{"preferredDuringSchedulingIgnoredDuringExecution":[{"podAffinityTerm":{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"topologyKey":"kubernetes.io/hostname"},"weight":100}]}},"automountServiceAccountToken":false,"containers":[{"env":[{"name":"KV_NODE_ID","valueFrom":{"fieldRef":{"fieldPath":"metadata.name"}}},{"name":"KV_CLUSTER_VOTERS","valueFrom":{"configMapKeyRef":{"key":"voters","name":"kv-canvass"}}},{"name":"KV_CLUSTER_CONFIRMNEW","valueFrom":{"configMapKeyRef":{"key":"new","name":"kv-canvass","optional":true}}},{"name":"KV_NODE_URL","value":"https://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:8080"},{"name":"KV_PEER_ADVERTISE","value":"$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:9080"},{"name":"KV_DATADIR","value":"/data/node"},{"name":"SERVER_PORT","value":"8080"},{"name":"KV_ETCD_PORT","value":"2379"},{"name":"KV_ETCD_URL","value":"https://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:2379"},{"name":"KVCTL_URL","value":"$(KV_NODE_URL)"},{"name":"KVCTL_CA","value":"/etc/canvass/tls/ca.crt"},{"name":"KVCTL_TOKEN_FILE","value":"/etc/canvass/admin/token"},{"name":"SPRING_CONFIG_ADDITIONALLOCATION","value":"file:/etc/canvass/config/"},{"name":"MANAGEMENT_INFO_ENV_ENABLED","value":"true"},{"name":"INFO_POD_REVISION","valueFrom":{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/revision'']"}}}],"image":"canvass:0.1.0-SNAPSHOT","imagePullPolicy":"IfNotPresent","lifecycle":{"preStop":{"sleep":{"seconds":5}}},"livenessProbe":{"failureThreshold":3,"httpGet":{"path":"/livez","port":"http","scheme":"HTTPS"},"periodSeconds":10,"timeoutSeconds":5},"name":"canvass","ports":[{"containerPort":8080,"name":"http","protocol":"TCP"},{"containerPort":9080,"name":"peer","protocol":"TCP"},{"containerPort":2379,"name":"etcd","protocol":"TCP"}],"readinessProbe":{"failureThreshold":3,"httpGet":{"path":"/readyz","port":"http","scheme":"HTTPS"},"periodSeconds":5,"timeoutSeconds":2},"resources":{"limits":{"memory":"2Gi"},"requests":{"cpu":"500m","memory":"2Gi"}},"securityContext":{"allowPrivilegeEscalation":false,"capabilities":{"drop":["ALL"]},"readOnlyRootFilesystem":true},"startupProbe":{"failureThreshold":120,"httpGet":{"path":"/livez","port":"http","scheme":"HTTPS"},"periodSeconds":5,"timeoutSeconds":2},"volumeMounts":[{"mountPath":"/data","name":"data"},{"mountPath":"/tmp","name":"tmp"},{"mountPath":"/etc/canvass/config","name":"config","readOnly":true},{"mountPath":"/etc/canvass/tls","name":"tls","readOnly":true},{"mountPath":"/etc/canvass/admin","name":"admin-token","readOnly":true}]}],"enableServiceLinks":false,"securityContext":{"fsGroup":10001,"fsGroupChangePolicy":"OnRootMismatch","runAsGroup":10001,"runAsNonRoot":true,"runAsUser":10001,"seccompProfile":{"type":"RuntimeDefault"}},"serviceAccountName":"kv-canvass","terminationGracePeriodSeconds":60,"topologySpreadConstraints":[{"labelSelector":{"matchLabels":{"app.kubernetes.io/component":"node","app.kubernetes.io/instance":"kv","app.kubernetes.io/name":"canvass"}},"maxSkew":1,"topologyKey":"topology.kubernetes.io/zone","whenUnsatisfiable":"ScheduleAnyway"}],"volumes":[{"emptyDir":{"sizeLimit":"1Gi"},"name":"tmp"},{"downwardAPI":{"items":[{"fieldRef":{"fieldPath":"metadata.annotations[''canvass.io/application.yaml'']"},"path":"application.yaml"}]},"name":"config"},{"name":"tls","secret":{"defaultMode":288,"secretName":"kv-canvass-tls"}},{"name":"admin-token","secret":{"defaultMode":288,"items":[{"key":"token","path":"token"}],"secretName":"canvass-admin"}}]}}'
         canvass.io/url: https://kubernetes.default.svc
     spec:
       restartPolicy: Never
@@ -849,6 +870,10 @@ spec:
               value: /data/node
             - name: SERVER_PORT
               value: "8080"
+            - name: KV_ETCD_PORT
+              value: "2379"
+            - name: KV_ETCD_URL
+              value: "https://$(KV_NODE_ID).kv-canvass-headless.stores.svc.cluster.local:2379"
             # For kubectl exec POD -- kvctl.
             - name: KVCTL_URL
               value: $(KV_NODE_URL)
@@ -860,7 +885,7 @@ spec:
               value: file:/etc/canvass/config/
             # Options of kvctl are variables, because the image of an earlier release would refuse unknown arguments.
             - name: KVCTL_REVISION
-              value: "c571fda6c062727e"
+              value: "481e333e6b1081b9"
             - name: KVCTL_PARTITION
               value: "0"
             - name: KVCTL_REPAIR

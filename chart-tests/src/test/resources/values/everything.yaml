@@ -9,6 +9,7 @@ tls:
   source: certManager
   certManager:
     issuerRef: {name: our-authority}
+etcd: {enabled: true}
 backup: {enabled: true}
 monitoring:
   serviceMonitor: {enabled: true, tokenSecret: {name: canvass-monitor}}

@@ -120,7 +120,8 @@ class ManifestsTest {
         Manifests manifests = Manifests.of(set);
         Map<String, Integer> ports = manifests.node().getPorts().stream()
                 .collect(Collectors.toMap(ContainerPort::getName, ContainerPort::getContainerPort));
-        assertThat(ports).containsOnlyKeys("http", "peer");
+        List<String> names = set.equals("everything") ? List.of("http", "peer", "etcd") : List.of("http", "peer");
+        assertThat(ports).containsOnlyKeys(names);
         for (Service service : manifests.every(Service.class)) {
             assertThat(service.getSpec().getPorts())
                     .allMatch(port -> ports.containsKey(port.getTargetPort().getStrVal()))
@@ -135,7 +136,7 @@ class ManifestsTest {
         for (NetworkPolicy policy : manifests.every(NetworkPolicy.class)) {
             assertThat(policy.getSpec().getIngress())
                     .flatExtracting(rule -> rule.getPorts().stream().map(port -> port.getPort().getStrVal()).toList())
-                    .containsExactlyInAnyOrder("http", "peer");
+                    .containsExactlyInAnyOrderElementsOf(names);
         }
         assertThat(manifests.environmentOf("x")).containsEntry("SERVER_PORT", String.valueOf(ports.get("http")));
     }
