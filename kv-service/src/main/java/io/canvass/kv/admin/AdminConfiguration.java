@@ -34,8 +34,8 @@ public class AdminConfiguration {
     }
 
     @Bean
-    LocalView localView(RaftAccess raft) {
-        return new LocalView(raft);
+    LocalView localView(RaftAccess raft, NodeAlarms here) {
+        return new LocalView(raft::status, here::alarms);
     }
 
     @Bean

@@ -3,15 +3,17 @@ package io.canvass.kv.admin;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Supplier;
 
-import io.canvass.kv.replica.RaftAccess;
+import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftStatus;
 
 /** The cluster as this node sees it, with or without a leader. Thread-safe and does no I/O. */
 public final class LocalView {
-    private final RaftAccess raft;
+    private final Supplier<RaftStatus> raft;
+    private final Supplier<List<Alarm>> alarms;
 
     /** @param directoryId all zeros for a member that has never been in contact */
     public record Identity(String nodeId, UUID directoryId) {}
@@ -30,12 +32,18 @@ public final class LocalView {
             long appliedIndex,
             List<Member> members) {}
 
-    public LocalView(RaftAccess raft) {
+    public LocalView(Supplier<RaftStatus> raft, Supplier<List<Alarm>> alarms) {
         this.raft = raft;
+        this.alarms = alarms;
+    }
+
+    /** This node's own alarms. */
+    public List<Alarm> alarms() {
+        return alarms.get();
     }
 
     public State state() {
-        RaftStatus status = raft.status();
+        RaftStatus status = raft.get();
         Configuration configuration = status.configuration();
         List<Member> members = configuration.members().stream()
                 .map(member -> new Member(identity(status, member.key()), member.address(), configuration.isVoter(member.key())))

@@ -89,6 +89,7 @@ public record KvProperties(
 
     public KvProperties {
         requirePreconditionPrefixes = List.copyOf(requirePreconditionPrefixes);
+        value = value.within(raft.maxUncommittedSize()).within(forward.maxInFlightSize());
         SettingConstraints.requireAtMost(
                 "kv.request.max-size", request.maxSize(), "kv.raft.max-uncommitted-size", raft.maxUncommittedSize());
         SettingConstraints.requireFitsMessage("kv.request.max-size", request.maxSize(), peer.maxMessageSize());
@@ -320,9 +321,17 @@ public record KvProperties(
     public record Promotion(@Min(value = 0, message = "must be at least 0") @DefaultValue("1000") long maxLag) {}
 
     /** @param maxSize Maximum size of a value */
-    public record Value(@DataSizeBetween(min = "1B", max = "8MB") @DefaultValue("1MB") DataSize maxSize) {
+    public record Value(@DataSizeBetween(min = "1B", max = "8MB") @DefaultValue("1536KB") DataSize maxSize) {
+        private static final DataSize DEFAULT = DataSize.ofKilobytes(1536);
+        private static final DataSize EARLIER_DEFAULT = DataSize.ofMegabytes(1);
+
         public int maxBytes() {
             return Math.toIntExact(maxSize.toBytes());
+        }
+
+        /** Keeps settings valid that leave space only for the default of earlier releases. */
+        private Value within(DataSize limit) {
+            return maxSize.equals(DEFAULT) && limit.compareTo(DEFAULT) < 0 ? new Value(EARLIER_DEFAULT) : this;
         }
     }
 
@@ -364,16 +373,22 @@ public record KvProperties(
     /**
      * @param port Port for etcd's v3 API, usually 2379. It uses the address and TLS settings of the HTTP port. The API is
      *     off until this is set
+     * @param url URL of this node's etcd port in etcd's member list. By default, the host of its HTTP URL with the etcd port
      * @param maxRequestSize Maximum size of one write on the etcd port
      * @param maxConnections Maximum number of open connections on the etcd port
      */
     public record Etcd(
             @Min(value = 0, message = "must be from 0 to 65535") @Max(value = 65_535, message = "must be from 0 to 65535")
                     @Nullable Integer port,
+            @DefaultValue("") String url,
             @DataSizeBetween(min = "1KB", max = "64MB") @DefaultValue("1536KB") DataSize maxRequestSize,
             @Min(value = 1, message = "must be from 1 to 1000000") @Max(value = 1_000_000, message = "must be from 1 to 1000000")
                     @DefaultValue("10000")
                     int maxConnections) {
+        public Etcd {
+            url = url.isEmpty() ? url : SettingConstraints.etcdUrl(url);
+        }
+
         public boolean isOn() {
             return port != null;
         }

@@ -94,6 +94,17 @@ final class SettingConstraints {
         }
     }
 
+    /** Returns the URL without a trailing slash. etcd's clients accept no path, and know no default port. */
+    static String etcdUrl(String text) {
+        return Voter.baseUrl(text)
+                .map(Object::toString)
+                .filter(url -> url.matches("https?://[^/@]+:[1-9][0-9]*"))
+                .filter(url -> !HostNames.isWildcard(url.substring(url.indexOf("//") + 2, url.lastIndexOf(':'))))
+                .orElseThrow(() -> new InvalidSettingException(
+                        "kv.etcd.url", text, "etcd's clients cannot connect to that",
+                        "use a scheme, a host and a port, such as http://kv-3.example.net:2379"));
+    }
+
     static String text(DataSize size) {
         long bytes = size.toBytes();
         if (bytes > 0 && bytes % (1 << 20) == 0) {

@@ -2,6 +2,7 @@ package io.canvass.kv.members;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.time.Duration;
 import java.util.Optional;
 
 import io.canvass.kv.config.ClusterPlan;
@@ -9,6 +10,7 @@ import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.Bootstrapper;
 import io.canvass.kv.replica.NodeGate;
+import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.Replica;
 import io.canvass.raft.transport.PeerSecurity;
 import org.springframework.context.annotation.Bean;
@@ -98,6 +100,21 @@ public class MembersConfiguration {
         service.attach(node);
         node.start();
         return node;
+    }
+
+    /** Must not depend on the replica, which needs this bean in order to open. */
+    @Bean
+    EtcdUrlService etcdUrlService() {
+        return new EtcdUrlService();
+    }
+
+    @Bean(destroyMethod = "close")
+    EtcdUrls etcdUrls(KvProperties properties, Replica replica, PeerAccess peers, MembershipNotes notes, EtcdUrlService service) {
+        EtcdUrls urls = new EtcdUrls(replica::status, peers, notes, service, new EtcdUrls.Timing(System::nanoTime, Duration.ofSeconds(1)));
+        if (!properties.etcd().isOn()) {
+            urls.advertiseNone();
+        }
+        return urls;
     }
 
     private static void noteFormatted(MembershipNotes notes) {

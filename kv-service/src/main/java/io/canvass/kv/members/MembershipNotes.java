@@ -20,6 +20,7 @@ final class MembershipNotes {
     private static final String NEXT_DIRECTORY_ID = "next-directory-id";
     private static final String FORMED_AT = "formed-at-millis";
     private static final String REFUSED_BESIDE_MEMBER = "refused-beside-member";
+    private static final String ETCD_URL_OF = "etcd-url.";
 
     private final Path file;
     private final Path outsideFile;
@@ -80,6 +81,20 @@ final class MembershipNotes {
 
     synchronized boolean wasRefusedBesideMember() {
         return read().containsKey(REFUSED_BESIDE_MEMBER);
+    }
+
+    /** The members' last known etcd URLs, by node ID. */
+    synchronized Map<String, String> etcdUrls() {
+        return read().entrySet().stream()
+                .filter(note -> note.getKey().startsWith(ETCD_URL_OF))
+                .collect(Collectors.toMap(note -> note.getKey().substring(ETCD_URL_OF.length()), Map.Entry::getValue));
+    }
+
+    synchronized void etcdUrls(Map<String, String> urls) throws IOException {
+        Map<String, String> notes = read();
+        notes.keySet().removeIf(name -> name.startsWith(ETCD_URL_OF));
+        urls.forEach((member, url) -> notes.put(ETCD_URL_OF + member, url));
+        write(notes);
     }
 
     /** @param why a sentence without a full stop */

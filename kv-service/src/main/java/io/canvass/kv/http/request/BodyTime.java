@@ -16,7 +16,7 @@ import jakarta.servlet.http.HttpServletRequest;
 public final class BodyTime {
     static final String LIMIT_PROPERTY = "kv.request.body-timeout";
 
-    /** Enough for 1 MiB at 18 kB/s. */
+    /** Enough for 1.5 MiB at 27 kB/s. */
     private static final Duration DEFAULT = Duration.ofSeconds(60);
 
     private static final String ATTRIBUTE = BodyTime.class.getName();
