@@ -5,10 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.FeedPosition;
+import io.canvass.kv.store.KvQueries.FeedSelection;
 import io.canvass.kv.store.KvQueries.History;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
@@ -18,7 +20,7 @@ import io.canvass.raft.core.Bytes;
 
 /**
  * Reads history: the versions of a key, and the change feed. Compacted history is hidden even while it is still on
- * disk, so results do not depend on the progress of {@link Reclaimer}.
+ * disk, so results do not depend on the progress of {@link Reclaimer}. The exception is {@link Feed#retainedFrom}.
  */
 final class Histories {
     private Histories() {}
@@ -55,29 +57,14 @@ final class Histories {
 
     static FeedPage changes(
             Database database, ReadView view, FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
-        StoreState state = view.state();
-        if (from.revision() < state.compactRevision()) {
-            throw new RevisionCompactedException(from.revision(), state.compactRevision());
-        }
-        Feed feed = new Feed(database, view, maxChanges, maxBytes, previous);
-        KeySpan span = KeyLayout.changesBetween(from.revision(), state.revision());
-        try (Cursor rows = database.cursor(database.changes(), view.options(), span)) {
-            for (rows.first(); rows.isValid(); rows.next()) {
-                long revision = KeyLayout.number(rows.key());
-                int skip = revision == from.revision() ? from.skip() : 0;
-                if (!feed.add(revision, skip, KeyLayout.changed(rows.value()))) {
-                    return feed.full();
-                }
-            }
-        }
-        return new FeedPage(
-                feed.revisions,
-                FeedPosition.at(Math.max(from.revision(), state.revision() + 1)),
-                state.revision());
+        return new Feed(database, view, maxChanges, maxBytes, previous).read(from);
     }
 
     /** Builds one page of the change feed. */
-    private static final class Feed {
+    static final class Feed {
+        /** A page ends with the revision in which it has skipped this many changes. */
+        private static final int MAX_SKIPPED = 16_384;
+
         private final Database database;
         private final ReadView view;
         private final int maxChanges;
@@ -85,6 +72,10 @@ final class Histories {
         private final Previous previous;
         private final List<RevisionChanges> revisions = new ArrayList<>();
         private FeedPosition next = FeedPosition.at(0);
+        private long oldest;
+        private long newest;
+        private Predicate<KeyLayout.Changed> selected = _ -> true;
+        private int skipped;
         private int count;
         private long bytes;
 
@@ -94,12 +85,65 @@ final class Histories {
             this.maxChanges = maxChanges;
             this.maxBytes = maxBytes;
             this.previous = previous;
+            this.oldest = view.state().compactRevision();
+            this.newest = view.state().revision();
+        }
+
+        /** @param intact a revision from which nothing was deleted when the view was taken */
+        Feed retainedFrom(long intact) {
+            oldest = Math.min(oldest, intact);
+            return this;
+        }
+
+        Feed select(FeedSelection selection) {
+            newest = Math.min(newest, selection.through());
+            selected = changed -> switch (changed.kind()) {
+                case KeyLayout.PUT -> selection.puts().test(Bytes.wrap(changed.key()));
+                case KeyLayout.DELETE -> selection.deletions().test(Bytes.wrap(changed.key()));
+                // An unknown kind is reported as damage when it is read.
+                default -> changed.kind() != KeyLayout.LOCK;
+            };
+            return this;
+        }
+
+        FeedPage read(FeedPosition from) {
+            if (from.revision() < oldest) {
+                throw new RevisionCompactedException(from.revision(), view.state().compactRevision());
+            }
+            long expected = from.revision();
+            try (Cursor rows = database.cursor(database.changes(), view.options(), KeyLayout.changesBetween(expected, newest))) {
+                for (rows.first(); rows.isValid(); rows.next()) {
+                    long revision = KeyLayout.number(rows.key());
+                    requireNoGap(expected, revision);
+                    expected = revision + 1;
+                    int skip = revision == from.revision() ? from.skip() : 0;
+                    if (!add(revision, skip, KeyLayout.changed(rows.value()))) {
+                        return full();
+                    }
+                }
+            }
+            requireNoGap(expected, newest + 1);
+            return new FeedPage(revisions, FeedPosition.at(Math.max(from.revision(), newest + 1)), newest);
+        }
+
+        /** A command that skips revisions marks them as compacted, because their changes are unknown. */
+        private void requireNoGap(long expected, long found) {
+            if (expected < Math.min(found, view.state().compactRevision())) {
+                throw new RevisionCompactedException(expected, view.state().compactRevision());
+            }
         }
 
         /** @return whether the whole revision fits on the page */
-        boolean add(long revision, int skip, List<KeyLayout.Changed> changed) {
+        private boolean add(long revision, int skip, List<KeyLayout.Changed> changed) {
             List<Change> changes = new ArrayList<>();
+            if (skipped >= MAX_SKIPPED) {
+                return cut(revision, skip, changes);
+            }
             for (int i = skip; i < changed.size(); i++) {
+                if (!selected.test(changed.get(i))) {
+                    skipped++;
+                    continue;
+                }
                 if (count == maxChanges) {
                     return cut(revision, i, changes);
                 }
@@ -121,11 +165,11 @@ final class Histories {
             if (!changes.isEmpty()) {
                 revisions.add(new RevisionChanges(revision, changes, false));
             }
-            next = new FeedPosition(revision, at);
+            next = new FeedPosition(revision, changes.isEmpty() ? 0 : at);
             return false;
         }
 
-        FeedPage full() {
+        private FeedPage full() {
             return new FeedPage(revisions, next, next.revision() - 1);
         }
 
@@ -143,9 +187,9 @@ final class Histories {
             };
         }
 
-        /** A change at the compact revision has no previous value, even if that value is still on disk. */
+        /** A change at the oldest revision has no previous value, even if that value is still on disk. */
         private Optional<StoredValue> before(Bytes key, long revision) {
-            return previous == Previous.WITH && revision > view.state().compactRevision()
+            return previous == Previous.WITH && revision > oldest
                     ? Reads.at(database, view.options(), key, revision - 1)
                     : Optional.empty();
         }

@@ -44,6 +44,31 @@ public interface KvQueries extends KvReader {
      */
     FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous);
 
+    /**
+     * Like {@link #changes}, but also reads compacted revisions and their previous values as long as they are on disk. See
+     * {@link StoreObserver#neededRevision}.
+     */
+    default FeedPage retainedChanges(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
+        return changes(from, maxChanges, maxBytes, previous);
+    }
+
+    /**
+     * Like {@link #changes}, but reads only the selected changes. A page may be empty before the selection's end. It ends inside
+     * a revision only if a selected change follows in that revision.
+     *
+     * @throws UnsupportedOperationException if this is a view for requests, which select changes by watching
+     */
+    default FeedPage selectedChanges(FeedSelection selection, FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
+        throw new UnsupportedOperationException("This view of the store cannot select changes");
+    }
+
+    /**
+     * Some changes of keys. Each change is tested once, in order. Changes of locks are never selected.
+     *
+     * @param through the last revision
+     */
+    record FeedSelection(long through, Predicate<Bytes> puts, Predicate<Bytes> deletions) {}
+
     /** Whether changes include the previous value. */
     enum Previous {
         WITHOUT,

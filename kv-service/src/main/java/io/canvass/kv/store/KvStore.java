@@ -80,7 +80,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             database.close();
             throw e;
         }
-        reclamation = new Reclamation(active, status, state::get);
+        reclamation = new Reclamation(active, status, state::get, this::neededRevision);
         reclamation.beginIfDue();
     }
 
@@ -325,6 +325,15 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         return read((source, view) -> source.reclaimed(view.options()));
     }
 
+    /** See {@link Reclamation#intactRevision}. */
+    long intactRevision() {
+        return reclamation.intactRevision();
+    }
+
+    private long neededRevision() {
+        return observers.stream().mapToLong(StoreObserver::neededRevision).min().orElse(Long.MAX_VALUE);
+    }
+
     /** Registers an observer. Do not call this while a batch is being applied. */
     public void observe(StoreObserver observer) {
         observers.add(observer);
@@ -556,6 +565,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
             auth = loadAuth(incoming);
             state.set(incoming.state(incoming.latest()));
             samples.replaced(state.get());
+            reclamation.replaced();
             durableIndex = state.get().appliedIndex();
             unflushedBytes = 0;
         });

@@ -70,6 +70,22 @@ final class Queries implements KvQueries {
     }
 
     @Override
+    public FeedPage retainedChanges(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
+        requireBounds(maxChanges, maxBytes);
+        return store.read((database, view) -> new Histories.Feed(database, view, maxChanges, maxBytes, previous)
+                .retainedFrom(store.intactRevision())
+                .read(from));
+    }
+
+    @Override
+    public FeedPage selectedChanges(FeedSelection selection, FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
+        requireBounds(maxChanges, maxBytes);
+        return store.read((database, view) -> new Histories.Feed(database, view, maxChanges, maxBytes, previous)
+                .select(selection)
+                .read(from));
+    }
+
+    @Override
     public Optional<LeaseInfo> lease(long id) {
         return store.read((database, view) -> SystemReads.lease(database, view.options(), id));
     }

@@ -1,21 +1,44 @@
 package io.canvass.kv.store;
 
+import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 
 import org.rocksdb.RocksDBException;
 
 /** Deletes compacted history and frees its disk space, on a thread that exists only while there is work. */
 final class Reclamation {
+    /** The time between attempts while an observer still needs the history. */
+    private static final long RETRY_NANOS = Duration.ofMillis(20).toNanos();
+
     private final ActiveDatabase active;
     private final StoreStatus status;
     private final Supplier<StoreState> published;
+    private final LongSupplier needed;
     private final AtomicBoolean running = new AtomicBoolean();
 
-    Reclamation(ActiveDatabase active, StoreStatus status, Supplier<StoreState> published) {
+    /** The highest revision up to which a step may have deleted history. It is raised before the deletion. */
+    private volatile long intact;
+
+    /** @param needed see {@link StoreObserver#neededRevision} */
+    Reclamation(ActiveDatabase active, StoreStatus status, Supplier<StoreState> published, LongSupplier needed) {
         this.active = active;
         this.status = status;
         this.published = published;
+        this.needed = needed;
+        this.intact = published.get().compactRevision();
+    }
+
+    /** Call this for a new database, before any other thread can use it. */
+    void replaced() {
+        intact = published.get().compactRevision();
+    }
+
+    /** History from this revision on is complete in every view that was taken before this call. */
+    long intactRevision() {
+        return intact;
     }
 
     /** Starts the thread if there is work. Do not call this while holding the database lock. */
@@ -42,6 +65,9 @@ final class Reclamation {
                 while (step()) {
                     // Each step releases the database lock, so that an install or close can proceed.
                 }
+                if (intact < published.get().compactRevision()) {
+                    LockSupport.parkNanos(RETRY_NANOS);
+                }
             } finally {
                 running.set(false);
             }
@@ -63,8 +89,12 @@ final class Reclamation {
 
     private boolean step(Database database) {
         try {
-            boolean more = Reclaimer.step(database, published.get());
-            if (!more) {
+            // Read the state first: an observer that begins after this needs nothing older than that state.
+            StoreState state = published.get();
+            intact = Math.max(intact, Math.min(state.compactRevision(), needed.getAsLong()));
+            boolean more = Reclaimer.step(database, new StoreState(
+                    state.appliedIndex(), state.appliedEpoch(), state.revision(), intact, state.keyCount(), state.stateHash()));
+            if (!more && intact == state.compactRevision()) {
                 database.historySpace().freeIfWorthwhile();
             }
             return more;

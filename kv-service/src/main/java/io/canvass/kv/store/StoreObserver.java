@@ -18,6 +18,14 @@ public interface StoreObserver {
     /** Roles or principals changed. Called before {@link #applied} or {@link #installed}. */
     default void authChanged(AuthState auth) {}
 
+    /**
+     * The oldest revision whose state this observer still reads with {@link KvQueries#retainedChanges}. Compacted history is
+     * deleted only up to it, so it must advance without waiting for a client. Called on any thread.
+     */
+    default long neededRevision() {
+        return Long.MAX_VALUE;
+    }
+
     /** A snapshot replaced the state. No entry is applied until this method returns. */
     void installed(StoreState state);
 }

@@ -34,6 +34,7 @@ final class Buffer extends Subscription {
         this.limits = limits;
     }
 
+    @Override
     Previous previous() {
         return previous;
     }

@@ -15,15 +15,20 @@ import io.canvass.kv.store.KvQueries.RevisionChanges;
  * @param pageChanges approximate number of changes per page
  * @param pageBytes approximate size of a page
  */
-record FeedReader(KvQueries queries, int pageChanges, long pageBytes) {
+record FeedReader(Source source, int pageChanges, long pageBytes) {
     /** Maximum size of one event. A larger revision is split. */
     static final long EVENT_BYTES = 4L << 20;
     /** Maximum number of changes in one event. */
     static final int EVENT_CHANGES = 10_000;
 
+    /** {@link KvQueries#changes}, or one of its variants. */
+    interface Source {
+        FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous);
+    }
+
     /** Like {@link KvQueries#changes}, but an incomplete revision is always alone on its page. */
     FeedPage read(FeedPosition from, Previous previous) {
-        FeedPage page = queries.changes(from, pageChanges, pageBytes, previous);
+        FeedPage page = source.changes(from, pageChanges, pageBytes, previous);
         List<RevisionChanges> revisions = page.revisions();
         if (revisions.isEmpty() || revisions.getLast().complete()) {
             return page;
@@ -32,7 +37,7 @@ record FeedReader(KvQueries queries, int pageChanges, long pageBytes) {
             long cut = revisions.getLast().revision();
             return new FeedPage(revisions.subList(0, revisions.size() - 1), FeedPosition.at(cut), cut - 1);
         }
-        return first(queries.changes(from, EVENT_CHANGES, EVENT_BYTES, previous));
+        return first(source.changes(from, EVENT_CHANGES, EVENT_BYTES, previous));
     }
 
     private static FeedPage first(FeedPage page) {

@@ -11,7 +11,7 @@ import io.canvass.kv.store.StoredValue;
 /** A reference-counted revision, whose memory is counted once however many buffers hold it. Thread-safe. */
 final class SharedRevision {
     /** Estimated heap overhead per change, in bytes. */
-    private static final int OVERHEAD_BYTES = 200;
+    static final int OVERHEAD_BYTES = 200;
 
     private final RevisionChanges changes;
     private final long bytes;
@@ -27,6 +27,14 @@ final class SharedRevision {
 
     long revision() {
         return changes.revision();
+    }
+
+    List<Change> changes() {
+        return changes.changes();
+    }
+
+    long bytes() {
+        return bytes;
     }
 
     boolean isComplete() {
@@ -48,16 +56,18 @@ final class SharedRevision {
     static long bytesOf(List<Change> changes) {
         long bytes = OVERHEAD_BYTES;
         for (Change change : changes) {
-            bytes += OVERHEAD_BYTES
-                    + switch (change) {
-                        case Change.Put put -> bytesOf(put.entry())
-                                + put.previous().map(SharedRevision::bytesOf).orElse(0L);
-                        case Change.Delete delete -> delete.key().size()
-                                + delete.previous().map(SharedRevision::bytesOf).orElse(0L);
-                        case Change.Lock lock -> lock.name().size();
-                    };
+            bytes += OVERHEAD_BYTES + bytesOf(change);
         }
         return bytes;
+    }
+
+    /** The size of the keys and values. */
+    static long bytesOf(Change change) {
+        return switch (change) {
+            case Change.Put put -> bytesOf(put.entry()) + put.previous().map(SharedRevision::bytesOf).orElse(0L);
+            case Change.Delete delete -> delete.key().size() + delete.previous().map(SharedRevision::bytesOf).orElse(0L);
+            case Change.Lock lock -> lock.name().size();
+        };
     }
 
     private static long bytesOf(StoredValue entry) {

@@ -3,8 +3,10 @@ package io.canvass.kv.watch;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 
 import io.canvass.raft.core.Bytes;
@@ -17,6 +19,8 @@ final class SpanTree<T> {
     private static final Comparator<Bytes> ORDER = (one, other) -> Arrays.compareUnsigned(one.array(), other.array());
 
     private final List<Node<T>> nodes = new ArrayList<>();
+    /** Items that are still in {@code nodes}. Removing them together keeps the removal of many spans linear. */
+    private final Set<T> removed = new HashSet<>();
     private boolean built = true;
     private long visited;
 
@@ -35,17 +39,31 @@ final class SpanTree<T> {
     }
 
     void add(Bytes start, Optional<Bytes> end, T item) {
+        if (removed.contains(item)) {
+            purge();
+        }
         nodes.add(new Node<>(start, end, item));
         built = false;
     }
 
     void remove(T item) {
+        removed.add(item);
+        if (removed.size() > nodes.size() / 2) {
+            purge();
+        }
+    }
+
+    private void purge() {
         // Removal shifts the remaining nodes, so the tree must be rebuilt.
-        built &= !nodes.removeIf(node -> node.item.equals(item));
+        built &= !nodes.removeIf(node -> removed.contains(node.item));
+        removed.clear();
     }
 
     /** Reports every item whose span contains the key. */
     void find(Bytes key, Consumer<T> found) {
+        if (!removed.isEmpty()) {
+            purge();
+        }
         if (!built) {
             nodes.sort(Comparator.comparing(node -> node.start, ORDER));
             if (!nodes.isEmpty()) {

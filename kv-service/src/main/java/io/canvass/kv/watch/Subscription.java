@@ -3,9 +3,10 @@ package io.canvass.kv.watch;
 import java.util.List;
 
 import io.canvass.kv.store.KvQueries.Change;
+import io.canvass.kv.store.KvQueries.Previous;
 
 /** A receiver of changes from the hub. The hub calls it while holding its lock. */
-abstract sealed class Subscription permits ChangeSignal, Buffer {
+abstract sealed class Subscription permits ChangeSignal, Buffer, Watcher {
     private final WatchFilter filter;
     /** The first revision to deliver. */
     private long from;
@@ -37,6 +38,10 @@ abstract sealed class Subscription permits ChangeSignal, Buffer {
 
     void beginAt(long revision) {
         from = revision;
+    }
+
+    Previous previous() {
+        return Previous.WITHOUT;
     }
 
     /** Whether to deliver a change that has already matched the key filter. */

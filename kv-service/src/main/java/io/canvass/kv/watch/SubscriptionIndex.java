@@ -82,7 +82,7 @@ final class SubscriptionIndex {
         return visited + spans.visited();
     }
 
-    private void find(Bytes key, Consumer<Subscription> found) {
+    void find(Bytes key, Consumer<Subscription> found) {
         tell(keys.get(key), found);
         for (int length : prefixLengths.headMap(key.size(), true).keySet()) {
             tell(prefixes.get(Bytes.wrap(Arrays.copyOf(key.array(), length))), found);
@@ -101,7 +101,7 @@ final class SubscriptionIndex {
     /** @return whether this is the key's first subscription */
     private static <K> boolean put(Map<K, Set<Subscription>> table, K key, Subscription subscription) {
         Set<Subscription> there =
-                table.computeIfAbsent(key, _ -> Collections.newSetFromMap(new IdentityHashMap<>()));
+                table.computeIfAbsent(key, _ -> Collections.newSetFromMap(new IdentityHashMap<>(1)));
         there.add(subscription);
         return there.size() == 1;
     }

@@ -75,7 +75,7 @@ public final class Watch implements AutoCloseable {
         this.hub = hub;
         this.queries = queries;
         this.buffer = buffer;
-        this.history = new FeedReader(queries, PAGE_CHANGES, PAGE_BYTES);
+        this.history = new FeedReader(queries::changes, PAGE_CHANGES, PAGE_BYTES);
         this.position = FeedPosition.at(from);
         this.readThrough = from - 1;
         this.takenThrough = from - 1;

@@ -21,6 +21,14 @@ public sealed interface WatchFilter {
     /** The queue of one lock or election. */
     record Queue(LockSpace space, Bytes name) implements WatchFilter {}
 
+    /** The filter for a range that is the cheapest to match. */
+    static WatchFilter of(KeySpan span) {
+        if (span.isOnly()) {
+            return new Key(span.start());
+        }
+        return span.end().equals(KeySpan.prefix(span.start()).end()) ? new Prefix(span.start()) : new Span(span);
+    }
+
     /** Whether the change matches this filter. */
     default boolean includes(Change change) {
         return switch (change) {
@@ -30,7 +38,7 @@ public sealed interface WatchFilter {
         };
     }
 
-    private boolean includes(Bytes key) {
+    default boolean includes(Bytes key) {
         return switch (this) {
             case Key one -> one.key.equals(key);
             case Prefix(Bytes prefix) -> key.size() >= prefix.size()

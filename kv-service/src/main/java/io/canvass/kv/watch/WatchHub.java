@@ -1,13 +1,15 @@
 package io.canvass.kv.watch;
 
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
@@ -61,6 +63,12 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     /** All changes up to this revision have been offered to their subscribers. */
     private volatile long through;
 
+    /** The store keeps the history from this revision on, so a compaction cannot overtake the hub. */
+    private volatile long needed = Long.MAX_VALUE;
+
+    /** The groups to wake when {@link #through} advances. */
+    private final Set<GroupQueue> awaiting = ConcurrentHashMap.newKeySet();
+
     private final AtomicInteger open = new AtomicInteger();
     private final AtomicLong bufferedBytes = new AtomicLong();
     private final WatchCounts counts = new WatchCounts();
@@ -71,7 +79,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     public WatchHub(KvQueries queries, KvProperties.Watch limits) {
         this.queries = queries;
         this.limits = limits;
-        this.feed = new FeedReader(queries, PAGE_CHANGES, PAGE_BYTES);
+        this.feed = new FeedReader(queries::retainedChanges, PAGE_CHANGES, PAGE_BYTES);
     }
 
     /** Call this once, after registering the hub as a store observer. */
@@ -89,6 +97,11 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     @Override
     public void installed(StoreState state) {
         reach(state.revision());
+    }
+
+    @Override
+    public long neededRevision() {
+        return needed;
     }
 
     private void reach(long revision) {
@@ -138,6 +151,16 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     }
 
     /**
+     * Opens a group without watchers.
+     *
+     * @param maxEventBytes the size of the largest revision that a watcher can get in one piece
+     * @param ready runs when the group has something new to poll; it runs on the hub's thread and must not block
+     */
+    public WatchGroup group(Watch.Meter meter, long maxEventBytes, Runnable ready) {
+        return new WatchGroup(this, queries, new GroupQueue(this, bufferedBytes, ready), meter, maxEventBytes);
+    }
+
+    /**
      * Opens a change signal. No change is missed: a read after this call either sees the change, or the signal fires.
      *
      * @throws WatchRefusedException if too many watches are open or the node is stopping
@@ -157,16 +180,46 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     }
 
     private void admit() {
+        admit(1);
+    }
+
+    /** Takes places among the open watches. */
+    void admit(int places) {
         if (closed) {
             throw new WatchRefusedException(WatchRefusedException.Why.CLOSED, "This node is stopping.");
         }
-        if (open.incrementAndGet() > limits.maxStreams()) {
-            open.decrementAndGet();
+        if (open.addAndGet(places) > limits.maxStreams() && places > 0) {
+            vacate(places);
             counts.refused();
             throw new WatchRefusedException(
                     WatchRefusedException.Why.TOO_MANY,
                     limits.maxStreams() + " watches and waits are open on this node.");
         }
+    }
+
+    void vacate(int places) {
+        open.addAndGet(-places);
+    }
+
+    /**
+     * Subscribes a watcher to the revisions that are not dispatched yet.
+     *
+     * @return the store's revision
+     */
+    long attach(Watcher watcher) {
+        lock.lock();
+        try {
+            join(watcher);
+            long revision = queries.revision();
+            watcher.begin(watcher.options().from().orElse(revision + 1), firstUndispatched());
+            return revision;
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    private long firstUndispatched() {
+        return next.skip() == 0 ? next.revision() : next.revision() + 1;
     }
 
     /**
@@ -180,8 +233,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         try {
             join(buffer);
             long own = from.skip() == 0 ? from.revision() : from.revision() + 1;
-            long feeds = next.skip() == 0 ? next.revision() : next.revision() + 1;
-            buffer.beginAt(Math.max(own, feeds));
+            buffer.beginAt(Math.max(own, firstUndispatched()));
             return buffer.from();
         } finally {
             lock.unlock();
@@ -190,11 +242,14 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     private void join(Subscription subscription) {
         if (index.isEmpty()) {
-            // The feed is not read while there are no subscribers, so skip to the current revision.
+            // The feed is not read while there are no subscribers, so skip to the current revision. Keep all history until
+            // that revision is known.
+            needed = 0;
             passOver();
+            needed = through;
         }
         index.add(subscription);
-        if (subscription instanceof Buffer buffer && buffer.previous() == Previous.WITH) {
+        if (subscription.previous() == Previous.WITH) {
             withPrevious++;
         }
         if (closed) {
@@ -208,13 +263,14 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         leave(subscription);
     }
 
-    private void leave(Subscription subscription) {
+    void leave(Subscription subscription) {
         lock.lock();
         try {
-            if (index.remove(subscription)
-                    && subscription instanceof Buffer buffer
-                    && buffer.previous() == Previous.WITH) {
+            if (index.remove(subscription) && subscription.previous() == Previous.WITH) {
                 withPrevious--;
+            }
+            if (index.isEmpty()) {
+                needed = Long.MAX_VALUE;
             }
         } finally {
             lock.unlock();
@@ -235,8 +291,12 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         }
     }
 
-    /** @return whether there was something to read */
-    private boolean step() {
+    /**
+     * Dispatches one page. Tests call it instead of {@link #start}.
+     *
+     * @return whether there was something to read
+     */
+    boolean step() {
         lock.lock();
         try {
             if (next.revision() > reached.get()) {
@@ -250,9 +310,8 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
             FeedPosition before = next;
             FeedPage page = feed.read(next, withPrevious > 0 ? Previous.WITH : Previous.WITHOUT);
             page.revisions().forEach(this::dispatch);
-            next = page.next();
-            through = page.through();
             bound();
+            advance(page.next(), page.through());
             return !next.equals(before);
         } catch (RevisionCompactedException e) {
             skipTo(e.compactRevision());
@@ -268,15 +327,46 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
 
     private void passOver() {
         long revision = queries.revision();
-        next = FeedPosition.at(revision + 1);
-        through = revision;
+        advance(FeedPosition.at(revision + 1), revision);
+    }
+
+    private void advance(FeedPosition position, long covered) {
+        next = position;
+        through = covered;
+        if (!index.isEmpty()) {
+            needed = position.revision() - 1;
+        }
+        // Groups take only whole revisions.
+        if (position.skip() == 0) {
+            for (Iterator<GroupQueue> queues = awaiting.iterator(); queues.hasNext(); ) {
+                GroupQueue queue = queues.next();
+                queues.remove();
+                queue.signal();
+            }
+        }
+    }
+
+    /** Wakes the group once, when {@link #through} has advanced. */
+    void wakeOnAdvance(GroupQueue queue) {
+        awaiting.add(queue);
+    }
+
+    void forget(GroupQueue queue) {
+        awaiting.remove(queue);
     }
 
     private void dispatch(RevisionChanges revision) {
         Map<Subscription, List<Change>> concerned = new LinkedHashMap<>();
+        SharedRevision shared = new SharedRevision(revision, bufferedBytes);
         for (Change change : revision.changes()) {
             index.find(change, subscription -> {
-                if (revision.revision() >= subscription.from() && subscription.wants(change)) {
+                if (revision.revision() < subscription.from() || !subscription.wants(change)) {
+                    return;
+                }
+                if (subscription instanceof Watcher watcher) {
+                    // Its group queues the whole revision once, and finds the watcher's changes when it sends them.
+                    watcher.offer(shared, revision.changes());
+                } else {
                     concerned.computeIfAbsent(subscription, _ -> new ArrayList<>()).add(change);
                 }
             });
@@ -287,7 +377,6 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
                     .filter(Subscription::isInPart)
                     .forEach(subscription -> concerned.computeIfAbsent(subscription, _ -> List.of()));
         }
-        SharedRevision shared = new SharedRevision(revision, bufferedBytes);
         concerned.forEach((subscription, changes) -> {
             if (!subscription.offer(shared, changes)) {
                 counts.overflowed();
@@ -296,26 +385,36 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         });
     }
 
-    /** Enforces the total buffer limit by ending the slowest watches first. */
+    /** Enforces the total buffer limit by freeing the buffers of the slowest watches first. */
     private void bound() {
-        while (bufferedBytes.get() > limits.maxBufferedSize().toBytes()) {
-            Optional<Buffer> slowest = Optional.empty();
-            long least = Long.MAX_VALUE;
-            for (Subscription subscription : index.all()) {
-                OptionalLong oldest =
-                        subscription instanceof Buffer buffer ? buffer.oldest() : OptionalLong.empty();
-                if (oldest.isPresent() && oldest.getAsLong() < least) {
-                    least = oldest.getAsLong();
-                    slowest = Optional.of((Buffer) subscription);
-                }
-            }
-            if (slowest.isEmpty()) {
-                return;
-            }
-            slowest.get().end(new WatchEnd.Lagging());
-            counts.overflowed();
-            leave(slowest.get());
+        if (!isOverLimit()) {
+            return;
         }
+        List<Backlog> backlogs = new ArrayList<>();
+        Set<GroupQueue> queues = new HashSet<>();
+        for (Subscription subscription : index.all()) {
+            if (subscription instanceof Buffer buffer) {
+                buffer.oldest().ifPresent(oldest -> backlogs.add(new Backlog(oldest, () -> endLagging(buffer))));
+            } else if (subscription instanceof Watcher watcher && queues.add(watcher.queue())) {
+                watcher.queue().oldest().ifPresent(oldest -> backlogs.add(new Backlog(oldest, watcher.queue()::drop)));
+            }
+        }
+        backlogs.sort(Comparator.comparingLong(Backlog::oldest));
+        for (int i = 0; i < backlogs.size() && isOverLimit(); i++) {
+            backlogs.get(i).free().run();
+        }
+    }
+
+    private record Backlog(long oldest, Runnable free) {}
+
+    private boolean isOverLimit() {
+        return bufferedBytes.get() > limits.maxBufferedSize().toBytes();
+    }
+
+    private void endLagging(Buffer buffer) {
+        buffer.end(new WatchEnd.Lagging());
+        counts.overflowed();
+        leave(buffer);
     }
 
     /** Skips compacted revisions, and notifies the subscriptions that needed them. */
@@ -329,8 +428,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
                 }
             }
         }
-        next = FeedPosition.at(compactRevision);
-        through = compactRevision - 1;
+        advance(FeedPosition.at(compactRevision), compactRevision - 1);
     }
 
     private void endAll(WatchEnd end) {

@@ -337,6 +337,16 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     }
 
     @Override
+    public FeedPage retainedChanges(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
+        return queries().retainedChanges(from, maxChanges, maxBytes, previous);
+    }
+
+    @Override
+    public FeedPage selectedChanges(FeedSelection selection, FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
+        return queries().selectedChanges(selection, from, maxChanges, maxBytes, previous);
+    }
+
+    @Override
     public Optional<LeaseInfo> lease(long id) {
         return queries().lease(id);
     }

@@ -11,6 +11,8 @@ import io.canvass.kv.store.KvStore;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Delete;
+import io.canvass.proto.kv.v1.DeleteRange;
+import io.canvass.proto.kv.v1.KeyRange;
 import io.canvass.proto.kv.v1.LockAcquire;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Operation;
@@ -62,6 +64,12 @@ final class FeedStore implements AutoCloseable {
         Txn.Builder txn = Txn.newBuilder();
         keys.forEach(key -> txn.addThen(Operation.newBuilder().setPut(putOf(key, value))));
         return apply(Command.newBuilder().setTxn(txn).build());
+    }
+
+    /** Deletes the keys from {@code start} to before {@code end} in one revision. */
+    long deleteRange(String start, String end) {
+        KeyRange.Builder range = KeyRange.newBuilder().setStart(ByteString.copyFromUtf8(start)).setEnd(ByteString.copyFromUtf8(end));
+        return apply(Command.newBuilder().setDeleteRange(DeleteRange.newBuilder().setRange(range)).build());
     }
 
     long compact(long revision) {

@@ -1,0 +1,47 @@
+package io.canvass.kv.watch;
+
+import java.util.List;
+
+import io.canvass.kv.store.KvQueries.Change;
+
+/** The next thing to tell the client of a {@link WatchGroup}. */
+public sealed interface Delivery {
+    /** There is nothing to send until the group signals. */
+    record Idle() implements Delivery {}
+
+    /** There is nothing to send yet. Poll again. */
+    record Again() implements Delivery {}
+
+    /** A change may have its previous value even if the watcher did not ask for it. */
+    record Event(long revision, Change change) {}
+
+    /**
+     * Whole revisions, or a part of one for a watcher that allows parts.
+     *
+     * @param events in order; never empty
+     * @param through the watcher has got all changes up to this revision, once the last part is sent
+     * @param complete false if the next delivery continues the revision
+     */
+    record Events(Watcher watcher, List<Event> events, long through, boolean complete) implements Delivery {}
+
+    /** All changes up to this revision were delivered to the watcher. */
+    record Progress(Watcher watcher, long revision) implements Delivery {}
+
+    /** All changes up to this revision were delivered to all watchers. */
+    record ProgressOfAll(long revision) implements Delivery {}
+
+    /** The watcher was removed. The others continue. */
+    record Cancelled(Watcher watcher, Cause cause) implements Delivery {}
+
+    /** Why a watcher cannot continue. */
+    sealed interface Cause {}
+
+    /** @param compactRevision the oldest revision that can still be read */
+    record Compacted(long compactRevision) implements Cause {}
+
+    /** The watcher's changes in this revision exceed the limit, and it does not allow parts. */
+    record TooLarge(long revision, long limitBytes) implements Cause {}
+
+    /** The caller has lost its right to read the watcher's keys. */
+    record Revoked() implements Cause {}
+}
