@@ -183,6 +183,19 @@ public final class Admitted implements AutoCloseable {
         reserve(Part.RESPONSE, budgets.responses, bytes, RESPONSE_WAIT);
     }
 
+    /**
+     * Reserves memory for a result that outlasts the request's turn. Never waits.
+     *
+     * @return the action that the caller must run to give the memory back; empty if there is not enough
+     */
+    Optional<Runnable> keepResult(long bytes) {
+        if (bytes <= SMALL_BYTES) {
+            return Optional.of(() -> {});
+        }
+        boolean reserved = tryReserve(Part.RESULT, budgets.results, bytes, Duration.ZERO);
+        return Optional.ofNullable(reserved ? holdings.take(Part.RESULT) : null).map(Held::release);
+    }
+
     /** Call this when a long request has sent its results so far. */
     public void releaseResult() {
         holdings.release(Part.RESULT);

@@ -1,0 +1,181 @@
+package io.canvass.kv.etcd.watch;
+
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SequencedSet;
+import java.util.Set;
+
+import io.canvass.kv.etcd.call.EtcdError;
+import io.canvass.kv.etcd.call.EtcdKeys;
+import io.canvass.kv.etcd.call.Headers;
+import io.canvass.kv.security.DeniedException;
+import io.canvass.kv.service.Refusal;
+import io.canvass.kv.service.WatcherStream;
+import io.canvass.kv.store.KvQueries.Previous;
+import io.canvass.kv.watch.Delivery;
+import io.canvass.kv.watch.Watch;
+import io.canvass.kv.watch.WatchGroup;
+import io.canvass.kv.watch.Watcher;
+import io.canvass.proto.etcd.WatchCreateRequest;
+import io.canvass.proto.etcd.WatchRequest;
+import io.canvass.proto.etcd.WatchResponse;
+
+/** Translates the messages of one stream, and assigns its watcher IDs. Not thread-safe. */
+final class WatchProtocol {
+    /** The ID in a response that belongs to no single watcher. */
+    private static final long NO_WATCHER = -1;
+
+    private static final int MAX_ENDED = 100;
+
+    // Clients compare these texts.
+    private static final String EMPTY_RANGE = "mvcc: watcher range is empty";
+    private static final String DUPLICATE_ID = "mvcc: duplicate watch ID provided on the WatchStream";
+    private static final String DENIED = "rpc error: code = PermissionDenied desc = " + textOf(EtcdError.PERMISSION_DENIED);
+    private static final String INVALID_TOKEN = "rpc error: code = Unauthenticated desc = " + textOf(EtcdError.INVALID_TOKEN);
+
+    private final WatcherStream stream;
+    private final Headers headers;
+    private final Map<Long, Watcher> watchers = new HashMap<>();
+    /** The last watchers that this node cancelled. As in etcd, their IDs stay in use until the client cancels them too. */
+    private final SequencedSet<Long> ended = new LinkedHashSet<>();
+    private long nextId;
+
+    WatchProtocol(WatcherStream stream, Headers headers) {
+        this.stream = stream;
+        this.headers = headers;
+    }
+
+    /** May block. Empty if the request has no answer, or a later one. */
+    Optional<WatchResponse> answer(WatchRequest request) {
+        return switch (request.getRequestUnionCase()) {
+            case CREATE_REQUEST -> Optional.of(create(request.getCreateRequest()));
+            case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
+            case PROGRESS_REQUEST -> {
+                stream.requestProgress(headers.now().getRevision());
+                yield Optional.empty();
+            }
+            case REQUESTUNION_NOT_SET -> Optional.empty();
+        };
+    }
+
+    private WatchResponse create(WatchCreateRequest request) {
+        if (request.getStartRevision() < 0) {
+            return refusal(textOf(EtcdError.COMPACTED));
+        }
+        Watcher.Options options = optionsOf(request);
+        headers.awaitReturned();
+        try {
+            stream.requireAllowed(options);
+            if (options.span().isEmpty()) {
+                return refusal(EMPTY_RANGE);
+            }
+            if (request.getWatchId() == NO_WATCHER) {
+                return refusal("canvass: The watch ID -1 is reserved for responses to all watchers. Choose another ID.");
+            }
+            return request.getWatchId() != 0 && isInUse(request.getWatchId()) ? refusal(DUPLICATE_ID) : add(request.getWatchId(), options);
+        } catch (DeniedException e) {
+            return refusal(e.why() == DeniedException.Why.FORBIDDEN ? DENIED : INVALID_TOKEN);
+        } catch (Refusal e) {
+            if (e.kind() != Refusal.Kind.TOO_MANY_WATCHES) {
+                throw e;
+            }
+            return refusal("canvass: " + e.detail());
+        }
+    }
+
+    private static Watcher.Options optionsOf(WatchCreateRequest request) {
+        Set<Watch.Kind> kinds = EnumSet.copyOf(Watch.Kind.OF_KEYS);
+        if (request.getFiltersList().contains(WatchCreateRequest.FilterType.NOPUT)) {
+            kinds.remove(Watch.Kind.PUT);
+        }
+        if (request.getFiltersList().contains(WatchCreateRequest.FilterType.NODELETE)) {
+            kinds.remove(Watch.Kind.DELETE);
+        }
+        return new Watcher.Options(
+                EtcdKeys.span(request.getKey().isEmpty() ? EtcdKeys.ZERO : request.getKey(), request.getRangeEnd()),
+                request.getStartRevision() == 0 ? OptionalLong.empty() : OptionalLong.of(request.getStartRevision()),
+                kinds,
+                request.getPrevKv() ? Previous.WITH : Previous.WITHOUT,
+                request.getFragment() ? Watcher.Large.IN_PARTS : Watcher.Large.WHOLE,
+                request.getProgressNotify() ? Watcher.Idle.PROGRESS : Watcher.Idle.SILENT);
+    }
+
+    /** @param chosen 0 for the next free ID */
+    private WatchResponse add(long chosen, Watcher.Options options) {
+        while (chosen == 0 && isInUse(nextId)) {
+            nextId++;
+        }
+        long id = chosen == 0 ? nextId : chosen;
+        WatchGroup.Added added = stream.add(id, options);
+        watchers.put(id, added.watcher());
+        if (chosen == 0) {
+            nextId++;
+        }
+        return response(id, added.revision()).setCreated(true).build();
+    }
+
+    private boolean isInUse(long id) {
+        return watchers.containsKey(id) || ended.contains(id);
+    }
+
+    private WatchResponse refusal(String reason) {
+        return canceled(NO_WATCHER).setCreated(true).setCancelReason(reason).build();
+    }
+
+    private Optional<WatchResponse> cancel(long id) {
+        Watcher watcher = watchers.remove(id);
+        if (watcher != null) {
+            stream.remove(watcher);
+        }
+        return watcher != null || ended.remove(id) ? Optional.of(canceled(id).build()) : Optional.empty();
+    }
+
+    /** Empty if there is nothing to send. */
+    Optional<WatchResponse> responseTo(Delivery delivery, Events converter) {
+        return switch (delivery) {
+            case Delivery.Idle _, Delivery.Again _ -> Optional.empty();
+            case Delivery.Events events -> {
+                WatchResponse.Builder response = response(events.watcher().id(), events.through()).setFragment(!events.complete());
+                events.events().forEach(event -> response.addEvents(converter.of(event, events.watcher().options().previous())));
+                yield Optional.of(response.build());
+            }
+            case Delivery.Progress(Watcher watcher, long revision) -> Optional.of(response(watcher.id(), revision).build());
+            case Delivery.ProgressOfAll(long revision) -> Optional.of(response(NO_WATCHER, revision).build());
+            case Delivery.Cancelled(Watcher watcher, Delivery.Cause cause) ->
+                // The client may have cancelled it meanwhile.
+                watchers.remove(watcher.id(), watcher) ? Optional.of(end(watcher.id(), cause)) : Optional.empty();
+        };
+    }
+
+    private WatchResponse end(long id, Delivery.Cause cause) {
+        ended.add(id);
+        if (ended.size() > MAX_ENDED) {
+            ended.removeFirst();
+        }
+        return switch (cause) {
+            // etcd reports no revision here, and a client that resumes after each header's revision would skip the gap.
+            case Delivery.Compacted(long compactRevision) -> response(id, 0).setCanceled(true).setCompactRevision(compactRevision).build();
+            case Delivery.Revoked _ -> canceled(id).setCancelReason(DENIED).build();
+            case Delivery.TooLarge(long revision, long limitBytes) -> canceled(id)
+                    .setCancelReason("canvass: The events of revision " + revision + " exceed the limit of " + limitBytes
+                            + " bytes for one response. Watch again from that revision with fragment, or without prev_kv.")
+                    .build();
+        };
+    }
+
+    private WatchResponse.Builder response(long id, long revision) {
+        return WatchResponse.newBuilder().setHeader(headers.at(revision)).setWatchId(id);
+    }
+
+    private WatchResponse.Builder canceled(long id) {
+        return WatchResponse.newBuilder().setHeader(headers.now()).setWatchId(id).setCanceled(true);
+    }
+
+    private static String textOf(EtcdError error) {
+        return String.valueOf(error.status().getDescription());
+    }
+}

@@ -1,0 +1,218 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+import io.canvass.kv.security.Security;
+import io.canvass.kv.service.StreamEvents.Goodbye;
+import io.canvass.kv.store.AuthState;
+import io.canvass.kv.store.BusyStoreException;
+import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.Right;
+import io.canvass.kv.watch.Delivery;
+import io.canvass.kv.watch.WatchEnd;
+import io.canvass.kv.watch.WatchGroup;
+import io.canvass.kv.watch.WatchRefusedException;
+import io.canvass.kv.watch.Watcher;
+
+/**
+ * The watchers of one request, with their rights and budgets. Call it inside that request, on a thread that may block. The
+ * watchers are removed when the request is closed.
+ */
+public final class WatcherStream {
+    /** The time between attempts to read on an overloaded node. */
+    private static final long RETRY_NANOS = Duration.ofMillis(100).toNanos();
+
+    /** How long a stream keeps a page of history while its client does not read. */
+    private static final Duration PATIENCE = Duration.ofSeconds(1);
+
+    private static final RequiredPermission READ_ANYWHERE = RequiredPermission.of(Right.READ);
+
+    private final WatchGroup group;
+    private final Admitted request;
+    private final Security security;
+    private final Waits waits;
+    private final Watches watches;
+    private final Runnable ready;
+
+    private final AtomicBoolean retrying = new AtomicBoolean();
+    private volatile boolean hasWatchers;
+    private volatile boolean wantsProgress;
+    private volatile boolean progressDue;
+    private volatile boolean rightsDue;
+    /** Gives back the memory of the group's page of history. */
+    private volatile Optional<Runnable> kept = Optional.empty();
+    private boolean closed;
+
+    // Used only by check().
+    private AuthState checkedAuth;
+    private long intervalBeganNanos = System.nanoTime();
+
+    WatcherStream(WatchGroup group, Admitted request, Waits waits, Watches watches, Runnable ready) {
+        this.group = group;
+        this.request = request;
+        this.security = waits.security;
+        this.waits = waits;
+        this.watches = watches;
+        this.ready = ready;
+        this.checkedAuth = security.auth();
+    }
+
+    /**
+     * Requires the right on the whole range. Forbidden keys are never silently filtered out.
+     *
+     * @throws io.canvass.kv.security.DeniedException if the caller lacks it
+     */
+    public void requireAllowed(Watcher.Options options) {
+        security.require(request.call(), need(options));
+    }
+
+    /**
+     * Adds a watcher, if {@link #requireAllowed} permits it.
+     *
+     * @throws Refusal if there are too many watchers on this node, or it is stopping
+     */
+    public synchronized WatchGroup.Added add(long id, Watcher.Options options) {
+        if (closed) {
+            throw Refusal.of(Refusal.Kind.DRAINING, "The stream has ended. The watch was not started.");
+        }
+        hasWatchers = true;
+        requireAllowed(options);
+        wantsProgress |= options.idle() == Watcher.Idle.PROGRESS;
+        try {
+            return group.add(id, options);
+        } catch (WatchRefusedException e) {
+            throw watches.refusal(e);
+        }
+    }
+
+    /** See {@link WatchGroup#remove}. */
+    public synchronized void remove(Watcher watcher) {
+        group.remove(watcher);
+        countPage();
+    }
+
+    /** See {@link WatchGroup#requestProgress}. */
+    public synchronized void requestProgress(long revision) {
+        group.requestProgress(revision);
+    }
+
+    /** See {@link WatchGroup#isInRevision}. */
+    public synchronized boolean isInRevision() {
+        return group.isInRevision();
+    }
+
+    /** See {@link WatchGroup#poll}. Send each delivery before the next call, which gives its memory back. */
+    public synchronized Delivery poll() {
+        request.releaseResult();
+        request.madeProgress();
+        boolean inRevision = group.isInRevision();
+        if (!inRevision) {
+            doDueWork();
+        }
+        Delivery next = pollGroup();
+        countPage();
+        if (!inRevision && next instanceof Delivery.Events events && !isAllowed(events.watcher())) {
+            group.cancel(events.watcher(), new Delivery.Revoked());
+            countPage();
+            return new Delivery.Again();
+        }
+        return next;
+    }
+
+    private void doDueWork() {
+        if (rightsDue) {
+            rightsDue = false;
+            List<Watcher> revoked = group.watchers().stream().filter(watcher -> !isAllowed(watcher)).toList();
+            revoked.forEach(watcher -> group.cancel(watcher, new Delivery.Revoked()));
+            hasWatchers = !group.watchers().isEmpty();
+            countPage();
+        }
+        if (progressDue) {
+            progressDue = false;
+            group.endProgressInterval();
+        }
+    }
+
+    private Delivery pollGroup() {
+        try {
+            return group.poll();
+        } catch (Refusal | BusyStoreException e) {
+            if (Refusal.from(e).orElseThrow().kind() != Refusal.Kind.OVERLOADED) {
+                throw e;
+            }
+            if (retrying.compareAndSet(false, true)) {
+                Future<?> _ = waits.timers.after(RETRY_NANOS, () -> {
+                    retrying.set(false);
+                    ready.run();
+                });
+            }
+            return new Delivery.Idle();
+        }
+    }
+
+    /** The client may stall at any time, so a page stays in memory only if the budget allows. */
+    private void countPage() {
+        long bytes = group.pageBytes();
+        if (bytes == 0) {
+            kept.ifPresent(Runnable::run);
+            kept = Optional.empty();
+        } else if (kept.isEmpty()) {
+            kept = request.keepResult(bytes);
+            if (kept.isEmpty()) {
+                group.dropPage();
+            }
+        }
+    }
+
+    private synchronized void dropPage() {
+        group.dropPage();
+        countPage();
+    }
+
+    private boolean isAllowed(Watcher watcher) {
+        return !security.isOn() || security.may(request.call().caller(), need(watcher.options()));
+    }
+
+    private static RequiredPermission need(Watcher.Options options) {
+        return RequiredPermission.on(Right.READ, options.span());
+    }
+
+    /** Why the stream must end, if it must. The client can resume its watchers on another node. */
+    public Optional<Goodbye> end() {
+        if (waits.isStopping()) {
+            return Optional.of(Goodbye.SHUTDOWN);
+        }
+        return group.end().map(end -> end.equals(new WatchEnd.Goodbye(WatchEnd.Reason.SHUTDOWN)) ? Goodbye.SHUTDOWN : Goodbye.DAMAGED);
+    }
+
+    /** Frees the page of a stalled stream, and wakes it if its rights may have changed or progress is due. Runs on the timer's thread. */
+    @SuppressWarnings("ReferenceEquality") // Each change makes a new state.
+    void check(long nowNanos, long intervalNanos) {
+        if (kept.isPresent() && request.sinceProgress().compareTo(PATIENCE) > 0) {
+            Thread.startVirtualThread(this::dropPage);
+        }
+        AuthState auth = security.auth();
+        boolean changed = auth != checkedAuth;
+        checkedAuth = auth;
+        // A credential can also expire, which changes no state.
+        if (hasWatchers && security.isOn() && (changed || !security.may(request.call().caller(), READ_ANYWHERE))) {
+            rightsDue = true;
+            ready.run();
+        }
+        if (wantsProgress && nowNanos - intervalBeganNanos >= intervalNanos) {
+            intervalBeganNanos = nowNanos - (nowNanos - intervalBeganNanos) % intervalNanos;
+            progressDue = true;
+            ready.run();
+        }
+    }
+
+    synchronized void close() {
+        closed = true;
+        group.close();
+        countPage();
+    }
+}

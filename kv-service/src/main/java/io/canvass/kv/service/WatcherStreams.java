@@ -1,0 +1,92 @@
+package io.canvass.kv.service;
+
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
+
+import io.canvass.kv.store.KvQueries.FeedPage;
+import io.canvass.kv.watch.Watch;
+import io.canvass.kv.watch.WatchGroup;
+import io.canvass.kv.watch.WatchHub;
+import org.springframework.stereotype.Component;
+
+/** Opens streams that carry many watchers, and checks all of them with one timer. Thread-safe. */
+@Component
+public final class WatcherStreams {
+    private static final long CHECK_NANOS = Duration.ofSeconds(1).toNanos();
+
+    // The bounds for a revision in one piece. Within them, the limit is the budget for results.
+    private static final long LEAST_EVENT_BYTES = 8L << 20;
+    private static final long MOST_EVENT_BYTES = 1L << 30;
+
+    private final WatchHub hub;
+    private final Watches watches;
+    private final Waits waits;
+    private final long maxEventBytes;
+    private final long intervalNanos;
+    private final Set<WatcherStream> open = ConcurrentHashMap.newKeySet();
+    private final AtomicBoolean checking = new AtomicBoolean();
+
+    WatcherStreams(WatchHub hub, Watches watches, Waits waits, Budgets budgets) {
+        this.hub = hub;
+        this.watches = watches;
+        this.waits = waits;
+        this.maxEventBytes = Math.clamp(budgets.results.budget().maxBytes(), LEAST_EVENT_BYTES, MOST_EVENT_BYTES);
+        this.intervalNanos = hub.limits().progressInterval().toNanos();
+    }
+
+    /**
+     * Opens a stream without watchers for the current request.
+     *
+     * @param ready runs when the stream has something new to poll, or must end; it must not block
+     */
+    public WatcherStream open(Runnable ready) {
+        Admitted request = Admitted.current().orElseThrow();
+        WatcherStream stream = new WatcherStream(hub.group(new Meter(request), maxEventBytes, ready), request, waits, watches, ready);
+        open.add(stream);
+        request.onClose(() -> {
+            open.remove(stream);
+            // Closing waits for the hub, which may be reading the disk.
+            Thread.startVirtualThread(stream::close);
+        });
+        scheduleCheck();
+        return stream;
+    }
+
+    private void scheduleCheck() {
+        if (checking.compareAndSet(false, true)) {
+            Future<?> _ = waits.timers.after(Math.min(CHECK_NANOS, intervalNanos), this::check);
+        }
+    }
+
+    private void check() {
+        checking.set(false);
+        if (open.isEmpty()) {
+            return;
+        }
+        scheduleCheck();
+        long now = System.nanoTime();
+        open.forEach(stream -> stream.check(now, intervalNanos));
+    }
+
+    /**
+     * Only a large revision waits for the budget for results, so that large reads cannot starve the watchers. Other deliveries
+     * are in memory for one turn, of which there are few, unless the stream keeps them.
+     */
+    private record Meter(Admitted request) implements Watch.Meter {
+        @Override
+        public FeedPage read(Supplier<FeedPage> page) {
+            return request.scan(page, _ -> 0);
+        }
+
+        @Override
+        public void reserve(long bytes) {
+            if (bytes > WatchGroup.PART_BYTES) {
+                request.holdResult(bytes);
+            }
+        }
+    }
+}
