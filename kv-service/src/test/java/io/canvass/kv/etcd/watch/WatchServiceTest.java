@@ -1,0 +1,230 @@
+package io.canvass.kv.etcd.watch;
+
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.UUID;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.etcd.EtcdNode;
+import io.canvass.kv.watch.WatchHub;
+import io.canvass.proto.etcd.CompactionRequest;
+import io.canvass.proto.etcd.DeleteRangeRequest;
+import io.canvass.proto.etcd.Event;
+import io.canvass.proto.etcd.KVGrpc;
+import io.canvass.proto.etcd.KeyValue;
+import io.canvass.proto.etcd.PutRequest;
+import io.canvass.proto.etcd.WatchCreateRequest.FilterType;
+import io.canvass.proto.etcd.WatchRequest;
+import io.canvass.proto.etcd.WatchResponse;
+import io.grpc.Channel;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+import static io.canvass.kv.etcd.watch.WatchClient.PROGRESS;
+import static io.canvass.kv.etcd.watch.WatchClient.cancel;
+import static io.canvass.kv.etcd.watch.WatchClient.create;
+import static io.canvass.kv.etcd.watch.WatchClient.key;
+import static io.canvass.kv.etcd.watch.WatchClient.range;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.awaitility.Awaitility.await;
+
+/** The Watch service of a real node, over gRPC. Revisions in expectations are counted from the test's beginning. */
+@Timeout(180)
+class WatchServiceTest {
+    private final Channel channel = EtcdNode.shared().channel();
+    private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
+    private final String folder = UUID.randomUUID() + "/";
+    private final String a = folder + "a";
+    private final String b = folder + "b";
+    private final String end = folder + "z";
+    private final long base = put(end, "");
+    private final WatchClient client = new WatchClient(channel);
+
+    @AfterEach
+    void close() {
+        client.close();
+        delete(folder, end + "z");
+    }
+
+    private long put(String key, String value) {
+        return kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFromUtf8(value)).build())
+                .getHeader().getRevision();
+    }
+
+    private long delete(String start, String before) {
+        return kv.deleteRange(DeleteRangeRequest.newBuilder()
+                        .setKey(ByteString.copyFromUtf8(start)).setRangeEnd(ByteString.copyFromUtf8(before)).build())
+                .getHeader().getRevision();
+    }
+
+    private void compact(long revision) {
+        kv.compact(CompactionRequest.newBuilder().setRevision(revision).build());
+    }
+
+    private String next() throws InterruptedException {
+        return WatchClient.word(client.next(), base);
+    }
+
+    private String ask(WatchRequest request) throws InterruptedException {
+        return WatchClient.word(client.ask(request), base);
+    }
+
+    @Test
+    void idsCountFromZeroAndARefusalLeavesTheStreamOpen() throws Exception {
+        assertThat(ask(create(key(a).setWatchId(1)))).isEqualTo("1: created");
+        assertThat(ask(create(key(b)))).isEqualTo("0: created");
+        assertThat(ask(create(range(b, a)))).isEqualTo("-1: created canceled mvcc: watcher range is empty");
+        assertThat(ask(create(range(a, a)))).isEqualTo("-1: created canceled mvcc: watcher range is empty");
+        assertThat(ask(create(key(a).setWatchId(1))))
+                .isEqualTo("-1: created canceled mvcc: duplicate watch ID provided on the WatchStream");
+        assertThat(ask(create(key(b)))).isEqualTo("2: created");
+        assertThat(ask(create(key(b).setWatchId(-7)))).isEqualTo("-7: created");
+        assertThat(ask(cancel(0))).isEqualTo("0: canceled");
+        client.send(cancel(0));
+        client.send(cancel(99));
+        client.send(WatchRequest.getDefaultInstance());
+        assertThat(ask(create(key(b)))).as("a cancelled ID is not assigned again").isEqualTo("3: created");
+        put(a, "x");
+        assertThat(next()).isEqualTo("1: 1=x");
+    }
+
+    @Test
+    void aNegativeStartAndTheIdOfAllWatchersAreRefused() throws Exception {
+        assertThat(ask(create(key(a).setStartRevision(-1))))
+                .isEqualTo("-1: created canceled etcdserver: mvcc: required revision has been compacted");
+        assertThat(ask(create(key(a).setWatchId(-1)))).startsWith("-1: created canceled canvass: The watch ID -1 is reserved");
+    }
+
+    @Test
+    void eventsBeginAfterTheCreatedHeaderAndADeletionHasOnlyKeyAndRevision() throws Exception {
+        put(a, "x");
+        assertThat(client.ask(create(range(a, end).setPrevKv(true))).getHeader().getRevision()).isEqualTo(base + 1);
+        put(b, "y");
+        assertThat(next()).isEqualTo("0: 2=y");
+        long revision = delete(a, end);
+        WatchResponse deleted = client.next();
+
+        assertThat(WatchClient.word(deleted, base)).isEqualTo("0: 3-<x 3-<y");
+        assertThat(deleted.getHeader().getRevision()).isEqualTo(revision);
+        assertThat(deleted.getEvents(0).getKv())
+                .isEqualTo(KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(a)).setModRevision(revision).build());
+    }
+
+    @Test
+    void aFilterSendsNoEmptyResponseAndOnlyWhoAskedGetsPreviousValues() throws Exception {
+        put(a, "x");
+        client.ask(create(key(a).addFilters(FilterType.NOPUT)));
+        client.ask(create(key(a).addFilters(FilterType.NODELETE).setPrevKv(true)));
+        put(a, "y");
+        assertThat(next()).isEqualTo("1: 2=y<x");
+        delete(a, "");
+        assertThat(next()).isEqualTo("0: 3-");
+        assertThat(ask(PROGRESS)).isEqualTo("-1: progress 3");
+    }
+
+    @Test
+    void anEmptyKeyIsTheZeroByteAndAZeroEndHasNoBound() throws Exception {
+        client.ask(create(key("")));
+        put("\0", "x");
+        assertThat(next()).isEqualTo("0: 1=x");
+        delete("\0", "");
+        assertThat(next()).isEqualTo("0: 2-");
+        client.ask(create(range(b, "\0")));
+        put(a, "y");
+        put(end, "z");
+        assertThat(next()).isEqualTo("1: 4=z");
+    }
+
+    @Test
+    void aCompactedStartIsCreatedAndThenCancelled() throws Exception {
+        put(a, "x");
+        compact(put(a, "y"));
+        assertThat(ask(create(key(a).setStartRevision(base + 1)))).isEqualTo("0: created");
+        WatchResponse compacted = client.next();
+        assertThat(WatchClient.word(compacted, base)).isEqualTo("0: canceled compacted 2");
+        assertThat(compacted.getHeader().getRevision()).isZero();
+        assertThat(ask(cancel(0))).isEqualTo("0: canceled");
+
+        assertThat(ask(create(key(a).setStartRevision(base + 2).setPrevKv(true)))).isEqualTo("1: created");
+        assertThat(next()).isEqualTo("1: 2=y");
+    }
+
+    @Test
+    void progressCoversOtherKeysButNeedsAWatcherThatHasStarted() throws Exception {
+        client.send(PROGRESS);
+        assertThat(ask(create(key(a).setStartRevision(base + 2)))).isEqualTo("0: created");
+        put(a, "x");
+        put(a, "y");
+        assertThat(next()).isEqualTo("0: 2=y");
+        put(b, "z");
+        assertThat(ask(PROGRESS)).isEqualTo("-1: progress 3");
+        assertThat(ask(PROGRESS)).isEqualTo("-1: progress 3");
+    }
+
+    @Test
+    void watchersContinueAfterAHalfClose() throws Exception {
+        client.ask(create(key(a)));
+        client.halfClose();
+        for (int i = 1; i <= 3; i++) {
+            put(a, "x");
+            assertThat(next()).isEqualTo("0: " + i + "=x");
+        }
+    }
+
+    @Test
+    void onlyAWatcherWithFragmentGetsARevisionInParts() throws Exception {
+        for (int i = 0; i < 5; i++) {
+            put(a + i, "x".repeat(900_000));
+        }
+        long revision = delete(a, b);
+        client.ask(create(range(a, b).setPrevKv(true).setStartRevision(revision)));
+        assertThat(client.next().getEventsCount()).isEqualTo(5);
+        client.ask(create(range(a, b).setPrevKv(true).setStartRevision(revision).setFragment(true)));
+
+        assertThat(List.of(client.next(), client.next(), client.next()))
+                .map(part -> part.getEventsCount() + " " + part.getFragment())
+                .containsExactly("2 true", "2 true", "1 false");
+    }
+
+    @Test
+    void aClientThatStallsMissesNothing() throws Exception {
+        client.ask(create(key(a)));
+        List<Long> written = new ArrayList<>();
+        for (int i = 0; i < 100; i++) {
+            written.add(put(a, "x".repeat(100_000)));
+        }
+        client.send(PROGRESS);
+        List<Long> got = new ArrayList<>();
+        for (WatchResponse response = client.next(); response.getWatchId() == 0; response = client.next()) {
+            assertThat(response.getSerializedSize()).isLessThan(1_100_000);
+            response.getEventsList().stream().map(Event::getKv).forEach(entry -> got.add(entry.getModRevision()));
+        }
+        assertThat(got).isEqualTo(written);
+    }
+
+    @Test
+    void fiveThousandWatchersShareAStreamAndAreFreedWithIt() throws Exception {
+        WatchHub hub = EtcdNode.shared().bean(WatchHub.class);
+        int watchers = 5000;
+        for (int i = 0; i < watchers; i++) {
+            client.send(create(key(a)));
+        }
+        for (int i = 0; i < watchers; i++) {
+            assertThat(next()).isEqualTo(i + ": created");
+        }
+        put(a, "x");
+        Set<Long> served = new HashSet<>();
+        for (int i = 0; i < watchers; i++) {
+            served.add(client.next().getWatchId());
+        }
+        assertThat(served).hasSize(watchers);
+        assertThat(ask(PROGRESS)).isEqualTo("-1: progress 1");
+
+        int open = hub.openCount();
+        client.close();
+        await().until(() -> hub.openCount() <= open - watchers / 10);
+    }
+}
