@@ -49,6 +49,7 @@ final class EtcdCommands {
             case 4, 5 -> command.setLeaseGrant(LeaseGrant.newBuilder().setTtlMillis(TTL_MILLIS).setId(chosenId()));
             case 6, 7 -> command.setLeaseKeepAlives(
                     LeaseKeepAlives.newBuilder().addAllLease(Stream.generate(this::lease).limit(4).distinct().toList()));
+            case 8, 9 -> command.setTxn(mutex());
             default -> command.setTxn(txn());
         }).build();
     }
@@ -65,6 +66,21 @@ final class EtcdCommands {
 
     private long lease() {
         return leases.isEmpty() || random.nextInt(10) == 0 ? chosenId() : pick(leases);
+    }
+
+    /** As etcd's mutex does, it creates a key if it is missing, and reads the keys around it. Otherwise it deletes the key. */
+    private Txn mutex() {
+        Put put = put();
+        Operation around = Operation.newBuilder()
+                .setRange(read().toBuilder().setRange(KeyRange.newBuilder().setStart(keys.getFirst()).setUnbounded(true)))
+                .build();
+        return Txn.newBuilder()
+                .addCompare(Compare.newBuilder().setKey(put.getKey()).setRelation(Compare.Relation.EQUAL).setCreateRevision(0))
+                .addThen(Operation.newBuilder().setPut(put))
+                .addThen(around)
+                .addOtherwise(Operation.newBuilder().setDelete(Delete.newBuilder().setKey(put.getKey())))
+                .addOtherwise(around)
+                .build();
     }
 
     Txn txn() {
