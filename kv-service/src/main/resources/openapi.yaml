@@ -443,6 +443,39 @@ paths:
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/migration:
+    get:
+      tags: [operations]
+      summary: Read the state and the data of a migration from etcd
+      description: For `kvctl migrate-etcd`. The response is a `MigrationPage` of `migration.proto`.
+      operationId: getMigration
+      parameters:
+        - {name: list, in: query, description: Also return one page of this data, schema: {type: string, enum: [keys, leases]}}
+        - {name: after, in: query, description: The last key or lease ID of the previous page in base64url, schema: {type: string}}
+      responses:
+        "200":
+          description: The state, the page and the node's limits
+          content:
+            application/x-protobuf: {schema: {type: string, format: binary}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/migration/{step}:
+    post:
+      tags: [operations]
+      summary: Apply one step of a migration from etcd
+      description: For `kvctl migrate-etcd`. The body is a `MigrationStep` of `migration.proto`. Safe to repeat.
+      operationId: applyMigrationStep
+      parameters:
+        - {name: step, in: path, required: true, description: The kind of the step in the body, schema: {type: string}}
+      requestBody:
+        required: true
+        content:
+          application/x-protobuf: {schema: {type: string, format: binary}}
+      responses:
+        "200":
+          description: The new `MigrationState`
+          content:
+            application/x-protobuf: {schema: {type: string, format: binary}}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/auth/whoami:
     get:
       tags: [security]

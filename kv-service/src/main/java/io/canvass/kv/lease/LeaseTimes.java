@@ -31,6 +31,8 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
     private final LeaseClock clock = new LeaseClock();
     private final LongSupplier nanoTime;
     private volatile @Nullable KvStore store;
+    /** The clock knows no lease during a migration, so that none expires. It loads them all at the end. */
+    private volatile boolean migrating;
 
     /** @param nanoTime a monotonic clock like {@link System#nanoTime}, never the wall clock */
     public LeaseTimes(LongSupplier nanoTime) {
@@ -40,7 +42,7 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
     /** Call this once, before any entry is applied. Otherwise a lease could be loaded after its deletion. */
     void attach(KvStore opened) {
         store = opened;
-        load(opened.queries());
+        load(opened);
         opened.observe(this);
     }
 
@@ -63,7 +65,11 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
 
     @Override
     public void applied(StoreState state, List<LeaseChange> leaseChanges) {
-        clock.applied(leaseChanges, nanoTime());
+        if (migrating == state.migrating()) {
+            clock.applied(leaseChanges, nanoTime());
+        } else {
+            installed(state);
+        }
     }
 
     /** Reloading the leases blocks the apply thread, but only briefly compared with installing the snapshot. */
@@ -72,15 +78,16 @@ public final class LeaseTimes implements StoreObserver, KeepAlives {
         KvStore installed = store;
         if (installed != null) {
             clock.clear();
-            load(installed.queries());
+            load(installed);
         }
     }
 
-    private void load(KvQueries queries) {
+    private void load(KvStore from) {
+        migrating = from.state().migrating();
         long last = 0;
-        boolean more = true;
+        boolean more = !migrating;
         while (more) {
-            KvQueries.LeasePage page = queries.leases(last, LOADED_AT_ONCE);
+            KvQueries.LeasePage page = from.queries().leases(last, LOADED_AT_ONCE);
             for (LeaseInfo lease : page.leases()) {
                 clock.load(lease, nanoTime());
                 last = lease.getId();

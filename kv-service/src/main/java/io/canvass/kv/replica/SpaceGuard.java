@@ -52,6 +52,7 @@ public final class SpaceGuard {
         return switch (command.getKindCase()) {
             case PUT, ADD, LEASE_GRANT, LOCK_ACQUIRE -> true;
             case TXN -> Branches.everyOperation(command.getTxn()).stream().anyMatch(Operation::hasPut);
+            case MIGRATION -> command.getMigration().hasLoad() || command.getMigration().hasFollow() || command.getMigration().hasLeases();
             // Auth changes are small, and a full disk must not prevent revoking access. Commands without a kind never
             // reach the log.
             case DELETE, DELETE_RANGE, COMPACT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE, LOCK_RELEASE, RAISE_REVISION,

@@ -8,6 +8,8 @@ import io.canvass.kv.store.Branches;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.KeyRange;
+import io.canvass.proto.kv.v1.MigratedKey;
+import io.canvass.proto.kv.v1.MigrationStep;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Txn;
@@ -37,7 +39,22 @@ public final class CommandLimits {
             case PUT -> put(command.getPut());
             case ADD -> writtenKey(command.getAdd().getKey());
             case TXN -> txn(command.getTxn());
+            case MIGRATION -> migration(command.getMigration());
             default -> {}
+        }
+    }
+
+    /** Leaves room for the metadata of the largest key and value. */
+    int maxStepBytes() {
+        return Math.toIntExact(maxBytes + MAX_KEY_BYTES);
+    }
+
+    private void migration(MigrationStep step) {
+        requireBytes(step.getSerializedSize(), maxStepBytes());
+        for (MigratedKey key : step.hasLoad() ? step.getLoad().getKeyList() : step.getFollow().getEventList()) {
+            if (key.getValue().size() > maxValueBytes) {
+                throw valueTooLarge("A value", maxValueBytes, key.getValue().size());
+            }
         }
     }
 

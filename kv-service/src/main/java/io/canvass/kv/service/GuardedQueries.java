@@ -25,6 +25,7 @@ import io.canvass.kv.store.Right;
 import io.canvass.kv.watch.Watch;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
+import io.canvass.proto.kv.v1.MigrationPage;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 
@@ -181,6 +182,12 @@ public final class GuardedQueries implements KvQueries {
 
     private void require(RequiredPermission need) {
         security.requireCurrent(need);
+    }
+
+    @Override
+    public MigrationPage migration(Migrated what, Bytes after) {
+        require(RequiredPermission.of(Right.ADMIN));
+        return scan(() -> queries.migration(what, after), page -> 2L * page.getSerializedSize());
     }
 
     @Override

@@ -10,6 +10,7 @@ import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.store.BusyStoreException;
 import io.canvass.kv.store.DamagedStateException;
+import io.canvass.kv.store.MigratingException;
 import io.canvass.kv.store.RevisionCompactedException;
 import io.canvass.kv.store.RevisionInFutureException;
 import io.canvass.kv.store.ViewLostException;
@@ -55,6 +56,8 @@ public final class Refusal extends RuntimeException {
         NO_QUORUM,
         QUOTA_EXCEEDED,
         READ_ONLY,
+        /** A migration is loading the store. */
+        MIGRATING,
         DAMAGED,
         STARTING,
         DRAINING,
@@ -97,6 +100,7 @@ public final class Refusal extends RuntimeException {
                 of(Kind.OVERLOADED, message + " Nothing was done. Use another node, or retry after a second.")
                         .ofLimit(Budgets.STORE_READS, BusyStoreException.LIMIT);
             case ViewLostException _ -> of(Kind.STARTING, message + " Send the request again.");
+            case MigratingException _ -> of(Kind.MIGRATING, message);
             case RevisionCompactedException compacted ->
                 of(Kind.REVISION_COMPACTED, message).with("compactRevision", compacted.compactRevision());
             case RevisionInFutureException _ -> of(Kind.REVISION_IN_FUTURE,

@@ -246,6 +246,7 @@ public final class Writes {
             case SINCE_UNKNOWN -> throw Refusal.of(Refusal.Kind.SINCE_UNKNOWN, detail + " Nothing was changed.");
             case PART_TOO_EARLY -> throw Refusal.of(Refusal.Kind.EARLIER_LINE_FAILED, detail + " Send the whole request again.");
             case FORBIDDEN -> throw forbidden(detail);
+            case MIGRATING -> throw Refusal.of(Refusal.Kind.MIGRATING, detail);
             default -> result;
         };
     }

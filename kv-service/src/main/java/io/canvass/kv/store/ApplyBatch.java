@@ -13,6 +13,7 @@ import java.util.function.Supplier;
 
 import com.google.protobuf.ByteString;
 import org.jspecify.annotations.Nullable;
+import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
 
@@ -58,6 +59,9 @@ final class ApplyBatch implements AutoCloseable {
     private long keyCount;
     private long stateHash;
     private long skippedDeletions;
+    private final boolean wasMigrating;
+    private boolean migrating;
+    private boolean discards;
 
     ApplyBatch(Database database, StoreState before) {
         this.database = database;
@@ -70,6 +74,8 @@ final class ApplyBatch implements AutoCloseable {
         compactRevision = before.compactRevision();
         keyCount = before.keyCount();
         stateHash = before.stateHash();
+        wasMigrating = before.migrating();
+        migrating = wasMigrating;
     }
 
     Database database() {
@@ -185,22 +191,69 @@ final class ApplyBatch implements AutoCloseable {
 
     void put(byte[] key, KeyState before, KeyState after, ByteString value) throws RocksDBException {
         change(KeyLayout.PUT, key);
+        load(key, before, after, value);
+    }
+
+    /** Writes the key at its own revision, and records no change. */
+    void load(byte[] key, KeyState before, KeyState after, ByteString value) throws RocksDBException {
         byte[] record = KeyLayout.putRecord(after, value);
         writes.put(database.index(), key, after.encode());
-        writes.put(database.versions(), KeyLayout.versionKey(key, revision), record);
+        writes.put(database.versions(), KeyLayout.versionKey(key, after.modRevision()), record);
         keyCount += before.exists() ? 0 : 1;
         stateHash = HashChain.put(stateHash, key, after, record, KeyLayout.VALUE_OFFSET);
-        keys.compute(key, (_, earlier) -> new PendingKey(after, value, revision, earlier));
+        keys.compute(key, (_, earlier) -> new PendingKey(after, value, after.modRevision(), earlier));
     }
 
     /** @param key must exist */
     void delete(byte[] key) throws RocksDBException {
         change(KeyLayout.DELETE, key);
+        deleteAt(key, revision);
+    }
+
+    /** Like {@link #load}, for a deletion. */
+    void deleteAt(byte[] key, long at) throws RocksDBException {
         writes.delete(database.index(), key);
-        writes.put(database.versions(), KeyLayout.versionKey(key, revision), KeyLayout.deleteRecord());
+        writes.put(database.versions(), KeyLayout.versionKey(key, at), KeyLayout.deleteRecord());
         keyCount--;
-        stateHash = HashChain.delete(stateHash, key, revision);
-        keys.compute(key, (_, earlier) -> new PendingKey(KeyState.ABSENT, ByteString.EMPTY, revision, earlier));
+        stateHash = HashChain.delete(stateHash, key, at);
+        keys.compute(key, (_, earlier) -> new PendingKey(KeyState.ABSENT, ByteString.EMPTY, at, earlier));
+    }
+
+    void putChanges(long at, byte[] row) throws RocksDBException {
+        writes.put(database.changes(), KeyLayout.number(at), row);
+    }
+
+    long keyCount() {
+        return keyCount;
+    }
+
+    boolean isMigrating() {
+        return migrating;
+    }
+
+    void beginMigration() {
+        migrating = true;
+    }
+
+    void endMigration(long compactedTo, long reached) {
+        migrating = false;
+        compactRevision = compactedTo;
+        revision = reached;
+    }
+
+    /** Deletes all keys, history and leases. The batch's reads do not show that, so it must take no further entry. */
+    void discardData() throws RocksDBException {
+        byte[] beyond = new byte[ApplyLimits.MAX_MIGRATED_KEY_BYTES + 1];
+        Arrays.fill(beyond, (byte) 0xff);
+        for (ColumnFamilyHandle family : List.of(database.index(), database.versions(), database.changes())) {
+            writes.deleteRange(family, new byte[0], beyond);
+        }
+        for (byte type : new byte[] {SystemLayout.LEASE, SystemLayout.ATTACHMENT, SystemLayout.MIGRATED_PART}) {
+            writes.deleteRange(database.system(), new byte[] {type}, new byte[] {(byte) (type + 1)});
+        }
+        keyCount = 0;
+        system.leases = 0;
+        discards = true;
     }
 
     void ticketChanged(long token) {
@@ -324,7 +377,7 @@ final class ApplyBatch implements AutoCloseable {
     /** Atomically writes the batch together with the new applied index. */
     StoreState commit(long appliedIndex, long appliedEpoch) throws RocksDBException {
         StoreState after =
-                new StoreState(appliedIndex, appliedEpoch, revision, compactRevision, keyCount, stateHash);
+                new StoreState(appliedIndex, appliedEpoch, revision, compactRevision, keyCount, stateHash, migrating);
         writes.put(database.meta(), KeyLayout.STATE_KEY, after.encode());
         byte[] systemAfter = system.encode();
         if (hasSystemRows && !systemBefore.filter(before -> Arrays.equals(before, systemAfter)).isPresent()) {
@@ -332,8 +385,16 @@ final class ApplyBatch implements AutoCloseable {
         }
         database.withoutKeys().beforeWrite(appliedIndex, keys, PendingKey::exists);
         database.withoutRows().beforeWrite(appliedIndex, rows, Optional::isPresent);
-        database.write(writes);
-        database.recent().applied(keys, revision);
+        if (discards) {
+            database.writeBetweenReclaims(writes);
+        } else {
+            database.write(writes);
+        }
+        if (migrating || wasMigrating) {
+            database.recent().clear(migrating ? RecentKeys.SUSPENDED : revision);
+        } else {
+            database.recent().applied(keys, revision);
+        }
         if (hasSystemRows) {
             database.systemStateWritten(systemAfter);
         }

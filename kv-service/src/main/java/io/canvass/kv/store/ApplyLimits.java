@@ -63,5 +63,10 @@ public final class ApplyLimits {
     /** Maximum length of a principal's certificate name. */
     public static final int MAX_CERTIFICATE_BYTES = 512;
 
+    /** Maximum number of keys, events or leases in one step of a migration. */
+    public static final int MAX_MIGRATED_ITEMS = 10_000;
+
+    static final int MAX_MIGRATED_KEY_BYTES = 1024;
+
     private ApplyLimits() {}
 }

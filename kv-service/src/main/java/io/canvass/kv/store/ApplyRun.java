@@ -37,7 +37,8 @@ final class ApplyRun {
             Result result = batch.apply(entry, awaited.test(entry.index()) ? Answer.AWAITED : Answer.UNWANTED);
             results.add(result);
             resultBytes += result.getSerializedSize();
-            if (resultBytes + batch.writtenBytes() >= MAX_BYTES || batch.skippedDeletions() >= MAX_SKIPPED_DELETIONS) {
+            if (resultBytes + batch.writtenBytes() >= MAX_BYTES || batch.skippedDeletions() >= MAX_SKIPPED_DELETIONS
+                    || batch.isComplete()) {
                 break;
             }
         }

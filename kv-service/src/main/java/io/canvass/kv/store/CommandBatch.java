@@ -12,6 +12,7 @@ import io.canvass.proto.kv.v1.Deleted;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseKeepAlives;
 import io.canvass.proto.kv.v1.LeasesRenewed;
+import io.canvass.proto.kv.v1.MigrationStep;
 import io.canvass.proto.kv.v1.PreconditionFailed;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Refused;
@@ -38,6 +39,8 @@ final class CommandBatch implements AutoCloseable {
     private final Counters counters;
     private final AtMostOnce once;
     private final Auth auth;
+    private final Migration migration;
+    private boolean complete;
 
     private long appliedIndex;
     private long appliedEpoch;
@@ -53,6 +56,7 @@ final class CommandBatch implements AutoCloseable {
         counters = new Counters(batch, leases, keys);
         once = new AtMostOnce(batch);
         auth = new Auth(batch, authBefore);
+        migration = new Migration(batch, leases);
         appliedIndex = before.appliedIndex();
         appliedEpoch = before.appliedEpoch();
     }
@@ -147,7 +151,7 @@ final class CommandBatch implements AutoCloseable {
     private Result answered(Command command, Entry entry) throws RocksDBException {
         once.evict();
         // Authorise before looking up stored results, which could reveal another client's response.
-        Optional<Refused> problem = Validity.problem(command).or(() -> auth.problem(command));
+        Optional<Refused> problem = Validity.problem(command).or(() -> auth.problem(command)).or(() -> migration.blocks(command));
         if (problem.isPresent()) {
             return answer(Result.newBuilder().setRefused(problem.get()));
         }
@@ -169,6 +173,7 @@ final class CommandBatch implements AutoCloseable {
             case DELETE -> delete(command.getDelete());
             case RAISE_REVISION -> raise(command.getRaiseRevision().getBy());
             case FIRST_REVISION -> firstRevision();
+            case MIGRATION -> migrate(command.getMigration(), entry);
             case COMPACT -> compact(command.getCompact());
             case DELETE_RANGE -> txns.deleteRange(command.getDeleteRange());
             case TXN -> txns.apply(command.getTxn());
@@ -224,9 +229,23 @@ final class CommandBatch implements AutoCloseable {
         return Result.newBuilder().setDeleted(deleted);
     }
 
-    private Result.Builder raise(long by) {
-        batch.raiseRevision(by);
+    private Result.Builder raise(long by) throws RocksDBException {
+        if (batch.isMigrating()) {
+            migration.raiseAtEnd(by);
+        } else {
+            batch.raiseRevision(by);
+        }
         return Result.newBuilder();
+    }
+
+    private Result.Builder migrate(MigrationStep step, Entry entry) throws RocksDBException {
+        complete = true;
+        return migration.apply(step, entry.index());
+    }
+
+    /** A step of a migration ends its batch. It may discard rows, and observers must see the start and the end of a migration. */
+    boolean isComplete() {
+        return complete;
     }
 
     private Result.Builder firstRevision() {

@@ -33,7 +33,7 @@ public final class Commands {
 
     /**
      * The protocol version that adds what etcd's API needs: nested transactions, ranges in transactions, puts that keep a value
-     * or lease, chosen lease IDs and batched renewals.
+     * or lease, chosen lease IDs, batched renewals and migrations.
      */
     public static final int ETCD_VERSION = 9;
 
@@ -80,7 +80,7 @@ public final class Commands {
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
             case COMPACT, DELETE_RANGE, TXN, ADD, LEASE_GRANT, LEASE_KEEP_ALIVE, LEASE_REVOKE, LEASE_EXPIRE,
                     LOCK_ACQUIRE, LOCK_RELEASE, ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE,
-                    FIRST_REVISION, LEASE_KEEP_ALIVES ->
+                    FIRST_REVISION, LEASE_KEEP_ALIVES, MIGRATION ->
                 requireAllKnown(command);
         }
         if (command.hasIdempotency()) {
@@ -120,7 +120,7 @@ public final class Commands {
             case PRINCIPAL_PUT ->
                 command.getPrincipalPut().getOwnLeases() ? RaftConfig.PRINCIPALS_VERSION : RaftConfig.SECURITY_VERSION;
             case TOKEN_ROTATE -> RaftConfig.PRINCIPALS_VERSION;
-            case FIRST_REVISION, LEASE_KEEP_ALIVES -> ETCD_VERSION;
+            case FIRST_REVISION, LEASE_KEEP_ALIVES, MIGRATION -> ETCD_VERSION;
             case KIND_NOT_SET -> throw new IllegalArgumentException("the command has no kind");
         };
         Idempotency once = command.getIdempotency();

@@ -48,6 +48,7 @@ final class Database implements AutoCloseable {
     private final EmptySpans withoutKeys = new EmptySpans();
     private final EmptySpans withoutRows = new EmptySpans();
     private final HistorySpace historySpace;
+    private final Object reclaiming = new Object();
     private Optional<byte[]> systemRow = Optional.empty();
     private boolean systemRowKnown;
 
@@ -359,6 +360,18 @@ final class Database implements AutoCloseable {
     /** Writes the batch atomically to memory. It survives a crash only after a flush. */
     void write(WriteBatch batch) throws RocksDBException {
         rocks.write(withoutWal, batch);
+    }
+
+    /** Held for each step of the {@link Reclaimer}. */
+    Object reclaiming() {
+        return reclaiming;
+    }
+
+    /** For a batch that discards the history. A step that had read that history could delete rows of the new one. */
+    void writeBetweenReclaims(WriteBatch batch) throws RocksDBException {
+        synchronized (reclaiming) {
+            write(batch);
+        }
     }
 
     /**

@@ -57,7 +57,8 @@ final class HashChain {
         ENTRY_REFUSED(17),
         CLAIMS_CHANGED(18),
         SERIES_RENEWED(19),
-        LARGE_RESULT_DROPPED(20);
+        LARGE_RESULT_DROPPED(20),
+        MIGRATION_CHANGED(21);
 
         private final int code;
 

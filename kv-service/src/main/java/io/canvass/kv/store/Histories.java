@@ -60,6 +60,10 @@ final class Histories {
         return new Feed(database, view, maxChanges, maxBytes, previous).read(from);
     }
 
+    private static boolean isUnknown(byte[] changes) {
+        return changes.length > 0 && changes[0] == KeyLayout.UNKNOWN;
+    }
+
     /** Builds one page of the change feed. */
     static final class Feed {
         /** A page ends with the revision in which it has skipped this many changes. */
@@ -108,7 +112,7 @@ final class Histories {
 
         FeedPage read(FeedPosition from) {
             if (from.revision() < oldest) {
-                throw new RevisionCompactedException(from.revision(), view.state().compactRevision());
+                throw compacted(from.revision());
             }
             long expected = from.revision();
             try (Cursor rows = database.cursor(database.changes(), view.options(), KeyLayout.changesBetween(expected, newest))) {
@@ -117,7 +121,11 @@ final class Histories {
                     requireNoGap(expected, revision);
                     expected = revision + 1;
                     int skip = revision == from.revision() ? from.skip() : 0;
-                    if (!add(revision, skip, KeyLayout.changed(rows.value()))) {
+                    byte[] row = rows.value();
+                    if (isUnknown(row)) {
+                        throw compacted(revision);
+                    }
+                    if (!add(revision, skip, KeyLayout.changed(row))) {
                         return full();
                     }
                 }
@@ -129,8 +137,15 @@ final class Histories {
         /** A command that skips revisions marks them as compacted, because their changes are unknown. */
         private void requireNoGap(long expected, long found) {
             if (expected < Math.min(found, view.state().compactRevision())) {
-                throw new RevisionCompactedException(expected, view.state().compactRevision());
+                throw compacted(expected);
             }
+        }
+
+        /** If the changes of the compact revision are unknown, the feed begins after it. */
+        private RevisionCompactedException compacted(long asked) {
+            long compact = view.state().compactRevision();
+            Optional<byte[]> row = database.get(database.changes(), view.options(), KeyLayout.number(compact));
+            return new RevisionCompactedException(asked, row.filter(Histories::isUnknown).isPresent() ? compact + 1 : compact);
         }
 
         /** @return whether the whole revision fits on the page */

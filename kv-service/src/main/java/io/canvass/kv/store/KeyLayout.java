@@ -20,7 +20,7 @@ import io.canvass.raft.core.Bytes;
  *   <tr><th>family</th><th>key</th><th>value</th></tr>
  *   <tr><td>{@code default}</td><td colspan="2">system rows, see {@link SystemLayout}; empty in format 1</td></tr>
  *   <tr><td>{@code meta}</td><td>{@code format}</td><td>the format number</td></tr>
- *   <tr><td></td><td>{@code state}</td><td>the six components of {@link StoreState}, in order</td></tr>
+ *   <tr><td></td><td>{@code state}</td><td>the six numbers of {@link StoreState}, in order; during a migration, one more byte</td></tr>
  *   <tr><td></td><td>{@code system}</td><td>{@link SystemState}, from format 2; formats 3 and 6 add numbers</td></tr>
  *   <tr><td></td><td>{@code reclaimed}</td><td>the revision up to which compacted history is deleted; 0 if absent.
  *       Differs between replicas (format 2)</td></tr>
@@ -75,6 +75,9 @@ final class KeyLayout {
     static final byte DELETE = 2;
     /** Used only in {@code changes}. The key is the lock's space (1 byte) followed by its name. */
     static final byte LOCK = 3;
+
+    /** Used only in {@code changes}, alone and with an empty key. A migration copied this revision's keys, but not its events. */
+    static final byte UNKNOWN = 4;
 
     /** Where the value begins in a {@link #PUT} record. */
     static final int VALUE_OFFSET = 1 + 3 * Long.BYTES;
@@ -225,6 +228,10 @@ final class KeyLayout {
     /** Encodes one change. A row of {@code changes} is a concatenation of these. */
     static byte[] change(byte kind, byte[] key) {
         return ByteBuffer.allocate(1 + Integer.BYTES + key.length).put(kind).putInt(key.length).put(key).array();
+    }
+
+    static byte[] unknownChanges() {
+        return change(UNKNOWN, new byte[0]);
     }
 
     /** One change in a {@code changes} row. */

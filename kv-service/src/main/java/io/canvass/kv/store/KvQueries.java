@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
+import io.canvass.proto.kv.v1.MigrationPage;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 
@@ -15,7 +16,8 @@ import io.canvass.raft.core.Bytes;
  * state. Thread-safe, and never waits for replication.
  *
  * <p>A read at a revision throws {@link RevisionCompactedException} if it is below the compact revision, and
- * {@link RevisionInFutureException} if it is above the store's revision.
+ * {@link RevisionInFutureException} if it is above the store's revision. During a migration, reads of keys, leases and locks
+ * throw {@link MigratingException}.
  */
 public interface KvQueries extends KvReader {
     /** Reads the key at {@code revision}. */
@@ -107,6 +109,20 @@ public interface KvQueries extends KvReader {
      * apart. Compacting to this revision keeps all history since that time.
      */
     OptionalLong revisionAt(long timeMillis);
+
+    /**
+     * The state of the newest migration and, while it is in progress, one page of its data.
+     *
+     * @param after the last key of the previous page, or the eight bytes of its last lease ID; empty for the first page
+     */
+    MigrationPage migration(Migrated what, Bytes after);
+
+    /** Which data of a migration to list. */
+    enum Migrated {
+        NOTHING,
+        KEYS,
+        LEASES
+    }
 
     /**
      * @param items in the order of the query

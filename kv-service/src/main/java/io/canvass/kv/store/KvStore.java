@@ -268,9 +268,13 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         }
     }
 
-    /** Alarms about entries that were skipped because of a bug. May be called from any thread. */
+    /** Alarms about entries that were skipped because of a bug, and about a migration. May be called from any thread. */
     public List<Alarm> alarms() {
-        return refusedEntries.alarms();
+        List<Alarm> alarms = new ArrayList<>(refusedEntries.alarms());
+        if (state.get().migrating()) {
+            alarms.add(Alarm.newBuilder().setCode("MIGRATING").setDetail(Migration.IN_PROGRESS).build());
+        }
+        return alarms;
     }
 
     /**
@@ -322,7 +326,7 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     /** The revision up to which compacted history is deleted. It can lag behind the compact revision. */
     public long reclaimedRevision() {
-        return read((source, view) -> source.reclaimed(view.options()));
+        return readEvenIfMigrating((source, view) -> source.reclaimed(view.options()));
     }
 
     /** See {@link Reclamation#intactRevision}. */
@@ -351,13 +355,18 @@ public final class KvStore implements StateMachine<Result>, KvReader {
 
     @Override
     public Optional<Lookup> getCached(Bytes key) {
-        return status.isSound() ? active.tryUse(database -> database.recent().get(key, revision())) : Optional.empty();
+        StoreState now = state.get();
+        return status.isSound() && !now.migrating()
+                ? active.tryUse(database -> database.recent().get(key, now.revision()))
+                : Optional.empty();
     }
 
     private Lookup lookUp(Database database, Bytes key) {
         status.requireReadable();
         while (true) {
-            long revision = state.get().revision();
+            StoreState now = state.get();
+            now.requireVisible();
+            long revision = now.revision();
             Optional<StoredValue> found = Reads.get(database, key, revision);
             if (state.get().compactRevision() <= revision) {
                 Lookup lookup = new Lookup(revision, found);
@@ -379,8 +388,19 @@ public final class KvStore implements StateMachine<Result>, KvReader {
         return queries;
     }
 
-    /** Runs a read on a consistent snapshot of the store. */
+    /**
+     * Runs a read on a consistent snapshot of the store.
+     *
+     * @throws MigratingException during a migration
+     */
     <T> T read(BiFunction<Database, ReadView, T> reading) {
+        return readEvenIfMigrating((database, view) -> {
+            view.state().requireVisible();
+            return reading.apply(database, view);
+        });
+    }
+
+    <T> T readEvenIfMigrating(BiFunction<Database, ReadView, T> reading) {
         return reads.run(() -> status.watch(() -> active.use(database -> readOne(database, reading))));
     }
 

@@ -7,6 +7,7 @@ import java.util.function.Predicate;
 
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
+import io.canvass.proto.kv.v1.MigrationPage;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
 
@@ -65,14 +66,15 @@ final class Queries implements KvQueries {
     @Override
     public FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         requireBounds(maxChanges, maxBytes);
-        return store.read((database, view) ->
+        // The feed ends at the store's revision, below all that a migration loads.
+        return store.readEvenIfMigrating((database, view) ->
                 Histories.changes(database, view, from, maxChanges, maxBytes, previous));
     }
 
     @Override
     public FeedPage retainedChanges(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         requireBounds(maxChanges, maxBytes);
-        return store.read((database, view) -> new Histories.Feed(database, view, maxChanges, maxBytes, previous)
+        return store.readEvenIfMigrating((database, view) -> new Histories.Feed(database, view, maxChanges, maxBytes, previous)
                 .retainedFrom(store.intactRevision())
                 .read(from));
     }
@@ -80,7 +82,7 @@ final class Queries implements KvQueries {
     @Override
     public FeedPage selectedChanges(FeedSelection selection, FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
         requireBounds(maxChanges, maxBytes);
-        return store.read((database, view) -> new Histories.Feed(database, view, maxChanges, maxBytes, previous)
+        return store.readEvenIfMigrating((database, view) -> new Histories.Feed(database, view, maxChanges, maxBytes, previous)
                 .select(selection)
                 .read(from));
     }
@@ -120,12 +122,17 @@ final class Queries implements KvQueries {
 
     @Override
     public long timeMillis() {
-        return store.read((database, view) -> database.systemState(view.options()).map(system -> system.timeMillis).orElse(0L));
+        return store.readEvenIfMigrating((database, view) -> database.systemState(view.options()).map(system -> system.timeMillis).orElse(0L));
     }
 
     @Override
     public OptionalLong revisionAt(long timeMillis) {
-        return store.read((database, view) -> SystemReads.revisionAt(database, view.options(), timeMillis));
+        return store.readEvenIfMigrating((database, view) -> SystemReads.revisionAt(database, view.options(), timeMillis));
+    }
+
+    @Override
+    public MigrationPage migration(Migrated what, Bytes after) {
+        return store.readEvenIfMigrating((database, view) -> MigrationReads.page(database, view, what, after));
     }
 
     private static void requireBounds(int limit, long maxBytes) {

@@ -24,6 +24,9 @@ final class RecentKeys {
     /** For a larger value, only the key's state is cached. */
     static final int MAX_VALUE_BYTES = 4096;
 
+    /** A revision that no reader has, so that none can add a record. */
+    static final long SUSPENDED = -2;
+
     private static final int FIRST_BYTES = 16 << 10;
     private static final int GROWTH = 16;
     private static final int BYTES_PER_SLOT = 64;
@@ -82,6 +85,12 @@ final class RecentKeys {
             Arrays.fill(slots, 0);
             throw e;
         }
+    }
+
+    /** Forgets all records, for a batch that changed keys outside the order of revisions. */
+    synchronized void clear(long reached) {
+        revision = reached;
+        Arrays.fill(slots, 0);
     }
 
     /** Records what a reader found, unless a batch was applied meanwhile. */

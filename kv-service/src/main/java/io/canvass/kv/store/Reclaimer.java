@@ -75,7 +75,9 @@ final class Reclaimer {
         }
         try (WriteBatch writes = new WriteBatch();
                 ReadOptions options = new ReadOptions().setFillCache(false)) {
-            return new Reclaimer(database, sink, published.compactRevision(), maxChanges, writes, options).step();
+            synchronized (database.reclaiming()) {
+                return new Reclaimer(database, sink, published.compactRevision(), maxChanges, writes, options).step();
+            }
         }
     }
 
@@ -116,7 +118,7 @@ final class Reclaimer {
                 }
                 for (KeyLayout.Changed change : KeyLayout.changed(changes.value())) {
                     changesLeft--;
-                    if (change.kind() != KeyLayout.LOCK && keys.add(change.key())) {
+                    if ((change.kind() == KeyLayout.PUT || change.kind() == KeyLayout.DELETE) && keys.add(change.key())) {
                         bytesLeft -= change.key().length;
                     }
                 }

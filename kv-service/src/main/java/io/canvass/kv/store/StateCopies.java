@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Optional;
 
+import io.canvass.proto.kv.v1.MigrationState;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.storage.Directories;
 import org.rocksdb.ReadOptions;
@@ -43,20 +44,24 @@ public final class StateCopies {
                 Database database = Database.openReadOnly(copy, rocksOptions);
                 ReadOptions once = new ReadOptions().setFillCache(false).setReadaheadSize(READAHEAD_BYTES)) {
             StoreState state = database.state(database.latest());
-            requireKeys(database, once, state);
-            requireVersions(database, once, state);
-            requireChanges(database, once, state);
+            MigrationState migration = MigrationReads.state(database, once);
+            long newest = state.migrating()
+                    ? Math.max(state.revision(), Math.max(migration.getRevision(), migration.getOpenRevision()))
+                    : state.revision();
+            requireKeys(database, once, state, newest);
+            requireVersions(database, once, newest);
+            requireChanges(database, once, newest);
             return state;
         }
     }
 
-    private static void requireKeys(Database database, ReadOptions once, StoreState state) {
+    private static void requireKeys(Database database, ReadOptions once, StoreState state, long newest) {
         long keys = 0;
         try (Cursor index = database.cursor(database.index(), once, KeySpan.ALL)) {
             for (index.first(); index.isValid(); index.next()) {
                 Bytes key = Bytes.wrap(index.key());
                 KeyState found = KeyState.decode(index.value());
-                requireRevision(found.modRevision(), state);
+                requireRevision(found.modRevision(), newest);
                 StoredValue value = Reads.existing(database, once, key, found);
                 if (value.createRevision() != found.createRevision() || value.version() != found.version()) {
                     throw StoreException.damaged("the index entry and the newest stored version of a key (length " + key.size()
@@ -70,7 +75,7 @@ public final class StateCopies {
         }
     }
 
-    private static void requireVersions(Database database, ReadOptions once, StoreState state) {
+    private static void requireVersions(Database database, ReadOptions once, long newest) {
         try (Cursor versions = database.cursor(database.versions(), once, KeySpan.ALL)) {
             for (versions.first(); versions.isValid(); versions.next()) {
                 byte[] row = versions.key();
@@ -79,24 +84,24 @@ public final class StateCopies {
                             + row.length + " bytes");
                 }
                 long revision = KeyLayout.revisionOf(row);
-                requireRevision(revision, state);
+                requireRevision(revision, newest);
                 KeyLayout.stored(Bytes.EMPTY, revision, versions.value());
             }
         }
     }
 
-    private static void requireChanges(Database database, ReadOptions once, StoreState state) {
+    private static void requireChanges(Database database, ReadOptions once, long newest) {
         try (Cursor changes = database.cursor(database.changes(), once, KeySpan.ALL)) {
             for (changes.first(); changes.isValid(); changes.next()) {
-                requireRevision(KeyLayout.number(changes.key()), state);
+                requireRevision(KeyLayout.number(changes.key()), newest);
             }
         }
     }
 
-    private static void requireRevision(long revision, StoreState state) {
-        if (revision < 1 || revision > state.revision()) {
+    private static void requireRevision(long revision, long newest) {
+        if (revision < 1 || revision > newest) {
             throw StoreException.damaged(
-                    "it contains revision " + revision + ", but its current revision is " + state.revision());
+                    "it contains revision " + revision + ", but its current revision is " + newest);
         }
     }
 

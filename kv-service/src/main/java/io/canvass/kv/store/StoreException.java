@@ -1,7 +1,8 @@
 package io.canvass.kv.store;
 
 /** A state store operation failed. The message tells the operator what happened and what to do. */
-public sealed class StoreException extends RuntimeException permits BusyStoreException, DamagedStateException, ViewLostException {
+public sealed class StoreException extends RuntimeException
+        permits BusyStoreException, DamagedStateException, MigratingException, ViewLostException {
     private static final long serialVersionUID = 1L;
 
     /** The advice for a store whose files are unusable. */

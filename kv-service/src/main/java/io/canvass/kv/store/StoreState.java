@@ -12,15 +12,28 @@ import java.nio.ByteBuffer;
  * @param keyCount the number of existing keys
  * @param stateHash the {@link HashChain} of all changes. It is the same on all replicas at the same index, regardless
  *     of how they batched the entries
+ * @param migrating whether a migration is loading the store, which hides its data and refuses other writes
  */
 public record StoreState(
-        long appliedIndex, long appliedEpoch, long revision, long compactRevision, long keyCount, long stateHash) {
+        long appliedIndex, long appliedEpoch, long revision, long compactRevision, long keyCount, long stateHash, boolean migrating) {
     static final StoreState EMPTY = new StoreState(0, 0, 0, 0, 0, HashChain.START);
 
     private static final int BYTES = 6 * Long.BYTES;
 
+    /** A state outside a migration. */
+    public StoreState(long appliedIndex, long appliedEpoch, long revision, long compactRevision, long keyCount, long stateHash) {
+        this(appliedIndex, appliedEpoch, revision, compactRevision, keyCount, stateHash, false);
+    }
+
+    /** @throws MigratingException during a migration */
+    void requireVisible() {
+        if (migrating) {
+            throw new MigratingException();
+        }
+    }
+
     byte[] encode() {
-        return ByteBuffer.allocate(BYTES)
+        return ByteBuffer.allocate(migrating ? BYTES + 1 : BYTES)
                 .putLong(appliedIndex)
                 .putLong(appliedEpoch)
                 .putLong(revision)
@@ -31,11 +44,11 @@ public record StoreState(
     }
 
     static StoreState decode(byte[] row) {
-        if (row.length != BYTES) {
+        if (row.length != BYTES && row.length != BYTES + 1) {
             throw StoreException.damaged("its state row is " + row.length + " bytes long instead of " + BYTES);
         }
         ByteBuffer in = ByteBuffer.wrap(row);
-        return new StoreState(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong());
+        return new StoreState(in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.getLong(), in.hasRemaining());
     }
 
     /** Returns the state with the higher applied index. */

@@ -32,6 +32,8 @@ import io.canvass.raft.core.Bytes;
  *       ResultQueue}, from format 6, which no longer adds rows of types 2 and 3</td></tr>
  *   <tr><td>12 queue order</td><td>sequence</td><td>time, the queued row's key without its type</td></tr>
  *   <tr><td>13 large result</td><td>number</td><td>{@link LargeResults}: time, result</td></tr>
+ *   <tr><td>14 migration</td><td>none</td><td>a {@code MigrationState} message, from format 7</td></tr>
+ *   <tr><td>15 migrated part</td><td>number</td><td>some changes of an incomplete revision, as in {@code changes}</td></tr>
  * </table>
  */
 final class SystemLayout {
@@ -48,6 +50,8 @@ final class SystemLayout {
     static final byte QUEUED = 11;
     static final byte QUEUE_ORDER = 12;
     static final byte LARGE_RESULT = 13;
+    static final byte MIGRATION = 14;
+    static final byte MIGRATED_PART = 15;
 
     static final byte ATTACHED_KEY = 1;
     static final byte ATTACHED_TICKET = 2;
@@ -83,6 +87,14 @@ final class SystemLayout {
 
     static byte[] largeResult(long number) {
         return numbered(LARGE_RESULT, number);
+    }
+
+    static byte[] migration() {
+        return new byte[] {MIGRATION};
+    }
+
+    static byte[] migratedPart(long number) {
+        return numbered(MIGRATED_PART, number);
     }
 
     static byte[] lease(long id) {

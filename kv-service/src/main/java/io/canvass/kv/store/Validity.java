@@ -44,6 +44,7 @@ public final class Validity {
             case PRINCIPAL_PUT -> AuthValidity.ofPrincipal(command.getPrincipalPut());
             case PRINCIPAL_DELETE -> AuthValidity.ofName(command.getPrincipalDelete().getName());
             case TOKEN_ROTATE -> AuthValidity.ofRotation(command.getTokenRotate());
+            case MIGRATION -> MigrationValidity.of(command.getMigration());
             case KIND_NOT_SET -> Optional.of(CommandRefusals.invalid("The command has no kind."));
         };
         return kind.or(() -> command.hasIdempotency() ? ofIdempotency(command) : Optional.empty())

@@ -100,7 +100,7 @@ final class AccessOptions {
 
     private static String text(String option, String file) {
         try {
-            return Files.readString(Path.of(file));
+            return TextFile.read(Path.of(file));
         } catch (IOException e) {
             throw usage(option + " " + file + " cannot be read (" + e + ")");
         }

@@ -31,6 +31,7 @@ import picocli.CommandLine.TypeConversionException;
             LeaderCommand.class,
             LockCommand.class,
             MemberCommand.class,
+            MigrateCommand.class,
             PreflightCommand.class,
             PutCommand.class,
             RecoverCommand.class,

@@ -103,6 +103,8 @@ class EveryEndpointTest {
             rule("GET /v1/elections64/{name}/watch", "/v1/elections64/KEY64/watch", "", true, Right.LOCK),
             rule("GET /v1/watch", "/v1/watch?prefix=KEY", "", true, Right.READ),
             rule("POST /v1/compact", "/v1/compact", "{\"revision\":1}", false, Right.ADMIN),
+            rule("GET /v1/migration", "/v1/migration?list=keys", "", false, Right.ADMIN),
+            rule("POST /v1/migration/{step}", "/v1/migration/claim", "", false, Right.ADMIN),
             rule("GET /v1/auth/whoami", "/v1/auth/whoami", "", false, Right.values()),
             rule("GET /v1/auth/roles", "/v1/auth/roles", "", false, Right.ADMIN),
             rule("GET /v1/auth/roles/{name}", "/v1/auth/roles/read", "", false, Right.ADMIN),

@@ -116,6 +116,8 @@ class EveryProblemTest extends ApiTest {
             case IDEMPOTENCY_IN_FLIGHT -> twiceAtOnce();
             case NOT_A_NUMBER -> after(http.put(KEY, "x"), http.json("/v1/counters/a", "{\"add\":1}"));
             case OUT_OF_RANGE -> http.json("/v1/counters/a", "{\"add\":2,\"max\":1}");
+            case MIGRATING -> refused(Refused.Reason.MIGRATING, "PUT", KEY, "1");
+            case MIGRATION_CONFLICT -> refused(Refused.Reason.MIGRATION_CONFLICT, "PUT", KEY, "1");
             case SNAPSHOT_RUNNING -> whileAnotherRuns();
             case REVISION_COMPACTED -> compacted();
             case PRECONDITION_FAILED -> http.put(KEY, "1", "If-Match: \"99\"");

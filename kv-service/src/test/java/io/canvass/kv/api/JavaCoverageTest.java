@@ -47,6 +47,7 @@ class JavaCoverageTest {
             "getMembers?", "The status has all members",
             "watch\\?(from-revision|events|max-staleness|max-lag|min-revision)",
             "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter",
+            "getMigration|applyMigrationStep", "They serve kvctl migrate-etcd",
             "checkRoot|getProblems?", "They serve load balancers and people");
 
     private static final Duration TIME = Duration.ofSeconds(5);

@@ -43,6 +43,7 @@ import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LeaseRevoke;
 import io.canvass.proto.kv.v1.LockSpace;
+import io.canvass.proto.kv.v1.MigrationPage;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Ticket;
@@ -380,6 +381,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     @Override
     public long timeMillis() {
         return queries().timeMillis();
+    }
+
+    @Override
+    public MigrationPage migration(Migrated what, Bytes after) {
+        return queries().migration(what, after);
     }
 
     @Override

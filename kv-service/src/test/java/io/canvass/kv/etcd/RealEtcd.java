@@ -54,7 +54,8 @@ public final class RealEtcd implements AutoCloseable {
                 program.toString(), "--name=real", "--data-dir=" + folder.resolve("data"), "--listen-client-urls=" + url(),
                 "--advertise-client-urls=" + url(), "--listen-peer-urls=" + peer, "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=real=" + peer, "--logger=zap", "--log-outputs=stderr", "--log-level=error"));
-        command.addAll(flags);
+        // A further URL must not replace the one that this class uses.
+        flags.forEach(flag -> command.add(flag.startsWith("--listen-client-urls=") ? flag + "," + url() : flag));
         process = launch();
         channel = Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
                 .maxInboundMessageSize(Integer.MAX_VALUE)

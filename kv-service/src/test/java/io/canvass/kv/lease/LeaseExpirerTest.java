@@ -15,6 +15,7 @@ import io.canvass.kv.replica.FakeRaft;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.replica.VersionGate;
 import io.canvass.kv.store.KvStore;
+import io.canvass.kv.store.MigrationSteps;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseExpire;
 import io.canvass.proto.kv.v1.LeaseGrant;
@@ -165,6 +166,25 @@ class LeaseExpirerTest {
         assertThat(store.queries().lease(lease)).isEmpty();
         assertThat(times.size()).isZero();
         assertThat(ended).containsExactly("1 late by 99 ms");
+    }
+
+    @Test
+    void noLeaseExpiresDuringAMigrationAndItsEndStartsEveryTtl() {
+        lead(7);
+        apply(MigrationSteps.command(1, 1, MigrationSteps.claim(0, 50)));
+        apply(MigrationSteps.command(1, 2, MigrationSteps.copy(50)));
+        apply(MigrationSteps.command(1, 3, MigrationSteps.loadLast(List.of(MigrationSteps.key("a", 7, -5)))));
+        apply(MigrationSteps.command(1, 4, MigrationSteps.lease(-5, TTL.toMillis())));
+        times.installed(store.state());
+        expectProposals(1);
+        pass(TTL.multipliedBy(2));
+
+        apply(MigrationSteps.command(1, 5, MigrationSteps.finish(50, 1, 1)));
+        pass(TTL.minus(ALMOST));
+        assertThat(raft.proposed()).isEmpty();
+        pass(TICK);
+        assertThat(commit(0).getLeasesExpired().getLeaseList()).containsExactly(-5L);
+        assertThat(store.keyCount()).isZero();
     }
 
     @Test

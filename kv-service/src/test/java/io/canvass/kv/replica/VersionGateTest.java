@@ -27,6 +27,7 @@ import io.canvass.proto.kv.v1.LeaseKeepAlive;
 import io.canvass.proto.kv.v1.LeaseRevoke;
 import io.canvass.proto.kv.v1.LockAcquire;
 import io.canvass.proto.kv.v1.LockRelease;
+import io.canvass.proto.kv.v1.MigrationStep;
 import io.canvass.proto.kv.v1.PrincipalDelete;
 import io.canvass.proto.kv.v1.PrincipalPut;
 import io.canvass.proto.kv.v1.Put;
@@ -118,7 +119,7 @@ class VersionGateTest {
         assertThat(List.of(put, delete)).allMatch(command -> Commands.requiredVersion(command) == Commands.FIRST_VERSION);
         Command raise = Command.newBuilder().setRaiseRevision(RaiseRevision.getDefaultInstance()).build();
         assertThat(Commands.requiredVersion(raise)).isEqualTo(RaftConfig.MEMBERS_VERSION);
-        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(21);
+        assertThat(Command.KindCase.values()).as("a new kind needs a version and a line here").hasSize(22);
         List<Command> ofTransactions = List.of(
                 Command.newBuilder().setCompact(Compact.getDefaultInstance()).build(),
                 Command.newBuilder().setDeleteRange(DeleteRange.getDefaultInstance()).build(),
@@ -172,6 +173,7 @@ class VersionGateTest {
         assertThat(atMostOnce).allMatch(command -> Commands.requiredVersion(command) == Commands.AT_MOST_ONCE_VERSION);
         List<Command.Builder> ofEtcd = List.of(
                 Command.newBuilder().setFirstRevision(FirstRevision.getDefaultInstance()),
+                Command.newBuilder().setMigration(MigrationStep.getDefaultInstance()),
                 Command.newBuilder().setLeaseKeepAlives(LeaseKeepAlives.getDefaultInstance()),
                 Command.newBuilder().setLeaseGrant(LeaseGrant.newBuilder().setId(1)),
                 Command.newBuilder().setCompact(Compact.newBuilder().setMustAdvance(true)),
@@ -197,11 +199,12 @@ class VersionGateTest {
         Map<String, Integer> sizes = new TreeMap<>();
         messages.forEach((name, message) -> sizes.put(name, message.getFields().size()));
         enums.forEach((name, words) -> sizes.put(name, words.getValues().size()));
-        assertThat(sizes).hasToString("{Add=5, Authority=2, Command=22, Compact=2, Compare=11, Content=3, Delete=3, DeleteRange=3,"
-                + " DueLease=2, FirstRevision=0, Get=1, Grant=2, Idempotency=6, KeyRange=4, LeaseExpire=2, LeaseGrant=2,"
-                + " LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, LockAcquire=8, LockRelease=4, LockSpace=3, Operation=7,"
+        assertThat(sizes).hasToString("{Abandon=1, Add=5, Authority=2, Claim=3, Command=23, Compact=2, Compare=11, Content=3, Copy=1, Delete=3,"
+                + " DeleteRange=3, DueLease=2, Finish=3, FirstRevision=0, Follow=2, Get=1, Grant=2, Idempotency=6,"
+                + " KeyRange=4, LeaseExpire=2, LeaseGrant=2, LeaseKeepAlive=1, LeaseKeepAlives=1, LeaseRevoke=2, Load=2,"
+                + " LockAcquire=8, LockRelease=4, LockSpace=3, MigratedKey=6, MigratedLease=2, MigrationStep=9, Operation=7,"
                 + " Order=5, Precondition=4, PrincipalDelete=1, PrincipalPut=7, Put=8, RaiseRevision=1, Range=11, Relation=7,"
-                + " Revisions=1, Right=7, RoleDelete=1, RolePut=2, SeriesPart=3, TokenRotate=4, Txn=4}");
+                + " Revisions=1, Right=7, RoleDelete=1, RolePut=2, SeriesPart=3, SetLeases=1, TokenRotate=4, Txn=4}");
     }
 
     private static void collect(Descriptor message, Map<String, Descriptor> messages, Map<String, EnumDescriptor> enums) {

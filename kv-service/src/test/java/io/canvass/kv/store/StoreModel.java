@@ -151,7 +151,7 @@ final class StoreModel {
             case LOCK_ACQUIRE -> leases.acquire(command.getLockAcquire(), entry.index());
             case LOCK_RELEASE -> leases.release(command.getLockRelease());
             case ROLE_PUT, ROLE_DELETE, PRINCIPAL_PUT, PRINCIPAL_DELETE, TOKEN_ROTATE -> auth.perform(command);
-            case KIND_NOT_SET -> throw new AssertionError();
+            case MIGRATION, KIND_NOT_SET -> throw new AssertionError();
         };
         loosened.forEach(leases::endIfBare);
         loosened.clear();

@@ -137,6 +137,13 @@ public enum ProblemType {
     NOT_SUPPORTED("not-supported", 409, "Not all members support this change", Outcome.NOT_APPLIED, false,
             "Some members run an older version that cannot read this change.",
             "Upgrade all members first."),
+    MIGRATING("migrating", 409, "A migration is in progress", Outcome.NOT_APPLIED, false,
+            "kvctl migrate-etcd is loading this cluster. Until it has finished, keys, leases and locks can be neither read nor"
+                    + " written.",
+            "Keep using etcd. The operator ends the migration with kvctl migrate-etcd finish or kvctl migrate-etcd abandon."),
+    MIGRATION_CONFLICT("migration-conflict", 409, "The migration cannot take this step", Outcome.NOT_APPLIED, false,
+            "The cluster is not empty, its migration has another source, or another kvctl has taken it over.",
+            "Check the state with kvctl migrate-etcd status."),
     SNAPSHOT_RUNNING("snapshot-running", 409, "Another snapshot is in progress", Outcome.NOT_APPLIED, true,
             "To limit disk use, a node creates one snapshot at a time and verifies one at a time.",
             "Wait until the other snapshot has finished, or use another node."),

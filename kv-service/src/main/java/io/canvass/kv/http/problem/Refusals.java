@@ -65,6 +65,7 @@ public final class Refusals {
             case NO_QUORUM -> ProblemType.NO_QUORUM;
             case QUOTA_EXCEEDED -> ProblemType.QUOTA_EXCEEDED;
             case READ_ONLY -> ProblemType.READ_ONLY_ALARM;
+            case MIGRATING -> ProblemType.MIGRATING;
             case DAMAGED -> ProblemType.REPLICA_DAMAGED;
             case STARTING -> ProblemType.STARTING;
             case DRAINING -> ProblemType.DRAINING;

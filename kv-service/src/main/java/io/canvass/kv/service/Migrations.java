@@ -1,0 +1,57 @@
+package io.canvass.kv.service;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.store.Commands;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.MigrationPage;
+import io.canvass.proto.kv.v1.MigrationStep;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.raft.core.Bytes;
+import org.springframework.stereotype.Component;
+
+/** Serves {@code kvctl migrate-etcd}. Every method needs the admin right, and may throw a {@link Refusal}. Thread-safe. */
+@Component
+public final class Migrations {
+    private final Writes writes;
+    private final ReadBarrier reads;
+    private final GuardedQueries queries;
+    private final int maxValueBytes;
+    private final int maxStepBytes;
+
+    Migrations(Writes writes, ReadBarrier reads, GuardedQueries queries, KvProperties settings) {
+        this.writes = writes;
+        this.reads = reads;
+        this.queries = queries;
+        maxValueBytes = settings.value().maxBytes();
+        maxStepBytes = new CommandLimits(settings).maxStepBytes();
+    }
+
+    /** The largest serialised step. */
+    public int maxStepBytes() {
+        return maxStepBytes;
+    }
+
+    /** A linearizable form of {@link KvQueries#migration}, with this node's limits. */
+    public MigrationPage read(KvQueries.Migrated what, Bytes after) {
+        reads.awaitFreshness(Consistency.LINEARIZABLE);
+        return queries.migration(what, after).toBuilder()
+                .setMaxKeyBytes(CommandLimits.MAX_KEY_BYTES)
+                .setMaxValueBytes(maxValueBytes)
+                .setMaxStepBytes(maxStepBytes)
+                .build();
+    }
+
+    /** Replicates the step. It is safe to repeat. */
+    public Result apply(MigrationStep step) {
+        Command command = Command.newBuilder().setMigration(step).build();
+        try {
+            // A field from a newer kvctl would halt every replica.
+            Commands.parse(Bytes.wrap(command.toByteArray()));
+        } catch (IllegalArgumentException e) {
+            throw Refusal.of(Refusal.Kind.INVALID, "The step is not valid: " + e.getMessage() + ". Nothing was done. Use the kvctl"
+                    + " of the cluster's release.");
+        }
+        return writes.write(command, Repeat.SAFE);
+    }
+}

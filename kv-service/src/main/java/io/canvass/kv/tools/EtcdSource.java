@@ -1,0 +1,171 @@
+package io.canvass.kv.tools;
+
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+
+import com.google.protobuf.ByteString;
+import io.canvass.proto.etcd.KVGrpc;
+import io.canvass.proto.etcd.KeyValue;
+import io.canvass.proto.etcd.LeaseGrpc;
+import io.canvass.proto.etcd.LeaseLeasesRequest;
+import io.canvass.proto.etcd.LeaseStatus;
+import io.canvass.proto.etcd.LeaseTimeToLiveRequest;
+import io.canvass.proto.etcd.LeaseTimeToLiveResponse;
+import io.canvass.proto.etcd.RangeRequest;
+import io.canvass.proto.etcd.RangeResponse;
+import io.canvass.proto.etcd.WatchCreateRequest;
+import io.canvass.proto.kv.v1.MigratedKey;
+import io.grpc.Channel;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
+
+/**
+ * Reads the etcd cluster that a migration copies. It has no call that writes. Methods throw what {@link EtcdConnection#call}
+ * throws. Not thread-safe.
+ */
+final class EtcdSource {
+    /** As a key, it is the lowest one. As the end of a range, it means that there is none. */
+    private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
+
+    private static final int FIRST_PAGE_KEYS = 16;
+    private static final int MAX_PAGE_KEYS = 5000;
+    private static final long PAGE_BYTES = 4 << 20;
+    private static final int LEASES_AT_ONCE = 100;
+
+    private final EtcdConnection connection;
+    private long clusterId;
+    /** etcd limits a page only by its number of keys, so this follows the sizes of the values. */
+    private long pageKeys = FIRST_PAGE_KEYS;
+
+    EtcdSource(EtcdConnection connection) {
+        this.connection = connection;
+    }
+
+    /** Known after the first read. */
+    long clusterId() {
+        return clusterId;
+    }
+
+    /** The current revision. */
+    long revision() {
+        return connection.call(this::revision);
+    }
+
+    private long revision(Channel channel) {
+        return range(channel, RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true)).getHeader().getRevision();
+    }
+
+    /** @throws EtcdConnection.Compacted if it is */
+    void requireUncompacted(long revision) {
+        connection.call(channel -> range(channel, RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true).setRevision(revision)));
+    }
+
+    long count(long revision) {
+        return connection.call(channel -> range(channel, from(ZERO, revision).setCountOnly(true))).getCount();
+    }
+
+    /** The next keys after {@code after}, which is empty for the first page. The count is that of all keys after it. */
+    RangeResponse page(long revision, ByteString after) {
+        RangeResponse page = connection.call(channel -> page(channel, from(after.concat(ZERO), revision)));
+        long fitting = page.getKvsCount() * PAGE_BYTES / page.getSerializedSize();
+        pageKeys = Math.clamp(fitting, 1, Math.min(MAX_PAGE_KEYS, 4 * pageKeys));
+        return page;
+    }
+
+    private RangeResponse page(Channel channel, RangeRequest.Builder request) {
+        while (true) {
+            try {
+                return range(channel, request.setLimit(pageKeys));
+            } catch (StatusRuntimeException e) {
+                boolean tooLarge = e.getStatus().getCode() == Status.Code.RESOURCE_EXHAUSTED && pageKeys > 1;
+                pageKeys = Math.max(1, pageKeys / 8);
+                if (!tooLarge) {
+                    throw e;
+                }
+            }
+        }
+    }
+
+    private static RangeRequest.Builder from(ByteString first, long revision) {
+        return RangeRequest.newBuilder().setKey(first).setRangeEnd(ZERO).setRevision(revision);
+    }
+
+    private RangeResponse range(Channel channel, RangeRequest.Builder request) {
+        RangeResponse response = KVGrpc.newBlockingStub(channel).withDeadline(connection.deadline()).range(request.build());
+        long answering = response.getHeader().getClusterId();
+        if (clusterId != 0 && clusterId != answering) {
+            throw new ToolException(ExitStatus.REFUSED, "--etcd leads to two etcd clusters, " + Long.toHexString(clusterId) + " and "
+                    + Long.toHexString(answering) + ". List the members of one cluster.");
+        }
+        clusterId = answering;
+        return response;
+    }
+
+    /** Watches all keys. */
+    EtcdWatch watch(WatchCreateRequest.Builder request) {
+        return connection.call(channel -> {
+            // The read checks the cluster, the rights and the token.
+            revision(channel);
+            return new EtcdWatch(connection, channel, request.setKey(ZERO).setRangeEnd(ZERO).setFragment(true).build());
+        });
+    }
+
+    List<Long> leaseIds() {
+        return connection.call(channel -> {
+            // A member lists its own state, which a linearizable read brings up to date.
+            revision(channel);
+            return LeaseGrpc.newBlockingStub(channel)
+                    .withDeadline(connection.deadline())
+                    .leaseLeases(LeaseLeasesRequest.getDefaultInstance())
+                    .getLeasesList().stream().map(LeaseStatus::getID).toList();
+        });
+    }
+
+    /** The granted TTL, in seconds, of each of these leases that still exists. */
+    Map<Long, Long> grantedTtls(List<Long> ids) {
+        Map<Long, Long> ttls = new HashMap<>();
+        for (int from = 0; from < ids.size(); from += LEASES_AT_ONCE) {
+            List<Long> some = ids.subList(from, Math.min(ids.size(), from + LEASES_AT_ONCE));
+            for (LeaseTimeToLiveResponse lease : connection.call(channel -> timesToLive(channel, some))) {
+                if (lease.getGrantedTTL() > 0) {
+                    ttls.put(lease.getID(), lease.getGrantedTTL());
+                }
+            }
+        }
+        return ttls;
+    }
+
+    private List<LeaseTimeToLiveResponse> timesToLive(Channel channel, List<Long> ids) {
+        revision(channel);
+        LeaseGrpc.LeaseFutureStub leases = LeaseGrpc.newFutureStub(channel).withDeadline(connection.deadline());
+        List<Future<LeaseTimeToLiveResponse>> calls = new ArrayList<>();
+        ids.forEach(id -> calls.add(leases.leaseTimeToLive(LeaseTimeToLiveRequest.newBuilder().setID(id).build())));
+        return calls.stream().map(EtcdSource::result).toList();
+    }
+
+    private static <T> T result(Future<T> call) {
+        try {
+            return call.get();
+        } catch (ExecutionException e) {
+            throw Status.fromThrowable(e).asRuntimeException();
+        } catch (InterruptedException _) {
+            throw Retries.interrupted();
+        }
+    }
+
+    /** The key of an event that deletes it has the version 0 on both sides. */
+    static MigratedKey migrated(KeyValue key) {
+        return MigratedKey.newBuilder()
+                .setKey(key.getKey())
+                .setValue(key.getValue())
+                .setCreateRevision(key.getCreateRevision())
+                .setModRevision(key.getModRevision())
+                .setVersion(key.getVersion())
+                .setLease(key.getLease())
+                .build();
+    }
+}

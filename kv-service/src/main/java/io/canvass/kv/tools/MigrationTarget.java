@@ -1,0 +1,203 @@
+package io.canvass.kv.tools;
+
+import java.io.IOException;
+import java.net.ConnectException;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpConnectTimeoutException;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.security.SecureRandom;
+import java.util.ArrayList;
+import java.util.Base64;
+import java.util.List;
+import java.util.Locale;
+import java.util.function.UnaryOperator;
+import javax.net.ssl.SSLException;
+
+import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedOutputStream;
+import com.google.protobuf.InvalidProtocolBufferException;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
+import io.canvass.proto.kv.v1.MigratedKey;
+import io.canvass.proto.kv.v1.MigratedLease;
+import io.canvass.proto.kv.v1.MigrationPage;
+import io.canvass.proto.kv.v1.MigrationState;
+import io.canvass.proto.kv.v1.MigrationStep;
+
+/** One session with the cluster that a migration fills. Methods throw a {@link ToolException} if they fail. Not thread-safe. */
+final class MigrationTarget implements AutoCloseable {
+    private static final String PATH = "/v1/migration";
+    private static final String PROTOBUF = "application/x-protobuf";
+    private static final int STEP_ITEMS = 5000;
+    private static final int STEP_BYTES = 1 << 20;
+    /** More than the fields of a step, apart from its items. */
+    private static final int STEP_OVERHEAD_BYTES = 64;
+
+    private final List<URI> nodes;
+    private final Credentials access;
+    private final Retries retries;
+    private final HttpClient http;
+    private final long session = new SecureRandom().nextLong() | 1;
+    private int current;
+    private long sequence;
+    private MigrationPage limits = MigrationPage.getDefaultInstance();
+    private MigrationState state = MigrationState.getDefaultInstance();
+
+    /** Another kvctl has claimed or ended the migration. */
+    static final class TakenOver extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+    }
+
+    MigrationTarget(List<URI> nodes, Credentials access, Retries retries) {
+        this.nodes = nodes;
+        this.access = access;
+        this.retries = retries;
+        http = access.client().version(HttpClient.Version.HTTP_1_1).connectTimeout(retries.attemptTimeout()).build();
+    }
+
+    void neverGiveUp() {
+        retries.neverGiveUp();
+    }
+
+    /** The state in the newest response. */
+    MigrationState state() {
+        return state;
+    }
+
+    /** @throws TakenOver if this session has lost its claim */
+    MigrationState refresh() {
+        return read("").getState();
+    }
+
+    /** The next keys; empty after the last one. */
+    List<MigratedKey> keysAfter(ByteString key) {
+        return read("?list=keys" + after(key.toByteArray())).getKeyList();
+    }
+
+    /** The next leases; empty after the last one. */
+    List<MigratedLease> leasesAfter(long id) {
+        return read("?list=leases" + after(ByteBuffer.allocate(Long.BYTES).putLong(id).array())).getLeaseList();
+    }
+
+    private static String after(byte[] position) {
+        return position.length == 0 ? "" : "&after=" + Base64.getUrlEncoder().withoutPadding().encodeToString(position);
+    }
+
+    private MigrationPage read(String query) {
+        MigrationPage page = call(PATH + query, HttpRequest.Builder::GET, MigrationPage.parser(), ExitStatus.UNAVAILABLE);
+        limits = page.toBuilder().clearKey().clearLease().build();
+        state = page.getState();
+        if (sequence > 0 && state.getSession() != session) {
+            throw new TakenOver();
+        }
+        return page;
+    }
+
+    /** @throws TakenOver if this session has lost its claim */
+    void apply(MigrationStep.Builder step) {
+        byte[] body = step.setSession(session).setSequence(sequence + 1).build().toByteArray();
+        try {
+            state = call(
+                    PATH + "/" + step.getKindCase().name().toLowerCase(Locale.ROOT),
+                    request -> request.POST(HttpRequest.BodyPublishers.ofByteArray(body)).header("Content-Type", PROTOBUF),
+                    MigrationState.parser(),
+                    ExitStatus.UNKNOWN);
+        } catch (ToolException e) {
+            if (e.exitStatus() == ExitStatus.REFUSED && sequence > 0 && !Thread.currentThread().isInterrupted()) {
+                refresh();
+            }
+            throw e;
+        }
+        sequence++;
+    }
+
+    int stepBytes() {
+        return Math.min(STEP_BYTES, limits.getMaxStepBytes() - STEP_OVERHEAD_BYTES);
+    }
+
+    /** Divides items among steps. There is always one part, and only an only part can be empty. */
+    <T extends MessageLite> List<List<T>> parts(List<T> items) {
+        List<List<T>> parts = new ArrayList<>();
+        int from = 0;
+        long bytes = 0;
+        for (int at = 0; at < items.size(); at++) {
+            int size = CodedOutputStream.computeMessageSize(1, items.get(at));
+            if (at > from && (at - from == STEP_ITEMS || bytes + size > stepBytes())) {
+                parts.add(items.subList(from, at));
+                from = at;
+                bytes = 0;
+            }
+            bytes += size;
+        }
+        parts.add(items.subList(from, items.size()));
+        return parts;
+    }
+
+    /** Returns the key if the cluster can store it. */
+    MigratedKey requireFits(MigratedKey key) {
+        String again = " it in etcd, run 'kvctl migrate-etcd abandon', and start again.";
+        if (key.getKey().size() > limits.getMaxKeyBytes()) {
+            throw new ToolException(ExitStatus.REFUSED, "The key " + MigrationText.of(key.getKey()) + " has " + key.getKey().size()
+                    + " bytes, but Canvass allows " + limits.getMaxKeyBytes() + ". Delete" + again);
+        }
+        if (key.getValue().size() > limits.getMaxValueBytes()) {
+            throw new ToolException(ExitStatus.REFUSED, "The value of " + MigrationText.of(key.getKey()) + " has "
+                    + key.getValue().size() + " bytes, but the cluster allows " + limits.getMaxValueBytes()
+                    + ". Raise kv.value.max-size on every node, and run this command again. Or shrink or delete" + again);
+        }
+        return key;
+    }
+
+    /** @param lost the exit status if the request may have arrived but got no response */
+    private <T> T call(String path, UnaryOperator<HttpRequest.Builder> method, Parser<T> parser, int lost) {
+        return retries.call(() -> {
+            String root = nodes.get(current).toString().replaceFirst("/$", "");
+            try {
+                return parser.parseFrom(send(root, method.apply(access.request(URI.create(root + path))), lost));
+            } catch (InvalidProtocolBufferException _) {
+                throw new ToolException(ExitStatus.REFUSED, "The server at " + root + " is not a Canvass node. Check --url.");
+            } catch (ToolException e) {
+                current = (current + 1) % nodes.size();
+                throw e;
+            }
+        });
+    }
+
+    private byte[] send(String root, HttpRequest.Builder request, int lost) {
+        try {
+            return body(root, http.send(request.timeout(retries.attemptTimeout()).build(), HttpResponse.BodyHandlers.ofByteArray()), lost);
+        } catch (ConnectException | HttpConnectTimeoutException _) {
+            throw new ToolException(ExitStatus.UNAVAILABLE, "No node answers at " + root + ".");
+        } catch (SSLException e) {
+            throw new ToolException(lost, "No secure connection to " + root + " (" + e.getMessage() + "). Check --ca, --cert and --key.");
+        } catch (IOException e) {
+            throw new ToolException(lost, "The node at " + root + " did not respond (" + e + ").");
+        } catch (InterruptedException _) {
+            throw Retries.interrupted();
+        }
+    }
+
+    private static byte[] body(String root, HttpResponse<byte[]> response, int lost) {
+        int status = response.statusCode();
+        if (status == 200 && response.headers().firstValue("Content-Type").orElse("").startsWith(PROTOBUF)) {
+            return response.body();
+        }
+        if (status == 200 || status == 404) {
+            throw new ToolException(ExitStatus.REFUSED, "The server at " + root + " cannot take a migration. Check that --url names"
+                    + " a Canvass node of this release.");
+        }
+        String text = new String(response.body(), StandardCharsets.UTF_8);
+        ToolException failure = ClusterClient.failure(new ClusterClient.Answer(status, text, ClusterClient.parsed(text)));
+        // A load balancer reports a node's failure with these.
+        throw status == 502 || status == 504 ? new ToolException(lost, String.valueOf(failure.getMessage())) : failure;
+    }
+
+    @Override
+    public void close() {
+        http.shutdownNow();
+    }
+}
