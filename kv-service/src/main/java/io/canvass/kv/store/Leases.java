@@ -14,7 +14,7 @@ import org.rocksdb.RocksDBException;
 final class Leases {
     private static final byte[] NOTHING = new byte[0];
     /** More than a lease that starts at 0 can reach. */
-    private static final long CHOSEN_RENEWALS = 1L << 62;
+    static final long CHOSEN_RENEWALS = 1L << 62;
 
     private final ApplyBatch batch;
     /** Leases to which the current transaction attaches a key. */

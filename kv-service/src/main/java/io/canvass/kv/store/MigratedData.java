@@ -141,7 +141,7 @@ final class MigratedData {
         }
     }
 
-    /** @param entryIndex the first renewal count, so that a stale expiry of an earlier lease with the same ID has no effect */
+    /** The renewal count starts as in {@link Leases#grantAs}. */
     void setLeases(List<MigratedLease> wanted, long entryIndex, MigrationState.Builder state) throws RocksDBException {
         for (MigratedLease lease : wanted) {
             long id = lease.getId();
@@ -149,7 +149,8 @@ final class MigratedData {
             boolean hadTtl = stored.filter(found -> !found.anonymous()).isPresent();
             if (lease.getTtlMillis() != 0) {
                 long attached = stored.map(LeaseRecord::attached).orElse(0L);
-                batch.putRow(SystemLayout.lease(id), new LeaseRecord(lease.getTtlMillis(), entryIndex, attached, false, false, "").encode());
+                LeaseRecord timed = new LeaseRecord(lease.getTtlMillis(), Leases.CHOSEN_RENEWALS + entryIndex, attached, false, false, "");
+                batch.putRow(SystemLayout.lease(id), timed.encode());
                 batch.fold(HashChain.Event.LEASE_GRANTED, new byte[0], id, lease.getTtlMillis());
                 batch.system().leases += stored.isPresent() ? 0 : 1;
                 state.setLeasesWithTtl(state.getLeasesWithTtl() + (hadTtl ? 0 : 1));
