@@ -262,8 +262,10 @@ final class Preflight {
             List<String> sentences = new ArrayList<>();
             alarms.forEach(alarm -> sentences.add(alarm.asString("")));
             String detail = (sentences.size() == 1 ? "alarm: " : "alarms: ") + String.join("; ", sentences);
+            // A migration may need a rollout that raises the limit on values.
+            sentences.removeIf(alarm -> alarm.startsWith("MIGRATING"));
             boolean onlySpace = sentences.stream().allMatch(alarm -> alarm.startsWith("DISK_LOW"));
-            checks.add(new Check(Verdict.FAILED, name, detail, onlySpace ? Subject.DISK_SPACE : Subject.HEALTH));
+            checks.add(new Check(sentences.isEmpty() ? Verdict.WARNING : Verdict.FAILED, name, detail, onlySpace ? Subject.DISK_SPACE : Subject.HEALTH));
         }
     }
 

@@ -137,6 +137,13 @@ class PreflightTest {
     }
 
     @Test
+    void aMigrationCausesOnlyAWarning() {
+        answers.put("/n2" + HEALTH, health(2, "UP", "\"MIGRATING: in progress\""));
+        assertThat(preflight()).isEqualTo(ExitStatus.DONE);
+        assertThat(out.toString()).contains("WARNING   n2         alarm: MIGRATING");
+    }
+
+    @Test
     void aMemberOutOfServiceFailsWithAReason() {
         answers.put("/n3" + HEALTH, health(3, "OUT_OF_SERVICE", ""));
         assertThat(preflight()).isEqualTo(ExitStatus.REFUSED);
