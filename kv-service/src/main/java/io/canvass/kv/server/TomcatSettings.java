@@ -6,6 +6,7 @@ import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.request.ClientConnection;
 import io.canvass.kv.http.request.OpenStreams;
+import io.canvass.kv.security.OriginRule;
 import org.apache.catalina.Host;
 import org.apache.catalina.Pipeline;
 import org.apache.catalina.Valve;
@@ -32,7 +33,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
     private final ObjectProvider<HeaderTimeouts> headerTimeouts;
     private final OpenStreams streams;
     private final PortLimits ports;
-    private final CrossOriginWrites.Rule origins;
+    private final OriginRule origins;
     private final ObjectProvider<ProblemResolver> problems;
 
     /** @param replies resolved at the first error, because the server is configured before the cluster's beans exist */
@@ -45,7 +46,7 @@ final class TomcatSettings implements WebServerFactoryCustomizer<ConfigurableTom
             KvProperties properties,
             ObjectProvider<ProblemResolver> problems) {
         this.ports = ports;
-        this.origins = CrossOriginWrites.Rule.of(properties.security());
+        this.origins = OriginRule.of(properties.security());
         this.problems = problems;
         this.headerTimeouts = headerTimeouts;
         this.streams = streams;

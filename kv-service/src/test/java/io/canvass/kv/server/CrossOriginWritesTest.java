@@ -6,6 +6,7 @@ import java.util.Set;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.security.OriginRule;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -57,8 +58,8 @@ class CrossOriginWritesTest {
     void theRuleFollowsTheBrowsersHeaders(
             @Nullable String site, @Nullable String origin, String host, boolean onLoopback, boolean otherwise) {
         Set<String> trusted = Set.of("https://app.example");
-        assertThat(new CrossOriginWrites.Rule(trusted, true).allows(site, origin, host)).isEqualTo(onLoopback);
-        assertThat(new CrossOriginWrites.Rule(trusted, false).allows(site, origin, host)).isEqualTo(otherwise);
+        assertThat(new OriginRule(trusted, true).allows(site, origin, host)).isEqualTo(onLoopback);
+        assertThat(new OriginRule(trusted, false).allows(site, origin, host)).isEqualTo(otherwise);
     }
 
     /** The first two requests would take the fast path without the header. */

@@ -44,7 +44,7 @@ final class AdmittedCalls implements Calls {
         }
         exchange.requireKnown();
         if (effect != Effect.READ && exchange.requestBytes() > maxWriteBytes) {
-            node.meters.refused("kv.etcd.max-request-size");
+            node.meters.refused(RequestLimits.PROPERTY);
             throw EtcdError.REQUEST_TOO_LARGE.exception();
         }
     }

@@ -105,6 +105,12 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         movedNanos = System.nanoTime();
     }
 
+    /** Ends the call because a message cannot be received. The words are gRPC's, which clients recognize. */
+    public void refuseLength(long bytes, int limit) {
+        node.meters.refused(RequestLimits.PROPERTY);
+        fail(Status.RESOURCE_EXHAUSTED.withDescription("grpc: received message larger than max (" + bytes + " vs. " + limit + ")"));
+    }
+
     /** Ends the call with an error. Does nothing after the end. */
     public void fail(Status status) {
         close(status, new Metadata());
@@ -328,7 +334,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         return stream == null && getMethodDescriptor().getType().serverSendsOneMessage();
     }
 
-    boolean hasEnded() {
+    public boolean hasEnded() {
         return end.get() != null;
     }
 

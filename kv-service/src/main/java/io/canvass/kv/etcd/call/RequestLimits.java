@@ -14,6 +14,8 @@ public record RequestLimits(int grpcBytes, int jsonBytes, int elements) {
     /** etcd allows 128 levels of transactions, and each level has two messages. */
     public static final int MAX_DEPTH = 2 * 128 + 4;
 
+    static final String PROPERTY = "kv.etcd.max-request-size";
+
     private static final int GRPC_EXTRA_BYTES = 512 << 10;
 
     public static RequestLimits of(KvProperties settings) {
@@ -25,10 +27,5 @@ public record RequestLimits(int grpcBytes, int jsonBytes, int elements) {
     /** The error for too many elements or levels. Only a transaction can have many. */
     public static Status tooComplex() {
         return EtcdError.TOO_MANY_OPERATIONS.status();
-    }
-
-    /** The error for a message that cannot be received, in gRPC's words. Clients recognize them. */
-    public static Status tooLong(long bytes, int limit) {
-        return Status.RESOURCE_EXHAUSTED.withDescription("grpc: received message larger than max (" + bytes + " vs. " + limit + ")");
     }
 }

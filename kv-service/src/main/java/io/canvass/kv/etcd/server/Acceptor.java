@@ -5,13 +5,14 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 
+import io.canvass.kv.etcd.call.Backlog;
+import io.grpc.netty.shaded.io.netty.channel.AdaptiveRecvByteBufAllocator;
 import io.grpc.netty.shaded.io.netty.channel.Channel;
 import io.grpc.netty.shaded.io.netty.channel.ChannelFuture;
 import io.grpc.netty.shaded.io.netty.channel.ChannelHandlerContext;
 import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.handler.codec.http2.Http2ConnectionHandler;
-import io.canvass.kv.etcd.call.Backlog;
 
 /**
  * Takes new connections from the listening socket. gRPC gets a connection only after it has sent HTTP/2's preface, because gRPC
@@ -19,6 +20,10 @@ import io.canvass.kv.etcd.call.Backlog;
  */
 final class Acceptor extends ChannelInboundHandlerAdapter {
     private static final long SWEEP_MILLIS = 250;
+    private static final int LEAST_READ_BYTES = 1 << 10;
+
+    /** A paused connection keeps its last read. */
+    private static final int MAX_READ_BYTES = 16 << 10;
 
     private final Loops loops;
     private final Connections connections;
@@ -61,6 +66,7 @@ final class Acceptor extends ChannelInboundHandlerAdapter {
         ChannelFuture _ = channel.closeFuture().addListener(_ -> listener.executor().execute(() -> connections.remove(connection)));
         channel.config().setOption(ChannelOption.TCP_NODELAY, true);
         channel.config().setOption(ChannelOption.SO_KEEPALIVE, true);
+        channel.config().setRecvByteBufAllocator(new AdaptiveRecvByteBufAllocator(LEAST_READ_BYTES, LEAST_READ_BYTES, MAX_READ_BYTES));
         channel.pipeline().addLast(connection);
         tls.ifPresent(on -> channel.pipeline().addLast(on.newHandler()));
         channel.pipeline().addLast(new ProtocolSwitch(

@@ -77,6 +77,11 @@ final class Connections {
         count = open.size();
     }
 
+    /** Any thread may ask. */
+    boolean isEmpty() {
+        return count == 0;
+    }
+
     /** Call it a few times a second. */
     void sweep() {
         long now = System.nanoTime();

@@ -5,6 +5,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 import io.canvass.kv.config.EtcdCapacity;
 import io.canvass.kv.config.InvalidSettingException;
@@ -16,6 +17,7 @@ import io.canvass.kv.etcd.call.Exchanges;
 import io.canvass.kv.etcd.call.RequestLimits;
 import io.canvass.kv.etcd.call.Services;
 import io.canvass.kv.etcd.cluster.Unimplemented;
+import io.canvass.kv.etcd.gateway.Gateway;
 import io.grpc.InsecureServerCredentials;
 import io.grpc.Server;
 import io.grpc.netty.shaded.io.grpc.netty.NettyServerBuilder;
@@ -59,6 +61,7 @@ final class EtcdServer implements SmartLifecycle {
     private final Connections connections;
     private final RequestLimits limits;
     private final GrpcMethods methods;
+    private final Gateway gateway;
     private final Optional<ServerTls> tls;
     private volatile @Nullable Running running;
 
@@ -72,12 +75,14 @@ final class EtcdServer implements SmartLifecycle {
             EtcdPort port,
             Services services,
             Unimplemented unimplemented,
+            Gateway gateway,
             Exchanges exchanges,
             Backlog backlog,
             CallMeters meters) {
         this.settings = settings;
         this.http = http;
         this.port = port;
+        this.gateway = gateway;
         this.exchanges = exchanges;
         this.backlog = backlog;
         this.meters = meters;
@@ -139,7 +144,7 @@ final class EtcdServer implements SmartLifecycle {
                     connection.markUsed();
                     new GrpcConnection(connection, grpc, backlog, meters, limits.grpcBytes()).install();
                 },
-                (connection, _) -> connection.close()));
+                gateway::serve));
         return channel;
     }
 
@@ -163,11 +168,16 @@ final class EtcdServer implements SmartLifecycle {
 
     /** Streams have ended already. The node serves new calls until load balancers have seen that it is not ready. */
     private void drain(Server server) throws InterruptedException {
+        gateway.drain();
         Thread.sleep(settings.shutdown().lameDuck());
         server.shutdown();
-        server.awaitTermination(LAST_CALLS.toNanos(), TimeUnit.NANOSECONDS);
-        long deadline = System.nanoTime() + settings.request().timeout().plus(LAST_CALLS).toNanos();
-        while (!exchanges.isIdle() && System.nanoTime() - deadline < 0) {
+        await(connections::isEmpty, LAST_CALLS);
+        await(exchanges::isIdle, settings.request().timeout().plus(LAST_CALLS));
+    }
+
+    private static void await(BooleanSupplier condition, Duration limit) throws InterruptedException {
+        long start = System.nanoTime();
+        while (!condition.getAsBoolean() && System.nanoTime() - start < limit.toNanos()) {
             Thread.sleep(10);
         }
     }

@@ -10,7 +10,6 @@ import io.canvass.kv.etcd.call.Backlog;
 import io.canvass.kv.etcd.call.EtcdError;
 import io.canvass.kv.etcd.call.Exchange;
 import io.canvass.kv.etcd.call.Link;
-import io.canvass.kv.etcd.call.RequestLimits;
 import io.canvass.kv.service.Admitted;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ServerCall;
@@ -120,8 +119,7 @@ final class GrpcStream implements Link {
         prefix = 0;
         prefixBytes = 0;
         if (missingBytes > maxMessageBytes) {
-            connection.meters().refused("kv.etcd.max-request-size");
-            call.fail(RequestLimits.tooLong(missingBytes, maxMessageBytes));
+            call.refuseLength(missingBytes, maxMessageBytes);
             return;
         }
         lengths.add((int) missingBytes);

@@ -1,0 +1,169 @@
+package io.canvass.kv.etcd.gateway;
+
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+
+import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.etcd.call.Exchanges;
+import io.canvass.kv.etcd.call.RequestLimits;
+import io.canvass.kv.etcd.call.Services;
+import io.canvass.kv.etcd.call.Statuses;
+import io.canvass.kv.etcd.cluster.Unimplemented;
+import io.canvass.kv.etcd.gateway.Probes.Answer;
+import io.canvass.kv.security.OriginRule;
+import io.grpc.Metadata;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.netty.shaded.io.netty.buffer.Unpooled;
+import io.grpc.netty.shaded.io.netty.channel.Channel;
+import io.grpc.netty.shaded.io.netty.handler.codec.TooLongFrameException;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderNames;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaderValues;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpHeaders;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpMethod;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpRequest;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpResponse;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpUtil;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.HttpVersion;
+import io.grpc.netty.shaded.io.netty.handler.codec.http.QueryStringDecoder;
+import org.springframework.stereotype.Component;
+
+/** Decides what answers each HTTP/1.1 request on the etcd port. Thread-safe. */
+@Component
+public final class Gateway {
+    /** The headers that become metadata, with or without etcd's prefix. */
+    private static final List<Metadata.Key<String>> METADATA = Stream.of(
+                    "authorization", "token", "hasleader", "x-request-id", "traceparent", "tracestate")
+            .map(name -> Metadata.Key.of(name, Metadata.ASCII_STRING_MARSHALLER))
+            .toList();
+
+    private static final Status CROSS_ORIGIN = Status.PERMISSION_DENIED.withDescription("canvass: A browser sent this request for"
+            + " a page that this node does not trust. Nothing was done. To allow it, add the page's origin to"
+            + " kv.security.trusted-origins.");
+
+    private final Map<String, ServerMethodDefinition<Object, Object>> methods = new HashMap<>();
+    private final Paths paths;
+    private final Unimplemented unimplemented;
+    private final Exchanges exchanges;
+    private final Probes probes;
+    private final RequestLimits limits;
+    private final OriginRule origins;
+    private final Duration headTimeout;
+    private volatile boolean draining;
+
+    @SuppressWarnings("unchecked") // A handler gets only messages of its own type.
+    Gateway(Services services, Unimplemented unimplemented, Exchanges exchanges, Probes probes, KvProperties settings) {
+        for (ServerMethodDefinition<?, ?> method : services.methods()) {
+            methods.put(method.getMethodDescriptor().getFullMethodName(), (ServerMethodDefinition<Object, Object>) method);
+        }
+        this.paths = new Paths(Stream.concat(methods.keySet().stream(), unimplemented.methods().stream()).toList());
+        this.unimplemented = unimplemented;
+        this.exchanges = exchanges;
+        this.probes = probes;
+        limits = RequestLimits.of(settings);
+        origins = OriginRule.of(settings.security());
+        headTimeout = settings.request().headTimeout();
+    }
+
+    /** Adds the handlers for HTTP/1.1. Call it on the channel's loop. */
+    public void serve(HttpPeer peer, Channel channel) {
+        new Conversation(this, peer, channel).install();
+    }
+
+    /** From now on, each connection closes after its next response. */
+    public void drain() {
+        draining = true;
+    }
+
+    boolean isDraining() {
+        return draining;
+    }
+
+    Duration headTimeout() {
+        return headTimeout;
+    }
+
+    void route(HttpRequest request, Conversation conversation) {
+        Optional<Answer> malformed = malformed(request);
+        if (malformed.isPresent()) {
+            conversation.closeAfterResponse();
+            send(conversation, malformed.get());
+            return;
+        }
+        QueryStringDecoder target = new QueryStringDecoder(request.uri());
+        String path = target.rawPath();
+        Optional<String> method = paths.methodAt(path);
+        HttpMethod verb = request.method().equals(HttpMethod.HEAD) ? HttpMethod.GET : request.method();
+        HttpMethod allowed = method.isPresent() ? HttpMethod.POST : HttpMethod.GET;
+        if (method.isEmpty() && !Probes.PATHS.contains(path)) {
+            send(conversation, Answer.plain(404, "Not Found. This port serves etcd's v3 API. /v1 and metrics are on the HTTP port."));
+        } else if (!verb.equals(allowed)) {
+            Answer refusal = Answer.plain(405, "Method Not Allowed. Use " + allowed + ".");
+            HttpResponse head = Conversation.head(refusal.status(), refusal.type());
+            head.headers().set(HttpHeaderNames.ALLOW, allowed);
+            send(conversation, head, refusal.text());
+        } else if (method.isPresent()) {
+            call(method.get(), request, conversation);
+        } else {
+            CompletableFuture<?> _ = probes.answer(path, target.rawQuery())
+                    .thenAccept(answer -> conversation.peer().onLoop(() -> send(conversation, answer)));
+        }
+    }
+
+    private static Optional<Answer> malformed(HttpRequest request) {
+        if (request.decoderResult().cause() instanceof TooLongFrameException) {
+            return Optional.of(Answer.plain(431, "The request line or the headers are too large."));
+        }
+        List<String> codings = request.headers().getAll(HttpHeaderNames.TRANSFER_ENCODING);
+        boolean current = request.protocolVersion().equals(HttpVersion.HTTP_1_1);
+        boolean valid = request.decoderResult().isSuccess()
+                && (current || request.protocolVersion().equals(HttpVersion.HTTP_1_0))
+                && (!current || request.headers().getAll(HttpHeaderNames.HOST).size() == 1)
+                // A proxy might find the body's end elsewhere.
+                && (codings.isEmpty() || (current && codings.size() == 1 && codings.getFirst().equalsIgnoreCase("chunked")));
+        return valid ? Optional.empty() : Optional.of(Answer.plain(400, "The request is not valid HTTP/1.1."));
+    }
+
+    private void call(String name, HttpRequest request, Conversation conversation) {
+        HttpHeaders headers = request.headers();
+        ServerMethodDefinition<Object, Object> method = methods.get(name);
+        if (!origins.allows(headers.get("Sec-Fetch-Site"), headers.get(HttpHeaderNames.ORIGIN), headers.get(HttpHeaderNames.HOST))) {
+            refuse(conversation, CROSS_ORIGIN);
+        } else if (method == null) {
+            refuse(conversation, unimplemented.statusOf(name).orElseThrow());
+        } else {
+            long bodyBytes = HttpUtil.isTransferEncodingChunked(request) ? -1 : HttpUtil.getContentLength(request, 0L);
+            new JsonCall(conversation, method).start(exchanges, metadata(headers), limits, bodyBytes);
+        }
+    }
+
+    private static Metadata metadata(HttpHeaders headers) {
+        Metadata metadata = new Metadata();
+        for (Metadata.Key<String> key : METADATA) {
+            headers.getAll(key.name()).forEach(value -> metadata.put(key, value));
+            headers.getAll("grpc-metadata-" + key.name()).forEach(value -> metadata.put(key, value));
+        }
+        return metadata;
+    }
+
+    private static void refuse(Conversation conversation, Status status) {
+        conversation.respond(
+                Conversation.head(Statuses.http(status.getCode()), HttpHeaderValues.APPLICATION_JSON),
+                Pieces.of(conversation.allocator(), out -> MessageWriter.error(status, out)),
+                () -> {});
+    }
+
+    private static void send(Conversation conversation, Answer answer) {
+        send(conversation, Conversation.head(answer.status(), answer.type()), answer.text());
+    }
+
+    private static void send(Conversation conversation, HttpResponse head, String text) {
+        conversation.respond(head, List.of(Unpooled.copiedBuffer(text, StandardCharsets.UTF_8)), () -> {});
+    }
+}
