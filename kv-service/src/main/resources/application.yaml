@@ -67,6 +67,7 @@ management:
       # The same buckets as the other latency histograms.
       slo:
         http.server.requests: 1ms,2500us,5ms,10ms,25ms,50ms,100ms,250ms,500ms,1s,2500ms,5s,10s
+        kv.etcd.requests: 1ms,2500us,5ms,10ms,25ms,50ms,100ms,250ms,500ms,1s,2500ms,5s,10s
   endpoints:
     web:
       exposure:

@@ -23,6 +23,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 class ArchitectureTest {
     private static final String SERVER = "io.canvass.kv.server..";
     private static final String HTTP = "io.canvass.kv.http..";
+    private static final String ETCD = "io.canvass.kv.etcd..";
     private static final String SERVICE = "io.canvass.kv.service..";
 
     @ArchTest
@@ -51,12 +52,12 @@ class ArchitectureTest {
     static final ArchRule THE_SERVICE_LAYER_USES_NO_API = noClasses()
             .that().resideInAPackage(SERVICE)
             .should().dependOnClassesThat()
-            .resideInAnyPackage(SERVER, HTTP, "org.apache..", "org.springframework.http..", "org.springframework.web..", "tools.jackson..");
+            .resideInAnyPackage(SERVER, HTTP, ETCD, "io.canvass.proto.etcd..", "org.apache..", "org.springframework.http..", "org.springframework.web..", "tools.jackson..");
 
     /** The exceptions only describe values, and give no access to the replica. */
     @ArchTest
     static final ArchRule AN_API_REACHES_THE_REPLICA_ONLY_THROUGH_THE_SERVICE_LAYER = noClasses()
-            .that().resideInAnyPackage(SERVER, HTTP)
+            .that().resideInAnyPackage(SERVER, HTTP, ETCD)
             .should().dependOnClassesThat(resideInAPackage("io.canvass.kv.replica..")
                     .and(not(equivalentTo(Replication.ClusterView.class)))
                     .and(not(equivalentTo(Replication.Staleness.class)))
@@ -64,7 +65,7 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule AN_API_READS_THE_STORE_ONLY_THROUGH_THE_SERVICE_LAYER = noClasses()
-            .that().resideInAnyPackage(SERVER, HTTP)
+            .that().resideInAnyPackage(SERVER, HTTP, ETCD)
             .should().accessTargetWhere(targetOwner(assignableTo(KvReader.class)
                     .or(equivalentTo(KvStore.class))
                     .or(equivalentTo(WatchHub.class))
@@ -75,6 +76,14 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule HTTP_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.http.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule ETCD_PACKAGES_HAVE_NO_CYCLES = slices().matching("io.canvass.kv.etcd.(*)..").should().beFreeOfCycles();
+
+    @ArchTest
+    static final ArchRule ETCD_HANDLERS_KNOW_NO_TRANSPORT = noClasses()
+            .that().resideInAPackage(ETCD).and().resideOutsideOfPackages("io.canvass.kv.etcd.server..", "io.canvass.kv.etcd.gateway..")
+            .should().dependOnClassesThat().resideInAnyPackage("io.grpc.netty..", "tools.jackson..");
 
     @ArchTest
     static final ArchRule NOTHING_USES_THE_ROOT_PACKAGE = noClasses()

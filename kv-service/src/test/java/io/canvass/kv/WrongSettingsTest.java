@@ -74,6 +74,10 @@ class WrongSettingsTest {
                         + ", but it must be from 0 to 9: correct it, or leave it out for the default."),
                 arguments("kv.peer.port=99999", "kv.peer.port is \"99999\"" + origin("kv.peer.port")
                         + ", but it must be from 0 to 65535: correct it, or leave it out for the default."),
+                arguments("kv.etcd.port=8080", "kv.etcd.port is \"8080\", but that is also this node's HTTP port:"
+                        + " give the etcd API a port of its own."),
+                arguments("kv.etcd.port=9080", "kv.etcd.port is \"9080\", but that is also this node's peer port:"
+                        + " give the etcd API a port of its own."),
                 arguments("kv.peer.port=http", "kv.peer.port is \"http\"" + origin("kv.peer.port")
                         + ", but that is not a whole number: correct it, or leave it out for the default."),
                 arguments("kv.cluster.id=mine", "kv.cluster.id is \"mine\"" + origin("kv.cluster.id") + ", but that is not a UUID such as"

@@ -1,7 +1,9 @@
 package io.canvass.kv.config;
 
+import java.util.Map;
 import java.util.stream.Stream;
 
+import io.canvass.kv.config.HttpAddress.Listener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
@@ -37,7 +39,15 @@ public class ConfigConfiguration {
             Exposure exposure) {
         SettingConstraints.requireBundleForMode(properties.peer().tls(), environment.getProperty("kv.peer.tls.mode", ""));
         String scheme = usesTls(environment) ? "https" : "http";
-        return ClusterPlan.of(properties, new HttpAddress(scheme, environment.getProperty("server.address", ""), httpPort));
+        HttpAddress http = new HttpAddress(scheme, environment.getProperty("server.address", ""), httpPort);
+        ClusterPlan plan = ClusterPlan.of(properties, http);
+        http.requireFreeForEtcd(properties.etcd(), Map.of(
+                "HTTP", new Listener(http.address(), httpPort),
+                "peer", new Listener(plan.bindHost(), plan.bindPort()),
+                "management", new Listener(
+                        environment.getProperty("management.server.address", ""),
+                        environment.getProperty("management.server.port", Integer.class, 0))));
+        return plan;
     }
 
     /** Follows Spring Boot's rule: any of these settings enables TLS, unless it is explicitly disabled. */

@@ -1,5 +1,8 @@
 package io.canvass.kv.config;
 
+import java.util.Map;
+import java.util.TreeMap;
+
 /**
  * The address of this node's HTTP API. Peers without a configured URL are assumed to use the same scheme and port.
  *
@@ -14,13 +17,34 @@ public record HttpAddress(String scheme, String address, int port) {
 
     /** @throws InvalidSettingException if the peer listener would take the port of the API */
     void requireDistinctFromPeerPort(String peerHost, int peerPort) {
-        boolean sameAddress =
-                listensEverywhere() || HostNames.isWildcard(peerHost) || HostNames.bare(peerHost).equals(HostNames.bare(address));
-        if (port > 0 && port == peerPort && sameAddress) {
+        if (port > 0 && port == peerPort && overlaps(peerHost)) {
             throw new InvalidSettingException(
                     "server.port", Integer.toString(port), "that is also this node's peer port",
                     "use two ports. The port in " + Voter.PROPERTY + " and kv.peer.port is for peers, not for HTTP");
         }
+    }
+
+    /** @param host empty for all interfaces */
+    record Listener(String host, int port) {}
+
+    /**
+     * The etcd port listens on this address too.
+     *
+     * @param others the node's other ports, by name
+     * @throws InvalidSettingException if one of them is the etcd port
+     */
+    void requireFreeForEtcd(KvProperties.Etcd etcd, Map<String, Listener> others) {
+        Integer wanted = etcd.port();
+        new TreeMap<>(others).forEach((name, other) -> {
+            if (wanted != null && wanted > 0 && wanted == other.port() && overlaps(other.host())) {
+                throw new InvalidSettingException(
+                        "kv.etcd.port", wanted.toString(), "that is also this node's " + name + " port", "give the etcd API a port of its own");
+            }
+        });
+    }
+
+    private boolean overlaps(String host) {
+        return listensEverywhere() || host.isEmpty() || HostNames.isWildcard(host) || HostNames.bare(host).equals(HostNames.bare(address));
     }
 
     private boolean listensEverywhere() {

@@ -2,6 +2,7 @@ package io.canvass.kv.config;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -64,6 +65,27 @@ class CapacityTest {
                                 + capacity.connections())
                         .isLessThanOrEqualTo(openFiles);
                 assertThat(capacity.watches() + capacity.waiters()).as("%s", capacity).isLessThanOrEqualTo(capacity.connections() * 4 / 5 + 1);
+            }
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1024, 20_000, 1 << 20})
+    void theEtcdPortTakesItsHeapAndDescriptorsFromTheHttpPort(long openFiles) {
+        KvProperties both = new Binder(new MapConfigurationPropertySource(Map.of("kv.etcd.port", "2379")))
+                .bindOrCreate(KvProperties.PREFIX, KvProperties.class);
+        for (long heap : List.of(128 * MIB, 241 * MIB, 4096 * MIB)) {
+            for (Capacity.Port port : ports()) {
+                Resources resources = new Resources(heap, openFiles);
+                Capacity http = Capacity.of(both, port, resources);
+                EtcdCapacity etcd = EtcdCapacity.of(both.etcd(), port, resources);
+
+                assertThat(http.connections() + etcd.connections()).isLessThanOrEqualTo(http.files().clients());
+                assertThat(http.connections() * port.connectionBytes() + (http.watches() + http.waiters()) * port.waitingBytes()
+                                + etcd.heapBytes())
+                        .isLessThanOrEqualTo(Capacity.longLivedBytes(resources));
+                // kube-apiserver opens about 150 connections without any custom resource.
+                assertThat(etcd.connections()).isGreaterThanOrEqualTo(heap < 241 * MIB || openFiles == 1024 ? 200 : 600);
             }
         }
     }

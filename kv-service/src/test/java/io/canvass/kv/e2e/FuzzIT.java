@@ -5,9 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
+import io.canvass.kv.fuzz.EtcdFuzz;
 import io.canvass.kv.fuzz.HttpFuzz;
 import io.canvass.kv.fuzz.NodeLog;
 import io.canvass.kv.fuzz.PeerFuzz;
+import io.canvass.raft.transport.Ports;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -15,16 +17,19 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Fuzzes the HTTP and peer ports of a real node. {@code bin/fuzz} runs the same checks for longer. */
+/** Fuzzes the HTTP, peer and etcd ports of a real node. {@code bin/fuzz} runs the same checks for longer. */
 @Timeout(300)
 @Tag("long")
 class FuzzIT {
     private static final long SEED = Long.getLong("canvass.fuzz.seed", 1);
     private static final int PEER_CONNECTIONS = 150;
     private static final int HTTP_CONNECTIONS = 300;
+    private static final int ETCD_CONNECTIONS = 2000;
+
+    private final int etcdPort = Ports.next();
 
     @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.of(1);
+    private final LocalCluster cluster = LocalCluster.of(1, "--kv.etcd.port=" + etcdPort);
 
     @Test
     void randomPeerTrafficChangesNothing() throws IOException {
@@ -49,6 +54,20 @@ class FuzzIT {
             Optional<String> fault = fuzz.next(number);
             assertThat(fault).as("Connection %d of seed %d, number %d", i, SEED, number).isEmpty();
         }
+        assertIsFine(node);
+    }
+
+    @Test
+    void randomEtcdTrafficGetsEtcdsAnswers() throws IOException {
+        LocalNode node = cluster.awaitLeader();
+        EtcdFuzz fuzz = new EtcdFuzz(etcdPort);
+        Random numbers = new Random(SEED);
+
+        for (int i = 0; i < ETCD_CONNECTIONS; i++) {
+            long number = numbers.nextLong();
+            assertThat(fuzz.next(number)).as("Connection %d of seed %d, number %d", i, SEED, number).isEmpty();
+        }
+
         assertIsFine(node);
     }
 

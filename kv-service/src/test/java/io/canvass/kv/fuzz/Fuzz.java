@@ -14,12 +14,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The main class of {@code bin/fuzz}. Fuzzes the nodes' HTTP and peer ports in turn until time is up. On a failure, it
+ * The main class of {@code bin/fuzz}. Fuzzes the nodes' HTTP, peer and etcd ports in turn until time is up. On a failure, it
  * prints how to reproduce it and exits with status 1.
  */
 public final class Fuzz {
     private static final int HTTP_TURN = 200;
     private static final int PEER_TURN = 40;
+    private static final int ETCD_TURN = 100;
     private static final Duration BETWEEN_REPORTS = Duration.ofMinutes(1);
     /** How many more threads and open files an idle node may have than it had after the first rounds. */
     private static final int MORE_THREADS = 40;
@@ -41,18 +42,18 @@ public final class Fuzz {
     }
 
     /** @param log the node's log file, which may grow while it is read */
-    private record Node(int httpPort, int peerPort, Path log, HttpFuzz http) {}
+    private record Node(int httpPort, int peerPort, int etcdPort, Path log, HttpFuzz http) {}
 
     /**
-     * Arguments: the seed; the minutes; {@code http:K} or {@code peer:K} to replay one connection, otherwise {@code -};
-     * and {@code httpPort,peerPort,logFile} for each node.
+     * Arguments: the seed; the minutes; {@code http:K}, {@code peer:K} or {@code etcd:K} to replay one connection, otherwise
+     * {@code -}; and {@code httpPort,peerPort,etcdPort,logFile} for each node.
      */
     public static void main(String[] args) throws IOException, InterruptedException {
         List<Node> nodes = new ArrayList<>();
         for (String node : args[3].split(" ", -1)) {
-            String[] parts = node.split(",", 3);
+            String[] parts = node.split(",", 4);
             int http = Integer.parseInt(parts[0]);
-            nodes.add(new Node(http, Integer.parseInt(parts[1]), Path.of(parts[2]), new HttpFuzz(http)));
+            nodes.add(new Node(http, Integer.parseInt(parts[1]), Integer.parseInt(parts[2]), Path.of(parts[3]), new HttpFuzz(http)));
         }
         Fuzz fuzz = new Fuzz(nodes, Long.parseLong(args[0]), Duration.ofMinutes(Long.parseLong(args[1])));
         Optional<String> fault = args[2].equals("-") ? fuzz.run() : fuzz.alone(args[2]);
@@ -68,6 +69,9 @@ public final class Fuzz {
         Node node = nodes.getFirst();
         if (which.startsWith("http:")) {
             return node.http().next(number);
+        }
+        if (which.startsWith("etcd:")) {
+            return new EtcdFuzz(node.etcdPort()).next(number);
         }
         PeerFuzz peer = new PeerFuzz(node.peerPort(), node.httpPort());
         return peer.next(number).or(() -> looked(peer));
@@ -114,7 +118,22 @@ public final class Fuzz {
                         + ", or one of the twenty before it");
             }
         }
-        return peer.look();
+        Optional<String> changed = peer.look();
+        return changed.isPresent() ? changed : etcdTurn(node);
+    }
+
+    private Optional<String> etcdTurn(Node node) throws IOException {
+        EtcdFuzz etcd = new EtcdFuzz(node.etcdPort());
+        for (int i = 0; i < ETCD_TURN && System.nanoTime() < endNanos; i++) {
+            long number = numbers.nextLong();
+            Optional<String> fault = etcd.next(number);
+            if (fault.isPresent()) {
+                return fault.map(what -> what + "\nAlone again: bin/fuzz --only etcd:" + number);
+            }
+        }
+        // An expiry would change the revision during the other turns.
+        etcd.endLeases();
+        return Optional.empty();
     }
 
     private static Optional<String> looked(PeerFuzz peer) {

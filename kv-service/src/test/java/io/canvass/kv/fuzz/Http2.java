@@ -6,37 +6,37 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /** Writes valid and invalid HTTP/2 frames (RFC 9113). */
-final class Http2 {
-    static final int DATA = 0;
-    static final int HEADERS = 1;
-    static final int RST_STREAM = 3;
-    static final int SETTINGS = 4;
-    static final int PING = 6;
-    static final int WINDOW_UPDATE = 8;
-    static final int CONTINUATION = 9;
-    static final int END_STREAM = 1;
-    static final int END_HEADERS = 4;
+public final class Http2 {
+    public static final int DATA = 0;
+    public static final int HEADERS = 1;
+    public static final int RST_STREAM = 3;
+    public static final int SETTINGS = 4;
+    public static final int PING = 6;
+    public static final int WINDOW_UPDATE = 8;
+    public static final int CONTINUATION = 9;
+    public static final int END_STREAM = 1;
+    public static final int END_HEADERS = 4;
     private static final byte[] PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII);
     private static final int SMALL_PREFIX = 127;
 
     private final ByteArrayOutputStream out = new ByteArrayOutputStream();
 
     /** Starts with a valid client preface. */
-    static Http2 begun() {
+    public static Http2 begun() {
         return new Http2().raw(PREFACE).frame(SETTINGS, 0, 0);
     }
 
-    Http2 raw(byte... bytes) {
+    public Http2 raw(byte... bytes) {
         out.writeBytes(bytes);
         return this;
     }
 
-    Http2 frame(int type, int flags, int stream, byte... payload) {
+    public Http2 frame(int type, int flags, int stream, byte... payload) {
         return head(payload.length, type, flags, stream).raw(payload);
     }
 
     /** Writes only a frame header. */
-    Http2 head(int length, int type, int flags, int stream) {
+    public Http2 head(int length, int type, int flags, int stream) {
         return raw(ByteBuffer.allocate(9)
                 .put((byte) (length >> 16))
                 .putShort((short) length)
@@ -47,7 +47,7 @@ final class Http2 {
     }
 
     /** Encodes each field as an HPACK literal without indexing (RFC 7541, section 6.2.2). */
-    static byte[] block(Map<String, String> fields) {
+    public static byte[] block(Map<String, String> fields) {
         ByteArrayOutputStream block = new ByteArrayOutputStream();
         fields.forEach((name, value) -> {
             block.write(0);
@@ -73,11 +73,11 @@ final class Http2 {
     }
 
     /** Adds gRPC's message framing. */
-    static byte[] message(int compressed, int length, byte... message) {
+    public static byte[] message(int compressed, int length, byte... message) {
         return ByteBuffer.allocate(5 + message.length).put((byte) compressed).putInt(length).put(message).array();
     }
 
-    byte[] bytes() {
+    public byte[] bytes() {
         return out.toByteArray();
     }
 }

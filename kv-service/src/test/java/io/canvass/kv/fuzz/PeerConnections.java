@@ -16,7 +16,7 @@ import io.canvass.proto.kv.v1.TellRequest;
 import io.canvass.proto.kv.v1.WriteRequest;
 import io.canvass.proto.raft.v1.Frame;
 
-/** Generates peer port traffic: noise, invalid HTTP/2, invalid gRPC, and valid calls from non-members. */
+/** Generates traffic for a gRPC port: noise, invalid HTTP/2, invalid gRPC, and valid calls with random content. */
 final class PeerConnections {
     private static final List<Call> CALLS = List.of(
             new Call("/canvass.raft.v1.Peer/Exchange", Frame.getDescriptor()),
@@ -31,19 +31,30 @@ final class PeerConnections {
     /** The initial SETTINGS_MAX_FRAME_SIZE (RFC 9113, section 6.5.2). */
     private static final int MOST_DATA = 16 * 1024;
 
+    private final List<Call> methods;
     private final Random random;
     private final RandomMessages messages;
 
-    private PeerConnections(long number) {
+    private PeerConnections(long number, List<Call> methods) {
+        this.methods = methods;
         random = new Random(number);
         messages = new RandomMessages(random);
     }
 
-    private record Call(String path, Descriptor request) {}
+    record Call(String path, Descriptor request) {}
 
     /** Generates one connection's bytes deterministically from the seed. */
     static byte[] bytes(long number) {
-        return new PeerConnections(number).bytes();
+        return bytes(number, CALLS);
+    }
+
+    /** Like {@link #bytes(long)}, for other methods than those of the peer port. */
+    static byte[] bytes(long number, List<Call> methods) {
+        return new PeerConnections(number, methods).bytes();
+    }
+
+    private Call anyCall() {
+        return methods.get(random.nextInt(methods.size()));
     }
 
     private byte[] bytes() {
@@ -81,7 +92,7 @@ final class PeerConnections {
         Http2 out = Http2.begun();
         int stream = 1;
         for (int i = random.nextInt(MOST_STREAMS); i >= 0; i--, stream += 2) {
-            Call call = CALLS.get(random.nextInt(CALLS.size()));
+            Call call = anyCall();
             open(out, stream, headers(call.path));
             int count = random.nextInt(random.nextBoolean() ? 2 : 10);
             for (int j = 0; j <= count; j++) {
@@ -97,7 +108,7 @@ final class PeerConnections {
 
     private byte[] framing() {
         Http2 out = Http2.begun();
-        Call call = CALLS.get(random.nextInt(CALLS.size()));
+        Call call = anyCall();
         open(out, 1, headers(call.path));
         byte[] message = messages.of(call.request).toByteArray();
         byte[] framed = switch (random.nextInt(6)) {
@@ -114,7 +125,7 @@ final class PeerConnections {
 
     private byte[] oddHeaders() {
         Http2 out = Http2.begun();
-        Map<String, String> headers = headers(CALLS.get(random.nextInt(CALLS.size())).path);
+        Map<String, String> headers = headers(anyCall().path);
         switch (random.nextInt(10)) {
             case 0 -> headers.remove(":method");
             case 1 -> headers.put(":path", "nowhere");
@@ -149,7 +160,7 @@ final class PeerConnections {
                 case 2 -> out.frame(Http2.WINDOW_UPDATE, 0, 0, (byte) 0, (byte) 0, (byte) 0, (byte) 1);
                 case 3 -> out.frame(Http2.DATA, 0, 1);
                 default -> {
-                    open(out, 2 * i + 1, headers(CALLS.get(random.nextInt(CALLS.size())).path));
+                    open(out, 2 * i + 1, headers(anyCall().path));
                     out.frame(Http2.RST_STREAM, 0, 2 * i + 1, (byte) 0, (byte) 0, (byte) 0, (byte) 8);
                 }
             }

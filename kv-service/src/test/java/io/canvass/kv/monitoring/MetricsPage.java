@@ -39,6 +39,8 @@ final class MetricsPage {
                 - `kv_limit_refusals_total{limit}` counts requests that exceeded a [limit](api.md#limits).
                 - `kv_tls_certificate_expiry_days{bundle}` is the time until the first certificate in the chain expires.
 
+                The `kv_etcd_*` metrics exist only if the etcd port is on.
+
                 The `queue` label is `inbox` (waiting for the consensus loop), `log_writer` (waiting for the disk), `outbox` (messages waiting for a sync),
                 `proposals`, `reads` or `apply`. The `kind` of an alarm is `corrupt`, `states_differ`, `disk_low` or `other`.
 

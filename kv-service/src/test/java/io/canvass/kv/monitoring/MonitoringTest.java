@@ -52,7 +52,7 @@ class MonitoringTest {
 
     @BeforeAll
     static void startAndScrape() throws Exception {
-        try (TwoNodes nodes = new TwoNodes(directory)) {
+        try (TwoNodes nodes = new TwoNodes(directory, "--kv.etcd.port=0")) {
             for (int i = 0; i < 2; i++) {
                 int node = i;
                 // A stalled machine can make the nodes lose their leader briefly. Their counters are unaffected.
@@ -62,6 +62,7 @@ class MonitoringTest {
                 });
             }
             assertThat(nodes.put(0, "/v1/version", "").statusCode()).isEqualTo(405);
+            assertThat(nodes.callEtcd(0, "/v3/maintenance/status").statusCode()).isEqualTo(200);
             String first = nodes.get(0, "/actuator/prometheus").body();
             String second = nodes.get(1, "/actuator/prometheus").body();
             elections = nodes.get(0, "/actuator/raft/elections").body();

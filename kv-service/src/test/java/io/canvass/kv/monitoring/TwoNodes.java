@@ -13,6 +13,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 
 import io.canvass.kv.CanvassApplication;
+import io.canvass.kv.etcd.call.EtcdPort;
 import io.canvass.raft.transport.Ports;
 import org.springframework.boot.SpringApplication;
 import org.springframework.context.ConfigurableApplicationContext;
@@ -85,6 +86,11 @@ final class TwoNodes implements AutoCloseable {
         HttpRequest.Builder request =
                 HttpRequest.newBuilder(uri(node, path)).PUT(HttpRequest.BodyPublishers.ofString(value));
         return send(node, (headers.length == 0 ? request : request.headers(headers)).build());
+    }
+
+    HttpResponse<String> callEtcd(int node, String path) throws IOException, InterruptedException {
+        URI uri = URI.create("http://127.0.0.1:" + contexts.get(node).getBean(EtcdPort.class).port() + path);
+        return send(node, HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.noBody()).build());
     }
 
     HttpResponse<String> send(int node, HttpRequest request) throws IOException, InterruptedException {

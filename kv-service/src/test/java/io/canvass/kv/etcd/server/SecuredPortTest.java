@@ -1,0 +1,202 @@
+package io.canvass.kv.etcd.server;
+
+import static io.canvass.kv.etcd.RawHttp.base64;
+import static io.canvass.kv.etcd.server.Clients.put;
+import static io.canvass.kv.etcd.server.Clients.with;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.cert.Certificate;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.SSLParameters;
+import javax.net.ssl.SSLSocket;
+import javax.net.ssl.TrustManager;
+
+import io.canvass.kv.api.HttpCertificates;
+import io.canvass.kv.etcd.EtcdNode;
+import io.canvass.kv.etcd.RawHttp;
+import io.canvass.kv.etcd.server.Clients.Watcher;
+import io.canvass.kv.security.AuditLog;
+import io.canvass.proto.etcd.KVGrpc;
+import io.canvass.raft.transport.TestAuthority;
+import io.grpc.Channel;
+import io.grpc.Grpc;
+import io.grpc.ManagedChannel;
+import io.grpc.TlsChannelCredentials;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** TLS, tokens, client certificates and the audit log, over real connections. */
+@Timeout(300)
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@SuppressWarnings("NullAway.Init")
+class SecuredPortTest {
+    private static final String ADMIN = "the-first-admin-of-this-test-is-0123456789";
+    private static final String PUT = "{\"key\":\"" + base64("app/json") + "\"}";
+
+    private final TestAuthority authority = new TestAuthority("ours");
+    private final List<ManagedChannel> channels = new ArrayList<>();
+    private HttpCertificates files;
+    private EtcdNode node;
+    private Channel anonymous;
+
+    @BeforeAll
+    void start(@TempDir Path folder) throws IOException {
+        files = new HttpCertificates(folder, authority, authority.issue("localhost"));
+        node = EtcdNode.start(files.settings(
+                "--server.ssl.client-auth=want", "--kv.security.authentication=true", "--kv.security.audit-writes=true",
+                "--kv.security.admin-token-file=" + Files.writeString(folder.resolve("admin"), ADMIN)));
+        anonymous = connect(List.of());
+        administer("PUT", "roles/app", "{\"rights\":[{\"right\":\"read\",\"prefix\":\"app/\"},{\"right\":\"write\",\"prefix\":\"app/\"}]}");
+    }
+
+    @AfterAll
+    void stop() {
+        channels.forEach(ManagedChannel::shutdownNow);
+        node.close();
+    }
+
+    private Channel connect(List<KeyManager> own) {
+        TlsChannelCredentials.Builder tls =
+                TlsChannelCredentials.newBuilder().trustManager(TestAuthority.trustManagers(authority).toArray(TrustManager[]::new));
+        if (!own.isEmpty()) {
+            tls.keyManager(own.toArray(KeyManager[]::new));
+        }
+        channels.add(Grpc.newChannelBuilderForAddress("127.0.0.1", node.etcdPort(), tls.build()).overrideAuthority("localhost").build());
+        return channels.getLast();
+    }
+
+    private Socket socket(int port) throws IOException {
+        return HttpCertificates.sockets(authority).createSocket("127.0.0.1", port);
+    }
+
+    private RawHttp.Reply administer(String method, String path, String body) throws IOException {
+        try (RawHttp http = new RawHttp(socket(URI.create(node.httpUrl()).getPort()))) {
+            String request = RawHttp.request("/v1/auth/" + path, body, "Authorization: Bearer " + ADMIN, "Content-Type: application/json");
+            RawHttp.Reply reply = http.send(request.replaceFirst("POST", method)).reply();
+            assertThat(reply.status()).as(reply.body()).isBetween(200, 299);
+            return reply;
+        }
+    }
+
+    private String token(String name) throws IOException {
+        return administer("POST", "tokens", "{\"name\":\"" + name + "\",\"roles\":[\"app\"]}").json().path("token").asString();
+    }
+
+    private static void write(Channel channel, String key) {
+        KVGrpc.newBlockingStub(channel).put(put(key, 1));
+    }
+
+    @Test
+    void aTokenWorksInEitherMetadataAndWithinItsRights() throws IOException {
+        String token = token("forms");
+
+        write(with(anonymous, "token", token), "app/a");
+        write(with(anonymous, "authorization", token), "app/a");
+        write(with(anonymous, "authorization", "bearer " + token), "app/a");
+
+        assertThatThrownBy(() -> write(with(anonymous, "token", token), "other")).hasMessage("PERMISSION_DENIED: etcdserver: permission denied");
+        assertThatThrownBy(() -> write(with(anonymous, "token", token, "token", ADMIN), "app/a"))
+                .hasMessage("UNAUTHENTICATED: etcdserver: invalid auth token");
+    }
+
+    @Test
+    void callsWithoutValidCredentialsGetEtcdsErrors() throws InterruptedException {
+        assertThatThrownBy(() -> write(anonymous, "app/a")).hasMessage("INVALID_ARGUMENT: etcdserver: user name is empty");
+        assertThatThrownBy(() -> KVGrpc.newBlockingStub(anonymous).put(put("app/a", 1 << 20))).hasMessageContaining("user name is empty");
+        assertThatThrownBy(() -> write(with(anonymous, "token", "wrong"), "app/a")).hasMessage("UNAUTHENTICATED: etcdserver: invalid auth token");
+        assertThat(new Watcher(anonymous, "app/a").end.join().getDescription()).isEqualTo("etcdserver: user name is empty");
+        assertThatThrownBy(() -> write(with(node.channel(), "token", ADMIN), "plaintext")).hasMessageStartingWith("UNAVAILABLE");
+    }
+
+    @Test
+    void jsonTakesTheTokenFromItsHeaderAndProbesNeedNone() throws IOException {
+        String token = token("json");
+        try (RawHttp http = new RawHttp(socket(node.etcdPort()))) {
+            assertThat(http.post("/v3/kv/put", PUT, "Authorization: " + token).status()).isEqualTo(200);
+            assertThat(http.post("/v3/kv/put", PUT, "Grpc-Metadata-Token: " + token).status()).isEqualTo(200);
+            assertThat(http.post("/v3/kv/put", PUT, "Authorization: wrong").status()).isEqualTo(401);
+            assertThat(http.post("/v3/kv/put", PUT).status()).isEqualTo(400);
+            assertThat(http.get("/health").status()).isEqualTo(200);
+        }
+    }
+
+    @Test
+    void aClientCertificateNamesItsPrincipal() throws IOException {
+        administer("PUT", "certificates/web", "{\"certificate\":\"dns:web.example\",\"roles\":[\"app\"]}");
+        Channel known = connect(TestAuthority.keyManagers(authority.issue("web.example")));
+        Channel unknown = connect(TestAuthority.keyManagers(authority.issue("other.example")));
+        // The same issuer name, so that the client offers the certificate.
+        Channel forged = connect(TestAuthority.keyManagers(new TestAuthority("ours").issue("web.example")));
+
+        write(known, "app/a");
+
+        assertThatThrownBy(() -> write(known, "other")).hasMessageContaining("permission denied");
+        assertThatThrownBy(() -> write(unknown, "app/a")).hasMessageContaining("permission denied");
+        assertThatThrownBy(() -> write(forged, "app/a")).hasMessageStartingWith("UNAVAILABLE");
+    }
+
+    @Test
+    void revokingATokenEndsItsStreamBeforeTheNextEvent() throws Exception {
+        Watcher watcher = new Watcher(with(anonymous, "token", token("revoked")), "app/watched").readOn();
+
+        administer("DELETE", "tokens/revoked", "");
+        write(with(anonymous, "token", ADMIN), "app/watched");
+
+        assertThat(watcher.end.get().getDescription()).isEqualTo("etcdserver: invalid auth token");
+        assertThat(watcher.responses).allMatch(response -> response.getEventsCount() == 0);
+    }
+
+    @Test
+    void writesAndDenialsAreAuditedOnce() throws IOException {
+        String token = token("audited");
+
+        assertThatThrownBy(() -> write(with(anonymous, "token", token, "x-request-id", "denied"), "other")).hasMessageContaining("denied");
+        write(with(anonymous, "token", token, "x-request-id", "written"), "app/a");
+
+        await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(node.bean(AuditLog.class).page(0, 1000).entries())
+                .filteredOn(entry -> entry.principal().equals("token:audited"))
+                .map(entry -> entry.requestId() + " " + entry.event() + " " + entry.path() + " " + entry.status())
+                .containsExactly("denied REFUSED /etcdserverpb.KV/Put 0", "written CHANGED /etcdserverpb.KV/Put 200"));
+    }
+
+    @Test
+    void aClientThatOffersBothProtocolsGetsTheOneForJson() throws IOException {
+        try (SSLSocket socket = (SSLSocket) socket(node.etcdPort())) {
+            SSLParameters parameters = socket.getSSLParameters();
+            parameters.setApplicationProtocols(new String[] {"h2", "http/1.1"});
+            socket.setSSLParameters(parameters);
+            socket.startHandshake();
+
+            assertThat(socket.getApplicationProtocol()).isEqualTo("http/1.1");
+        }
+    }
+
+    @Test
+    void newConnectionsGetARenewedCertificate() throws IOException {
+        TestAuthority.Issued renewed = authority.issue("localhost");
+
+        files.write(renewed);
+
+        await().atMost(Duration.ofMinutes(1)).until(this::shownCertificate, renewed.certificate()::equals);
+    }
+
+    private Certificate shownCertificate() throws IOException {
+        try (SSLSocket socket = (SSLSocket) socket(node.etcdPort())) {
+            return socket.getSession().getPeerCertificates()[0];
+        }
+    }
+}
