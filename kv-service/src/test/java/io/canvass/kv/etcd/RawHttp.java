@@ -55,7 +55,7 @@ public final class RawHttp implements AutoCloseable {
     }
 
     public static String request(String path, String body, String... headers) {
-        return head("POST", path, headers).replaceFirst("\r\n$", "Content-Length: " + body.length() + "\r\n\r\n") + body;
+        return head("POST", path, headers).stripTrailing() + "\r\nContent-Length: " + body.length() + "\r\n\r\n" + body;
     }
 
     public RawHttp send(String bytes) throws IOException {

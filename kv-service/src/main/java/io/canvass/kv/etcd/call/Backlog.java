@@ -9,19 +9,23 @@ import io.canvass.kv.config.EtcdCapacity;
 import org.springframework.stereotype.Component;
 
 /**
- * Counts the port's buffers that no other budget covers: output that clients have not taken, and input that waits. While it is
- * full, streams pause and stalled clients are cut off. At twice the limit, new work is refused. Thread-safe.
+ * Counts the port's buffers that no other budget covers: output that clients have not taken, and input that waits. At the limit,
+ * stalled clients are cut off. At twice the limit, calls with waiting input are refused. Thread-safe.
  */
 @Component
 public final class Backlog {
     /** The limit's name in metrics. */
     public static final String LIMIT = "capacity.etcd_backlog_bytes";
 
-    /** How long a client may hold buffers without any progress while the backlog is full. */
-    public static final Duration PATIENCE = Duration.ofSeconds(2);
+    /** A client that needs longer for one message counts as stalled even if a few bytes still move. */
+    static final Duration SLOWEST = Duration.ofSeconds(10);
+
+    private static final Duration PATIENCE = Duration.ofSeconds(2);
+    private static final Duration OVERRUN_PATIENCE = Duration.ofMillis(500);
 
     private final long maxBytes;
-    private final AtomicLong used = new AtomicLong();
+    private final AtomicLong input = new AtomicLong();
+    private final AtomicLong output = new AtomicLong();
     private final Queue<Runnable> paused = new ConcurrentLinkedQueue<>();
 
     public Backlog(EtcdCapacity capacity) {
@@ -29,33 +33,50 @@ public final class Backlog {
     }
 
     /** @param bytes negative to give memory back */
-    public void add(long bytes) {
-        if (bytes != 0 && used.addAndGet(bytes) < maxBytes && bytes < 0) {
+    public void addInput(long bytes) {
+        if (bytes != 0) {
+            input.addAndGet(bytes);
+        }
+    }
+
+    /** Like {@link #addInput}. */
+    public void addOutput(long bytes) {
+        if (bytes != 0 && output.addAndGet(bytes) < maxBytes && bytes < 0) {
             // Resuming all would fill the backlog again with the first of them.
             resume(2);
         }
     }
 
     public long usedBytes() {
-        return used.get();
+        return input.get() + output.get();
     }
 
     public boolean isFull() {
-        return used.get() >= maxBytes;
+        return usedBytes() >= maxBytes;
     }
 
     public boolean isOverrun() {
-        return used.get() >= 2 * maxBytes;
+        return usedBytes() >= 2 * maxBytes;
     }
 
-    /** Runs the action, which must not block, some time after the backlog is no longer full. */
+    /** How long a client may hold buffers without any progress while the backlog is full. */
+    public Duration patience() {
+        return isOverrun() ? OVERRUN_PATIENCE : PATIENCE;
+    }
+
+    /** Whether streams may send. Input does not count, because a paused stream reads none. */
+    boolean takesOutput() {
+        return output.get() < maxBytes;
+    }
+
+    /** Runs the action, which must not block, some time after the backlog takes output again. */
     void pause(Runnable resume) {
         paused.add(resume);
     }
 
     /** Called regularly, because a resumed stream may have nothing to send, and then resumes no others. */
     void resumeIfFree() {
-        if (!isFull()) {
+        if (takesOutput()) {
             resume(paused.size());
         }
     }

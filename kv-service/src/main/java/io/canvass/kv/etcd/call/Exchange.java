@@ -132,9 +132,6 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
 
     @Override
     public void sendMessage(R message) {
-        if (!outbox.hasUnsent()) {
-            moved();
-        }
         // The budget for results covers a large unary response until the call is over.
         long bytes = message instanceof MessageLite known ? known.getSerializedSize() : Admitted.SMALL_BYTES;
         boolean covered = stream == null && getMethodDescriptor().getType().serverSendsOneMessage();
@@ -153,7 +150,6 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
             outcome = status;
         }
         if (end.compareAndSet(null, status)) {
-            moved();
             outbox.close(status.getCode() == Status.Code.UNAUTHENTICATED ? denial : status, trailers);
             tellEnd();
         }
@@ -189,16 +185,21 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         }
     }
 
-    /** Ends the call if it waits for its client, and no bytes have moved for this long. */
+    /** Ends the call if it has waited for its client for this long without any bytes moving, or for very long. */
     void cutIfStalled(Duration silence) {
         long now = System.nanoTime();
-        if (now - movedNanos < silence.toNanos()) {
-            return;
-        }
-        if (outbox.hasUnsent() || hasEnded()) {
+        long patience = (now - movedNanos < silence.toNanos() ? Backlog.SLOWEST : silence).toNanos();
+        if (outbox.waitedNanos(now) > patience) {
             link.abort();
-        } else if (inbox.awaitedNanos(now) > 0) {
+        } else if (inbox.awaitedNanos(now) > patience) {
             onLoop(() -> failIfAwaiting(EtcdError.TOO_MANY_REQUESTS.status()));
+        }
+    }
+
+    /** Ends a stream that was never admitted, such as the health watch. Anyone can open those. */
+    void endIfAnonymousStream(Status status) {
+        if (stream == null && System.nanoTime() - startNanos > Backlog.SLOWEST.toNanos()) {
+            endIfStream(status);
         }
     }
 
@@ -223,9 +224,10 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         node.admission.authorize(call, List::of);
     }
 
-    /** Begins the request in the service layer. */
+    /** Begins the request in the service layer. Call it once, on the loop. */
     Admitted admit(Effect admitted) {
         effect = admitted;
+        link.admitted();
         Admitted request = node.admission.admit(call, this);
         whenOver(request::close);
         return request;

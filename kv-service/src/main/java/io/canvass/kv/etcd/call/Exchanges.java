@@ -113,10 +113,6 @@ public final class Exchanges implements AutoCloseable {
         if (open.size() > maxCalls) {
             return tooMany();
         }
-        if (backlog.isOverrun()) {
-            meters.refused(Backlog.LIMIT);
-            return EtcdError.TOO_MANY_REQUESTS.status();
-        }
         return exchange.requiresLeader() && reads.view().leaderId().isEmpty() ? EtcdError.NO_LEADER.status() : null;
     }
 
@@ -171,7 +167,8 @@ public final class Exchanges implements AutoCloseable {
             leaderSeenNanos = now;
         }
         boolean leaderless = now - leaderSeenNanos > leaderlessNanos;
-        boolean shortage = crowded || backlog.isFull();
+        boolean fewPlaces = crowded;
+        boolean shortage = fewPlaces || backlog.isFull();
         crowded = false;
         Status ending = ending();
         for (Exchange<?, ?> exchange : open) {
@@ -182,7 +179,10 @@ public final class Exchanges implements AutoCloseable {
             }
             exchange.check(now, bodyNanos);
             if (shortage) {
-                exchange.cutIfStalled(Backlog.PATIENCE);
+                exchange.cutIfStalled(backlog.patience());
+            }
+            if (fewPlaces) {
+                exchange.endIfAnonymousStream(EtcdError.TOO_MANY_REQUESTS.status());
             }
         }
         backlog.resumeIfFree();

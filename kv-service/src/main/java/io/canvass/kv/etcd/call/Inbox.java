@@ -101,7 +101,6 @@ final class Inbox {
     private void take() {
         taking = true;
         awaitedSinceNanos = System.nanoTime();
-        exchange.moved();
         transport.request(1);
     }
 

@@ -15,6 +15,9 @@ public interface Link {
     /** The connection's event loop. */
     Executor loop();
 
+    /** From now until the call is over, its connection is not idle. Called at most once, on the loop. */
+    void admitted();
+
     /** Ends the call without a status, and drops its unsent output. The call's listener is then cancelled. */
     void abort();
 }

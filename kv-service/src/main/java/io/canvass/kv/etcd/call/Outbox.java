@@ -24,6 +24,7 @@ final class Outbox {
 
     // Guarded by this.
     private volatile long unsent;
+    private long waitingSinceNanos;
     private boolean sending;
     private boolean closed;
     private Runnable afterSend = () -> {};
@@ -51,7 +52,7 @@ final class Outbox {
             }
             sending = true;
             unsent += bytes + OVERHEAD_BYTES;
-            backlog.add(bytes + OVERHEAD_BYTES);
+            backlog.addOutput(bytes + OVERHEAD_BYTES);
         }
         try {
             write.run();
@@ -64,6 +65,7 @@ final class Outbox {
         boolean missed;
         synchronized (this) {
             sending = false;
+            beginWaiting();
             afterSend.run();
             missed = !closed && !transport.getMethodDescriptor().getType().serverSendsOneMessage() && drained();
         }
@@ -81,7 +83,14 @@ final class Outbox {
         if (sending) {
             afterSend = () -> transport.close(status, trailers);
         } else {
+            beginWaiting();
             transport.close(status, trailers);
+        }
+    }
+
+    private void beginWaiting() {
+        if (waitingSinceNanos == 0) {
+            waitingSinceNanos = System.nanoTime();
         }
     }
 
@@ -101,20 +110,21 @@ final class Outbox {
     }
 
     private void forget() {
-        backlog.add(-unsent);
+        backlog.addOutput(-unsent);
         unsent = 0;
+        waitingSinceNanos = 0;
     }
 
-    /** Whether output waits for the client. */
-    synchronized boolean hasUnsent() {
-        return unsent > 0 && !sending;
+    /** How long output has waited for the client; 0 if none does. */
+    synchronized long waitedNanos(long now) {
+        return waitingSinceNanos == 0 ? 0 : Math.max(1, now - waitingSinceNanos);
     }
 
     boolean isReady() {
         if (unsent >= MAX_UNSENT_BYTES) {
             return false;
         }
-        if (!backlog.isFull()) {
+        if (backlog.takesOutput()) {
             return true;
         }
         if (paused.compareAndSet(false, true)) {

@@ -125,7 +125,6 @@ final class Conversation extends ChannelInboundHandlerAdapter {
 
     private void begin(HttpRequest request) {
         cancelDeadline();
-        peer.callBegan();
         headBegun = false;
         active = true;
         requestRead = false;
@@ -198,8 +197,6 @@ final class Conversation extends ChannelInboundHandlerAdapter {
     /** Sends a whole response, and releases its content. */
     void respond(HttpResponse head, List<ByteBuf> content, Runnable written) {
         HttpUtil.setContentLength(head, content.stream().mapToLong(ByteBuf::readableBytes).sum());
-        // A client that waits for 100 Continue may never send its body.
-        keepAlive &= !continueDue || requestRead;
         queueHead(head);
         for (ByteBuf piece : content) {
             if (withoutContent) {
@@ -219,6 +216,8 @@ final class Conversation extends ChannelInboundHandlerAdapter {
     }
 
     private void queueHead(HttpResponse head) {
+        // A client that waits for 100 Continue may never send its body.
+        keepAlive &= !continueDue || requestRead;
         continueDue = false;
         keepAlive &= !gateway.isDraining();
         if (!keepAlive || !chunks) {
@@ -249,7 +248,6 @@ final class Conversation extends ChannelInboundHandlerAdapter {
     private void endRequest() {
         cancelDeadline();
         active = false;
-        peer.callEnded();
         if (keepAlive) {
             resumeDecoder();
         } else {

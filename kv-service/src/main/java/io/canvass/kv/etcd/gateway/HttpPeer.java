@@ -19,7 +19,7 @@ public interface HttpPeer {
 
     void resumeInput();
 
-    /** A connection without a call may be closed in favour of a new one. */
+    /** A connection without an admitted call may be closed in favour of a new one. */
     void callBegan();
 
     void callEnded();

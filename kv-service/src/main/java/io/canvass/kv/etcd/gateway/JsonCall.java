@@ -40,6 +40,7 @@ final class JsonCall extends ServerCall<Object, Object> implements Link, Convers
     /** The response of a unary call, which waits for the status. */
     private List<ByteBuf> response = List.of();
 
+    private boolean admitted;
     private boolean headSent;
     private boolean over;
 
@@ -103,6 +104,9 @@ final class JsonCall extends ServerCall<Object, Object> implements Link, Convers
             over = true;
             takeResponse().forEach(ByteBuf::release);
             started().requests().close();
+            if (admitted) {
+                peer.callEnded();
+            }
             tell.run();
         }
     }
@@ -210,6 +214,12 @@ final class JsonCall extends ServerCall<Object, Object> implements Link, Convers
     @Override
     public Executor loop() {
         return peer.loop();
+    }
+
+    @Override
+    public void admitted() {
+        admitted = true;
+        peer.callBegan();
     }
 
     @Override

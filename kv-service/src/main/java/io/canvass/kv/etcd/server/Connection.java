@@ -36,7 +36,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     /** When the connection stopped being writable; 0 while it is writable. */
     private volatile long blockedSinceNanos;
 
-    private volatile boolean used;
+    private volatile boolean identified;
 
     Connection(Channel channel, Backlog backlog) {
         this.channel = channel;
@@ -44,8 +44,9 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
         address = channel.remoteAddress() instanceof InetSocketAddress remote ? remote.getAddress().getHostAddress() : "";
     }
 
-    /** Call it when the TLS handshake, if any, is complete. */
+    /** Call it when the first bytes have arrived, which is after any TLS handshake. */
     void identify() {
+        identified = true;
         SslHandler tls = channel.pipeline().get(SslHandler.class);
         if (tls == null) {
             return;
@@ -70,7 +71,7 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     }
 
     private void setBlocked(long sinceNanos) {
-        backlog.add((sinceNanos == 0 ? 0 : BLOCKED_BYTES) - (blockedSinceNanos == 0 ? 0 : BLOCKED_BYTES));
+        backlog.addOutput((sinceNanos == 0 ? 0 : BLOCKED_BYTES) - (blockedSinceNanos == 0 ? 0 : BLOCKED_BYTES));
         blockedSinceNanos = sinceNanos;
         adjustReading();
     }
@@ -95,7 +96,6 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
     public void callBegan() {
         calls++;
         idleSinceNanos = 0;
-        used = true;
     }
 
     @Override
@@ -105,13 +105,8 @@ final class Connection extends ChannelInboundHandlerAdapter implements HttpPeer 
         }
     }
 
-    /** Whether the client has begun a call, or has chosen HTTP/2. */
-    boolean isUsed() {
-        return used;
-    }
-
-    void markUsed() {
-        used = true;
+    boolean isIdentified() {
+        return identified;
     }
 
     /** For how long the connection has had no call; 0 during one. */

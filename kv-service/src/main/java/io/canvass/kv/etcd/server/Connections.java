@@ -33,7 +33,7 @@ final class Connections {
     private boolean searched;
     private volatile int count;
 
-    /** @param headTimeout how long a new connection may take to begin its first call */
+    /** @param headTimeout how long a new connection may take to show its protocol */
     Connections(int max, Duration headTimeout, Backlog backlog, CallMeters meters) {
         this.max = max;
         this.headNanos = headTimeout.toNanos();
@@ -85,11 +85,11 @@ final class Connections {
     /** Call it a few times a second. */
     void sweep() {
         long now = System.nanoTime();
-        long patience = backlog.isFull() ? Backlog.PATIENCE.toNanos() : BLOCKED_NANOS;
+        long patience = backlog.isFull() ? backlog.patience().toNanos() : BLOCKED_NANOS;
         spare.clear();
         searched = false;
         for (Connection connection : open) {
-            if (connection.blockedNanos(now) > patience || (!connection.isUsed() && connection.idleNanos(now) > headNanos)) {
+            if (connection.blockedNanos(now) > patience || (!connection.isIdentified() && connection.idleNanos(now) > headNanos)) {
                 connection.close();
             }
         }

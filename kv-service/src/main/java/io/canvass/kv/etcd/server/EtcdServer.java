@@ -139,11 +139,7 @@ final class EtcdServer implements SmartLifecycle {
                 connections,
                 backlog,
                 tls,
-                (connection, grpc) -> {
-                    // gRPC has its own timeout for the rest of the handshake, and its clients connect before they need to.
-                    connection.markUsed();
-                    new GrpcConnection(connection, grpc, backlog, meters, limits.grpcBytes()).install();
-                },
+                (connection, grpc) -> new GrpcConnection(connection, grpc, backlog, meters, limits.grpcBytes()).install(),
                 gateway::serve));
         return channel;
     }

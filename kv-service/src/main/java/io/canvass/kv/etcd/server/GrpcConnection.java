@@ -152,11 +152,6 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
     }
 
     private final class Streams extends Http2ConnectionAdapter {
-        @Override
-        public void onStreamActive(Http2Stream stream) {
-            peer.callBegan();
-        }
-
         /** A client could otherwise keep answered streams open without limit (RFC 9113, section 8.1). */
         @Override
         public void onStreamHalfClosed(Http2Stream stream) {
@@ -167,7 +162,6 @@ final class GrpcConnection extends Http2FrameListenerDecorator {
 
         @Override
         public void onStreamClosed(Http2Stream stream) {
-            peer.callEnded();
             GrpcStream closed = stream.getProperty(key);
             if (closed != null) {
                 closed.closed();

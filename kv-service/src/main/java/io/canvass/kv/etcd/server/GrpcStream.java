@@ -51,6 +51,7 @@ final class GrpcStream implements Link {
     private final Deque<Long> frameEnds = new ArrayDeque<>(2);
 
     private long chargedBytes;
+    private boolean admitted;
     private boolean closed;
 
     GrpcStream(GrpcConnection connection, int id, Backlog backlog, int maxMessageBytes) {
@@ -154,13 +155,24 @@ final class GrpcStream implements Link {
             frameEnds.remove();
         }
         long bytes = closed ? 0 : Math.max(0, receivedBytes - admittedBytes) + (long) frameEnds.size() * FRAME_BYTES;
-        backlog.add(bytes - chargedBytes);
+        backlog.addInput(bytes - chargedBytes);
         chargedBytes = bytes;
     }
 
     void closed() {
         closed = true;
         charge();
+        if (admitted) {
+            connection.peer().callEnded();
+        }
+    }
+
+    @Override
+    public void admitted() {
+        if (!closed) {
+            admitted = true;
+            connection.peer().callBegan();
+        }
     }
 
     @Override
