@@ -196,8 +196,9 @@ public final class Exchanges implements AutoCloseable {
         try {
             reads.awaitFreshness(Consistency.LOCAL);
             return null;
-        } catch (Refusal notAMember) {
-            return Statuses.of(notAMember);
+        } catch (Refusal _) {
+            // Also on a damaged node, because clients resume elsewhere only after UNAVAILABLE.
+            return EtcdError.STOPPED.status();
         }
     }
 

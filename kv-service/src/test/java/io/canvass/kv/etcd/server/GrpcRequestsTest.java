@@ -104,8 +104,7 @@ class GrpcRequestsTest {
                         send("KV/Put", new byte[] {0x12, -1, -1, -1, -1, 7}), send("KV/Put", groups), send("KV/Txn", groups),
                         send("KV/Txn", new byte[] {0x12, 5, 0x22}), send("Watch/Watch", new byte[] {0x0a, 9}), send("KV/Put"),
                         send("KV/Put", valid, valid)))
-                .extracting(Status::getCode)
-                .containsOnly(Status.Code.INVALID_ARGUMENT);
+                .allMatch(status -> status.getCode() == Status.Code.INVALID_ARGUMENT);
         assertThat(count("grpc/twice")).isZero();
         assertThat(log.getAll()).doesNotContain("\tat ", " WARN ", " ERROR ");
     }
