@@ -64,6 +64,10 @@ class WriteRulesTest {
         return Command.newBuilder().setTxn(Txn.newBuilder().addAllOtherwise(operations.stream().map(Operation.Builder::build).toList()));
     }
 
+    private static Operation.Builder nested(Operation.Builder operation) {
+        return Operation.newBuilder().setTxn(Txn.newBuilder().addThen(operation));
+    }
+
     static Stream<Arguments> brokenRules() {
         int maxValue = TestServer.SMALL.value().maxBytes();
         ByteString longKey = ByteString.copyFrom(new byte[CommandLimits.MAX_KEY_BYTES + 1]);
@@ -79,6 +83,11 @@ class WriteRulesTest {
                 Arguments.of(Refusal.Kind.TRANSACTION_TOO_LARGE, txn(Stream.of("a", "b")
                         .map(key -> Operation.newBuilder().setPut(put(ByteString.copyFromUtf8(key), maxValue)))
                         .toList())),
+                Arguments.of(Refusal.Kind.KEY_TOO_LARGE, txn(List.of(nested(Operation.newBuilder().setPut(put(longKey, 1)))))),
+                Arguments.of(Refusal.Kind.TRANSACTION_TOO_LARGE,
+                        txn(Collections.nCopies(257, nested(Operation.newBuilder().setGet(Get.newBuilder().setKey(FREE)))))),
+                Arguments.of(Refusal.Kind.PROTECTED_KEY, txn(List.of(nested(Operation.newBuilder().setDelete(delete))))),
+                Arguments.of(Refusal.Kind.PROTECTED_RANGE, txn(List.of(Operation.newBuilder().setTakeRange(range)))),
                 Arguments.of(Refusal.Kind.PROTECTED_KEY, Command.newBuilder().setPut(put(PROTECTED, 1))),
                 Arguments.of(Refusal.Kind.PROTECTED_KEY, Command.newBuilder().setDelete(delete)),
                 Arguments.of(Refusal.Kind.PROTECTED_KEY, txn(List.of(Operation.newBuilder().setDelete(delete)))),

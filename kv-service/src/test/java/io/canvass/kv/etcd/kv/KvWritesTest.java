@@ -1,0 +1,127 @@
+package io.canvass.kv.etcd.kv;
+
+import io.canvass.proto.etcd.RangeRequest;
+import io.canvass.proto.etcd.PutRequest;
+import io.canvass.proto.etcd.DeleteRangeResponse;
+import io.grpc.Status;
+import org.junit.jupiter.api.Test;
+import java.util.List;
+import io.canvass.kv.store.ApplyLimits;
+import io.canvass.proto.etcd.DeleteRangeRequest;
+import com.google.protobuf.ByteString;
+import java.util.stream.Stream;
+import io.canvass.proto.etcd.RequestOp;
+import io.canvass.proto.etcd.TxnRequest;
+import java.util.UUID;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import io.canvass.kv.etcd.EtcdNode;
+import io.canvass.proto.etcd.Compare;
+import io.canvass.proto.etcd.KVGrpc;
+import io.canvass.proto.etcd.KeyValue;
+import io.grpc.StatusRuntimeException;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+/** Writes at their limits, where Canvass and etcd differ. The differential test covers all other writes. */
+class KvWritesTest {
+    private static final int LIST_ENTRIES = 128;
+    private static final int MIB = 1 << 20;
+
+    private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(EtcdNode.shared().channel()).withDeadlineAfter(2, TimeUnit.MINUTES);
+    private final String prefix = UUID.randomUUID() + "/";
+
+    private ByteString key(Object name) {
+        return ByteString.copyFromUtf8(prefix + name);
+    }
+
+    private RequestOp put(int number, int valueBytes) {
+        return RequestOp.newBuilder()
+                .setRequestPut(PutRequest.newBuilder().setKey(key(100_000 + number)).setValue(ByteString.copyFrom(new byte[valueBytes])))
+                .build();
+    }
+
+    private List<RequestOp> puts(int from, int to) {
+        return IntStream.range(from, to).mapToObj(number -> put(number, 1)).toList();
+    }
+
+    private DeleteRangeRequest.Builder all() {
+        return DeleteRangeRequest.newBuilder().setKey(key("")).setRangeEnd(key("~"));
+    }
+
+    private long count() {
+        return kv.range(RangeRequest.newBuilder().setKey(key("")).setRangeEnd(key("~")).setCountOnly(true).build()).getCount();
+    }
+
+    private static void assertInvalid(String text, ThrowingCallable call) {
+        assertThatThrownBy(call).isInstanceOfSatisfying(StatusRuntimeException.class, refused -> {
+            assertThat(refused.getStatus().getCode()).isEqualTo(Status.Code.INVALID_ARGUMENT);
+            assertThat(refused.getStatus().getDescription()).contains(text);
+        });
+    }
+
+    @Test
+    void eachListOfATransactionHoldsAsManyEntriesAsInEtcd() {
+        Compare differs = Compare.newBuilder()
+                .setKey(key("missing"))
+                .setTarget(Compare.CompareTarget.VALUE)
+                .setResult(Compare.CompareResult.NOT_EQUAL)
+                .build();
+        TxnRequest full = TxnRequest.newBuilder()
+                .addAllCompare(Stream.generate(() -> differs).limit(LIST_ENTRIES).toList())
+                .addAllSuccess(puts(0, LIST_ENTRIES))
+                .addAllFailure(puts(0, LIST_ENTRIES))
+                .build();
+
+        assertInvalid("too many operations in txn request", () -> kv.txn(full.toBuilder().addSuccess(put(LIST_ENTRIES, 1)).build()));
+        assertThat(count()).isZero();
+        assertThat(kv.txn(full).getSucceeded()).as("a missing key has no value that differs").isFalse();
+        assertThat(count()).isEqualTo(LIST_ENTRIES);
+    }
+
+    @Test
+    void transactionsNestUpToTheStatedDepth() {
+        TxnRequest nested = TxnRequest.newBuilder().addSuccess(put(0, 1)).build();
+        for (int depth = 1; depth < ApplyLimits.MAX_TXN_DEPTH; depth++) {
+            nested = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(nested)).build();
+        }
+        TxnRequest deeper = TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestTxn(nested)).build();
+
+        assertInvalid("too many operations in txn request", () -> kv.txn(deeper));
+        assertThat(count()).isZero();
+        assertThat(kv.txn(nested).getSucceeded()).isTrue();
+        assertThat(count()).isOne();
+    }
+
+    @Test
+    void aRangeThatExceedsOneLogEntryIsDeletedInPartsButNotInATransaction() {
+        int keys = ApplyLimits.MAX_DELETED_KEYS + 1;
+        for (int from = 0; from < keys; from += LIST_ENTRIES) {
+            kv.txn(TxnRequest.newBuilder().addAllSuccess(puts(from, Math.min(keys, from + LIST_ENTRIES))).build());
+        }
+        assertInvalid("The limit is 10000",
+                () -> kv.txn(TxnRequest.newBuilder().addSuccess(RequestOp.newBuilder().setRequestDeleteRange(all())).build()));
+
+        DeleteRangeResponse deleted = kv.deleteRange(all().setPrevKv(true).build());
+
+        assertThat(deleted.getDeleted()).isEqualTo(keys);
+        assertThat(deleted.getPrevKvsList().stream().map(KeyValue::getKey).toList())
+                .isEqualTo(IntStream.range(0, keys).mapToObj(number -> key(100_000 + number)).toList());
+        assertThat(count()).isZero();
+    }
+
+    @Test
+    void previousValuesThatAreTooLargeToReturnAreRefusedBeforeAnythingIsDeleted() {
+        int keys = 32;
+        for (int number = 0; number < keys; number++) {
+            kv.put(put(number, MIB - 256).getRequestPut());
+        }
+        kv.put(put(keys, 4096).getRequestPut());
+
+        assertInvalid("Nothing was deleted", () -> kv.deleteRange(all().setPrevKv(true).build()));
+
+        assertThat(count()).isEqualTo(keys + 1);
+        assertThat(kv.deleteRange(all().setRangeEnd(key(100_000 + keys)).setPrevKv(true).build()).getPrevKvsCount()).isEqualTo(keys);
+    }
+}
