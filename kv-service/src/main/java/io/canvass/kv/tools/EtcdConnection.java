@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+
 import javax.net.ssl.SSLException;
 
 import io.canvass.proto.etcd.AuthGrpc;

@@ -15,6 +15,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.UnaryOperator;
+
 import javax.net.ssl.SSLException;
 
 import com.google.protobuf.ByteString;

@@ -1,25 +1,27 @@
 package io.canvass.kv.store;
 
-import io.canvass.proto.kv.v1.Operation;
-import io.canvass.raft.core.Bytes;
-import io.canvass.proto.kv.v1.Txn;
+import java.util.List;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import java.util.stream.Stream;
+
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.Compare;
+import io.canvass.proto.kv.v1.DeleteRange;
+import io.canvass.proto.kv.v1.Deleted;
+import io.canvass.proto.kv.v1.FirstRevision;
+import io.canvass.proto.kv.v1.LeaseGrant;
+import io.canvass.proto.kv.v1.LeaseKeepAlives;
+import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.proto.kv.v1.Range;
 import io.canvass.proto.kv.v1.Ranged;
-import io.canvass.proto.kv.v1.LeaseKeepAlives;
-import io.canvass.proto.kv.v1.Result;
-import org.junit.jupiter.api.Test;
-import io.canvass.proto.kv.v1.Command;
-import java.util.List;
-import io.canvass.proto.kv.v1.Compare;
-import io.canvass.proto.kv.v1.Deleted;
-import io.canvass.proto.kv.v1.LeaseGrant;
-import io.canvass.proto.kv.v1.FirstRevision;
-import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.Refused;
-import java.util.stream.IntStream;
-import java.util.stream.LongStream;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.proto.kv.v1.Txn;
+import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.api.Test;
+
 import static io.canvass.kv.store.TestLog.applyAll;
 import static io.canvass.kv.store.TestLog.expire;
 import static io.canvass.kv.store.TestLog.grant;

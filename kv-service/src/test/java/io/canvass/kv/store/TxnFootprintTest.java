@@ -1,13 +1,15 @@
 package io.canvass.kv.store;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
 import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Txn;
-import java.util.List;
-import java.util.stream.Stream;
-import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
-import com.google.protobuf.ByteString;
-import java.util.ArrayList;
+
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares the search for keys that are written twice with trying every choice of branches. */

@@ -7,8 +7,8 @@ import io.canvass.kv.etcd.call.EtcdKeys;
 import io.canvass.kv.etcd.call.Headers;
 import io.canvass.kv.etcd.call.StoreRefusals;
 import io.canvass.kv.service.Consistency;
+import io.canvass.kv.service.LargeDeletes;
 import io.canvass.kv.service.Pending;
-import io.canvass.kv.service.RangeDeletes;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Repeat;
 import io.canvass.kv.service.Writes;
@@ -31,11 +31,11 @@ import org.springframework.stereotype.Component;
 public final class KvWrites {
     private final KvChecks checks;
     private final Writes writes;
-    private final RangeDeletes deletes;
+    private final LargeDeletes deletes;
     private final ReadBarrier reads;
     private final Headers headers;
 
-    KvWrites(KvChecks checks, Writes writes, RangeDeletes deletes, ReadBarrier reads, Headers headers) {
+    KvWrites(KvChecks checks, Writes writes, LargeDeletes deletes, ReadBarrier reads, Headers headers) {
         this.checks = checks;
         this.writes = writes;
         this.deletes = deletes;

@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
+
 import javax.net.ssl.SSLPeerUnverifiedException;
 
 import io.canvass.kv.etcd.call.Backlog;

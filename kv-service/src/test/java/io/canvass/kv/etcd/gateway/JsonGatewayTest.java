@@ -1,10 +1,5 @@
 package io.canvass.kv.etcd.gateway;
 
-import static io.canvass.kv.etcd.RawHttp.base64;
-import static io.canvass.kv.etcd.RawHttp.head;
-import static io.canvass.kv.etcd.RawHttp.request;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.io.IOException;
 import java.util.List;
 import java.util.UUID;
@@ -20,6 +15,11 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
+
+import static io.canvass.kv.etcd.RawHttp.base64;
+import static io.canvass.kv.etcd.RawHttp.head;
+import static io.canvass.kv.etcd.RawHttp.request;
+import static org.assertj.core.api.Assertions.assertThat;
 
 @Timeout(180)
 class JsonGatewayTest {

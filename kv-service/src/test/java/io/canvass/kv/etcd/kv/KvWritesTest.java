@@ -1,26 +1,28 @@
 package io.canvass.kv.etcd.kv;
 
-import io.canvass.proto.etcd.RangeRequest;
-import io.canvass.proto.etcd.PutRequest;
-import io.canvass.proto.etcd.DeleteRangeResponse;
-import io.grpc.Status;
-import org.junit.jupiter.api.Test;
 import java.util.List;
-import io.canvass.kv.store.ApplyLimits;
-import io.canvass.proto.etcd.DeleteRangeRequest;
-import com.google.protobuf.ByteString;
-import java.util.stream.Stream;
-import io.canvass.proto.etcd.RequestOp;
-import io.canvass.proto.etcd.TxnRequest;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+
+import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.EtcdNode;
+import io.canvass.kv.store.ApplyLimits;
 import io.canvass.proto.etcd.Compare;
+import io.canvass.proto.etcd.DeleteRangeRequest;
+import io.canvass.proto.etcd.DeleteRangeResponse;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.KeyValue;
+import io.canvass.proto.etcd.PutRequest;
+import io.canvass.proto.etcd.RangeRequest;
+import io.canvass.proto.etcd.RequestOp;
+import io.canvass.proto.etcd.TxnRequest;
+import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Test;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 

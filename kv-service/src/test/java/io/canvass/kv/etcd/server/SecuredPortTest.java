@@ -1,12 +1,5 @@
 package io.canvass.kv.etcd.server;
 
-import static io.canvass.kv.etcd.RawHttp.base64;
-import static io.canvass.kv.etcd.server.Clients.put;
-import static io.canvass.kv.etcd.server.Clients.with;
-import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.awaitility.Awaitility.await;
-
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -16,6 +9,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLSocket;
@@ -38,6 +32,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+
+import static io.canvass.kv.etcd.RawHttp.base64;
+import static io.canvass.kv.etcd.server.Clients.put;
+import static io.canvass.kv.etcd.server.Clients.with;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 /** TLS, tokens, client certificates and the audit log, over real connections. */
 @Timeout(300)

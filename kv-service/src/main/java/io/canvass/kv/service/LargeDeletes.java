@@ -16,8 +16,8 @@ import io.canvass.proto.kv.v1.Result;
 import org.springframework.stereotype.Component;
 
 /** Deletes a range of any size. One that does not fit into a log entry is deleted in parts, which is not atomic. Thread-safe. */
-@Component("serviceRangeDeletes")
-public final class RangeDeletes {
+@Component
+public final class LargeDeletes {
     /** The most memory that the returned entries may need. */
     private static final long MAX_RETURNED_BYTES = 4 * ApplyLimits.MAX_RESULT_BYTES;
 
@@ -27,7 +27,7 @@ public final class RangeDeletes {
     private final Writes writes;
     private final GuardedQueries queries;
 
-    RangeDeletes(Writes writes, GuardedQueries queries) {
+    LargeDeletes(Writes writes, GuardedQueries queries) {
         this.writes = writes;
         this.queries = queries;
     }
