@@ -114,8 +114,7 @@ final class Migration {
         if (batch.isMigrating()) {
             return unless(claim.getSource() == state.getSource(), "The migration in progress is from the etcd cluster "
                             + Long.toHexString(state.getSource()) + ", not from " + Long.toHexString(claim.getSource()) + ".")
-                    .or(() -> whyOutdated(claim.getGeneration(), state))
-                    .or(() -> whyNotAt(claim.getRevision(), Math.max(state.getRevision(), state.getOpenRevision())));
+                    .or(() -> whyOutdated(claim.getGeneration(), state));
         }
         // Every lock has a lease.
         long leases = batch.system().leases;

@@ -33,6 +33,7 @@ final class EtcdCopy {
         if (state.getCopyRevision() == 0) {
             begin();
         } else {
+            source.revisionFrom(state.getRevision());
             text.report("Resuming with " + state.getKeys() + " keys at revision " + state.getRevision() + ".");
         }
     }

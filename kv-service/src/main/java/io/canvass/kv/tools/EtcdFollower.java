@@ -50,12 +50,7 @@ final class EtcdFollower {
     }
 
     private long head() {
-        long head = source.revision();
-        if (head < target.state().getRevision()) {
-            throw new ToolException(ExitStatus.REFUSED, "etcd has gone back from revision " + target.state().getRevision() + " to "
-                    + head + ". Run 'kvctl migrate-etcd abandon', and start again.");
-        }
-        return head;
+        return source.revisionFrom(target.state().getRevision());
     }
 
     private void follow(long goal, WatchCreateRequest.Builder request, Consumer<Event> check) {

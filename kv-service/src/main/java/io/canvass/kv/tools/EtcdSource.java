@@ -55,6 +55,16 @@ final class EtcdSource {
         return connection.call(this::revision);
     }
 
+    /** The current revision, which must not be below one that etcd has had before. */
+    long revisionFrom(long seen) {
+        long revision = revision();
+        if (revision < seen) {
+            throw new ToolException(ExitStatus.REFUSED, "etcd has gone back from revision " + seen + " to " + revision
+                    + ". Run 'kvctl migrate-etcd abandon', and start again.");
+        }
+        return revision;
+    }
+
     private long revision(Channel channel) {
         return range(channel, RangeRequest.newBuilder().setKey(ZERO).setCountOnly(true)).getHeader().getRevision();
     }

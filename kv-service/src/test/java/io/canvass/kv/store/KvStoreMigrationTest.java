@@ -68,8 +68,14 @@ class KvStoreMigrationTest extends StoreTest {
         other.getClaimBuilder().setSource(0xabc);
 
         assertThat(refused(other).getDetail()).contains("cdf818194e3a8c32, not from abc");
-        assertThat(refused(claim(1, 49)).getDetail()).contains("at least 50");
         assertThat(refused(copy(49)).getDetail()).contains("at least 50");
+    }
+
+    @Test
+    void aClaimSucceedsAlthoughTheOtherSessionHasMeanwhileFollowedFurther() {
+        steps(claim(0, 50), copy(50), loadLast(List.of()), follow(List.of(), 60));
+
+        assertThat(apply(MigrationSteps.command(2, 1, claim(1, 55))).getMigration().getRevision()).isEqualTo(60);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.canvass.kv.tools;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -10,6 +11,7 @@ import java.util.stream.IntStream;
 import com.google.protobuf.ByteString;
 import io.canvass.proto.etcd.CompactionRequest;
 import io.canvass.proto.etcd.DeleteRangeRequest;
+import io.canvass.proto.etcd.Event;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.etcd.LeaseGrantRequest;
@@ -22,7 +24,12 @@ import io.canvass.proto.etcd.PutRequest;
 import io.canvass.proto.etcd.RangeRequest;
 import io.canvass.proto.etcd.RequestOp;
 import io.canvass.proto.etcd.TxnRequest;
+import io.canvass.proto.etcd.WatchCreateRequest;
+import io.canvass.proto.etcd.WatchGrpc;
+import io.canvass.proto.etcd.WatchRequest;
+import io.canvass.proto.etcd.WatchResponse;
 import io.grpc.Channel;
+import io.grpc.stub.BlockingClientCall;
 
 import static com.google.protobuf.ByteString.copyFromUtf8;
 
@@ -32,10 +39,12 @@ final class EtcdData {
 
     private final KVGrpc.KVBlockingStub kv;
     private final LeaseGrpc.LeaseBlockingStub leases;
+    private final WatchGrpc.WatchBlockingV2Stub watches;
 
     EtcdData(Channel channel) {
         kv = KVGrpc.newBlockingStub(channel);
         leases = LeaseGrpc.newBlockingStub(channel);
+        watches = WatchGrpc.newBlockingV2Stub(channel);
     }
 
     void clear() {
@@ -109,7 +118,29 @@ final class EtcdData {
     }
 
     List<KeyValue> keysAt(long revision) {
-        return new ArrayList<>(kv.range(RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setRevision(revision).build()).getKvsList());
+        return kv.range(RangeRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setRevision(revision).build()).getKvsList();
+    }
+
+    /** All events up to the current revision, with previous values. */
+    List<Event> eventsFrom(long first) throws Exception {
+        long last = revision();
+        BlockingClientCall<WatchRequest, WatchResponse> watch = watches.withDeadlineAfter(Duration.ofMinutes(1)).watch();
+        try {
+            watch.write(WatchRequest.newBuilder()
+                    .setCreateRequest(WatchCreateRequest.newBuilder().setKey(ZERO).setRangeEnd(ZERO).setStartRevision(first).setPrevKv(true))
+                    .build());
+            List<Event> events = new ArrayList<>();
+            while (events.isEmpty() || events.getLast().getKv().getModRevision() < last) {
+                WatchResponse response = watch.read();
+                if (response.getCanceled()) {
+                    throw new IllegalStateException("Compacted at " + response.getCompactRevision());
+                }
+                events.addAll(response.getEventsList());
+            }
+            return events;
+        } finally {
+            watch.cancel("Done", null);
+        }
     }
 
     /** The granted TTL of each lease, in seconds. */

@@ -21,6 +21,7 @@ import java.util.stream.Stream;
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RealEtcd;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.store.KeySpan;
@@ -36,6 +37,7 @@ import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.transport.Ports;
 import io.canvass.raft.transport.TestAuthority;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
@@ -44,6 +46,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Migrates a real etcd into a node without a cluster, whose hooks inject failures at exact steps. */
@@ -78,9 +81,12 @@ class MigrateCommandTest extends ApiTest {
     }
 
     private int kvctl(String... arguments) {
-        Stream<String> own = Stream.of("migrate-etcd", arguments[0], "--url=http://127.0.0.1:" + server.port());
+        return run(Stream.concat(Stream.of(arguments), Stream.of("--url=http://127.0.0.1:" + server.port())).toArray(String[]::new));
+    }
+
+    private int run(String... arguments) {
         return Kvctl.run(new PrintWriter(out, true), new PrintWriter(err, true),
-                Stream.concat(own, Stream.of(arguments).skip(1)).toArray(String[]::new));
+                Stream.concat(Stream.of("migrate-etcd"), Stream.of(arguments)).toArray(String[]::new));
     }
 
     private int copy() {
@@ -138,7 +144,7 @@ class MigrateCommandTest extends ApiTest {
         long revision = source.revision();
         assertThat(store.revision()).isEqualTo(revision);
         assertThat(copiedAt(revision)).isEqualTo(source.keysAt(revision));
-        Map<Long, Long> ttls = store.leases(0, 1000).leases().stream()
+        Map<Long, Long> ttls = store.leases(0, 100_000).leases().stream()
                 .collect(Collectors.toMap(LeaseInfo::getId, lease -> lease.getTtlMillis() / 1000));
         assertThat(ttls).isEqualTo(source.ttls());
     }
@@ -273,6 +279,40 @@ class MigrateCommandTest extends ApiTest {
                     MigrationSteps.loadLast(wrong.getValue().stream().map(key -> MigrationSteps.key(key, revision, 0)).toList())));
 
             assertExit(finish(), ExitStatus.REFUSED, "The key '" + wrong.getKey() + "' differs");
+        }
+    }
+
+    @Test
+    void refusesAnEtcdThatHasGoneBack() {
+        assertExit(copy(), ExitStatus.DONE);
+        store.apply(MigrationSteps.command(state().getSession(), state().getSequence() + 1, MigrationSteps.copy(source.revision() + 9)));
+
+        assertExit(finish(), ExitStatus.REFUSED, "etcd has gone back");
+    }
+
+    @Test
+    void etcdsClientsAreRefusedUntilTheFinishAndThenSeeTheSameKeysLeasesAndEvents() throws Exception {
+        try (EtcdNode node = EtcdNode.start()) {
+            EtcdData target = new EtcdData(node.channel());
+            assertThat(target.revision()).isEqualTo(1);
+            source.fill("k/", 150, 10);
+            long copied = source.revision();
+            assertExit(run("copy", "--url=" + node.httpUrl(), "--etcd=" + etcd.url()), ExitStatus.DONE);
+            assertThat(List.<ThrowingCallable>of(target::revision, target::ttls, () -> target.put("a", "1", 0), () -> target.grant(0, 9)))
+                    .allSatisfy(call -> assertThatThrownBy(call).hasMessageContaining("FAILED_PRECONDITION: canvass: A migration"));
+            Random random = new Random(2);
+            List<Long> held = new ArrayList<>();
+            for (int i = 0; i < 60; i++) {
+                source.writeAtRandom(random, held);
+            }
+
+            assertExit(run("finish", "--url=" + node.httpUrl(), "--etcd=" + etcd.url(), AT_ONCE), ExitStatus.DONE);
+
+            assertThat(target.keysAt(copied)).isEqualTo(source.keysAt(copied));
+            assertThat(target.keysAt(0)).isEqualTo(source.keysAt(0));
+            assertThat(target.ttls()).isEqualTo(source.ttls());
+            assertThat(target.eventsFrom(copied + 1)).isEqualTo(source.eventsFrom(copied + 1));
+            assertThatThrownBy(() -> target.eventsFrom(copied)).hasMessage("Compacted at " + (copied + 1));
         }
     }
 
