@@ -481,7 +481,8 @@ public record KvProperties(
                     int maxWaiting) {}
 
     /**
-     * @param maxStreams Maximum number of open watch streams and long polls on this node
+     * @param maxStreams Maximum number of open watch streams and long polls on this node. Ten watchers of an etcd stream
+     *     count as one
      * @param bufferSize Maximum size of the keys and values buffered for one stream. A stream that exceeds it is closed
      *     as lagging
      * @param bufferRevisions Maximum number of revisions buffered for one stream

@@ -7,9 +7,11 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Predicate;
 
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
+import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.watch.Delivery.Event;
 
 /** Some whole revisions, and the watchers of a group that are still to get them. Not thread-safe. */
@@ -51,7 +53,7 @@ final class Batch {
     static Batch of(FeedPage page) {
         Batch batch = new Batch(page.through());
         page.revisions().stream()
-                .filter(revision -> revision.complete())
+                .filter(RevisionChanges::complete)
                 .forEach(revision -> batch.add(revision.revision(), revision.changes()));
         return batch;
     }
@@ -65,14 +67,14 @@ final class Batch {
         return through;
     }
 
-    /** Finds the watchers in this state that the batch concerns. Call it once. */
-    void match(SubscriptionIndex index, Watcher.State state) {
+    /** Finds those of its readers that the batch concerns. Call it once. */
+    void match(SubscriptionIndex index, Predicate<Watcher> isReader) {
         Map<Watcher, Share> found = new IdentityHashMap<>();
         for (int i = 0; i < events.size(); i++) {
             int at = i;
             Event event = events.get(i);
             index.find(event.change(), subscription -> {
-                if (subscription instanceof Watcher watcher && watcher.state() == state && isNew(event, watcher)) {
+                if (subscription instanceof Watcher watcher && isReader.test(watcher) && isNew(event, watcher)) {
                     Share share = found.get(watcher);
                     if (share == null) {
                         share = new Share(watcher, at);

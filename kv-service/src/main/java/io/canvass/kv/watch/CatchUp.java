@@ -3,6 +3,7 @@ package io.canvass.kv.watch;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.LongSummaryStatistics;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -16,10 +17,7 @@ import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.raft.core.Bytes;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Reads history for the watchers of a group that are behind. They share each page, which begins where the slowest of them is,
- * and has only their keys. Not thread-safe.
- */
+/** Reads history for the watchers of a group that are behind. They share pages, which have only their keys. Not thread-safe. */
 final class CatchUp {
     private final KvQueries queries;
     private final SubscriptionIndex index;
@@ -32,6 +30,9 @@ final class CatchUp {
     private @Nullable LargeRevision large;
     private List<Watcher> readers = List.of();
     private long pageBytes;
+    /** Where the last page began. It was read for the watchers that had come this far. */
+    private long from;
+    private boolean fromOldest;
 
     /** @param index all watchers of the group */
     CatchUp(KvQueries queries, SubscriptionIndex index, Watch.Meter meter, long maxEventBytes) {
@@ -80,16 +81,23 @@ final class CatchUp {
     }
 
     /**
-     * Reads the next page. It ends at the group's position, so that progress is never below a delivered change.
+     * Reads the next page. It ends at the group's position, so that progress is never below a delivered change. Pages
+     * begin alternately at the oldest and the newest position, so that a watcher far behind does not delay one nearly done.
      *
      * @return false if no watcher needs anything up to that position
      */
     boolean read(long through) {
-        long from = behind.stream().mapToLong(Watcher::next).min().orElse(Long.MAX_VALUE);
-        if (from > through) {
+        if (behind.isEmpty()) {
             return false;
         }
-        Previous previous = behind.stream().anyMatch(watcher -> watcher.previous() == Previous.WITH) ? Previous.WITH : Previous.WITHOUT;
+        LongSummaryStatistics positions = behind.stream().mapToLong(Watcher::next).filter(next -> next <= through).summaryStatistics();
+        if (positions.getCount() == 0) {
+            return false;
+        }
+        fromOldest = !fromOldest;
+        from = fromOldest ? positions.getMin() : positions.getMax();
+        List<Watcher> sharing = behind.stream().filter(this::isReader).toList();
+        Previous previous = sharing.stream().anyMatch(watcher -> watcher.previous() == Previous.WITH) ? Previous.WITH : Previous.WITHOUT;
         FeedSelection wanted = new FeedSelection(through, isWanted(Watch.Kind.PUT), isWanted(Watch.Kind.DELETE));
         FeedPage page = meter.read(() ->
                 queries.selectedChanges(wanted, FeedPosition.at(from), Batch.MAX_CHANGES, Batch.MAX_BYTES, previous));
@@ -99,10 +107,14 @@ final class CatchUp {
         } else {
             batch = Batch.of(page);
             pageBytes = Watch.bytesOf(page);
-            batch.match(index, Watcher.State.BEHIND);
+            batch.match(index, this::isReader);
         }
-        readers = List.copyOf(behind);
+        readers = sharing;
         return true;
+    }
+
+    private boolean isReader(Watcher watcher) {
+        return watcher.state() == Watcher.State.BEHIND && watcher.next() >= from;
     }
 
     /** Reads the rest of a revision that was dropped from the group's queue after the watcher had got some of its changes. */
@@ -138,9 +150,7 @@ final class CatchUp {
 
     private void find(Bytes key, Watch.Kind kind, Consumer<Watcher> found) {
         index.find(key, subscription -> {
-            if (subscription instanceof Watcher watcher
-                    && watcher.state() == Watcher.State.BEHIND
-                    && watcher.options().kinds().contains(kind)) {
+            if (subscription instanceof Watcher watcher && isReader(watcher) && watcher.options().kinds().contains(kind)) {
                 found.accept(watcher);
             }
         });

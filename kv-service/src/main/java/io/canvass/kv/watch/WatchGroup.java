@@ -217,7 +217,7 @@ public final class WatchGroup implements AutoCloseable {
             return catchUp.next();
         }
         switch (queue.next()) {
-            case GroupQueue.Changes(Batch batch) -> batch.match(index, Watcher.State.LIVE);
+            case GroupQueue.Changes(Batch batch) -> batch.match(index, watcher -> watcher.state() == Watcher.State.LIVE);
             case GroupQueue.Gap gap -> fallBehind(gap);
             case GroupQueue.Empty(long empty) -> {
                 through = Math.max(through, empty);

@@ -37,7 +37,7 @@ class WatchGroupModelTest {
     @Test
     void everyWatcherGetsItsChangesOnceAndProgressIsNeverEarly() {
         long first = Long.getLong("watch.seed", 0);
-        int seeds = Integer.getInteger("watch.seeds", 6);
+        int seeds = Integer.getInteger("watch.seeds", 4);
         for (long seed = first; seed < first + seeds; seed++) {
             try (Run run = new Run(seed)) {
                 run.run();

@@ -279,6 +279,39 @@ class WatchGroupTest {
     }
 
     @Test
+    void aWatcherFarBehindDoesNotDelayOneThatIsNearlyDone() {
+        for (int i = 0; i < 10; i++) {
+            feed.put("a", "x".repeat(600_000));
+        }
+        add(0, KeySpan.ALL, OptionalLong.of(1), Previous.WITHOUT, Watcher.Large.WHOLE);
+        add(1, KeySpan.ALL, OptionalLong.of(10), Previous.WITHOUT, Watcher.Large.WHOLE);
+
+        assertThat(deliveries().subList(0, 2)).map(delivery -> ((Delivery.Events) delivery).watcher().id()).containsExactly(0L, 1L);
+    }
+
+    @Test
+    void aThousandRequestsForProgressCanWait() {
+        feed.put("a", "1");
+        add(0, "a");
+        for (int i = 0; i < 1001; i++) {
+            group.requestProgress(2);
+        }
+        assertThat(words()).isEmpty();
+        feed.acquire("lock", "owner");
+        assertThat(words()).hasSize(1000).containsOnly("ProgressOfAll[revision=2]");
+    }
+
+    @Test
+    void damagedStateEndsTheGroup() {
+        add(0, "a");
+        feed.put("a", "1");
+        feed.store().markDamaged("The test says so.");
+
+        assertThat(words()).isEmpty();
+        assertThat(group.end()).contains(new WatchEnd.Goodbye(WatchEnd.Reason.DAMAGED));
+    }
+
+    @Test
     void tenWatchersTakeOnePlaceAndAChangeVisitsOnlyItsOwn() {
         List<Watcher> all = IntStream.range(0, 10 * PLACES).mapToObj(n -> add(n, "tenant-" + (10_000 + n) + "/")).toList();
         assertThatThrownBy(() -> add(-2, "a")).isInstanceOf(WatchRefusedException.class);

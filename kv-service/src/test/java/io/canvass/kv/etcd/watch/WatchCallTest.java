@@ -148,7 +148,7 @@ class WatchCallTest {
         public void send(WatchResponse message) {
             assertThat(window--).as("messages that the client is ready for").isPositive();
             usedAtLastSend = results.usedBytes();
-            sent.add(WatchClient.word(message, base));
+            sent.add(WatchClient.word(message, revision -> revision - base));
         }
 
         @Override
@@ -244,6 +244,20 @@ class WatchCallTest {
         assertThat(transport.read(2)).containsExactly("0: canceled", limit + ": created");
         put("a1", "x");
         assertThat(transport.read(1)).containsExactly("1: 1=x");
+    }
+
+    @Test
+    void theLastHundredIdsThatTheNodeCancelledStayInUse() {
+        put("a", "x");
+        store.compact(put("a", "y"));
+        for (int i = 0; i <= 100; i++) {
+            transport.write(create(key("a").setStartRevision(base + 1)));
+        }
+        assertThat(transport.read(202)).endsWith("100: created", "100: canceled compacted 2");
+        transport.write(cancel(0), create(key("a").setWatchId(1)), cancel(1), create(key("a").setWatchId(1)));
+
+        assertThat(transport.read(3)).containsExactly(
+                "-1: created canceled mvcc: duplicate watch ID provided on the WatchStream", "1: canceled", "1: created");
     }
 
     /** Two watchers need the same page of history, and the client has read it for the first. */

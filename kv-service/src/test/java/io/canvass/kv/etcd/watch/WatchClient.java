@@ -5,6 +5,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Collectors;
 
 import com.google.protobuf.ByteString;
@@ -27,7 +28,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class WatchClient implements AutoCloseable {
     static final WatchRequest PROGRESS = WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build();
 
-    private static final long PATIENCE_SECONDS = Long.getLong("watch.patience", 60);
+    private static final long PATIENCE_SECONDS = 60;
 
     private final ClientCall<WatchRequest, WatchResponse> call;
     private final BlockingQueue<WatchResponse> responses = new LinkedBlockingQueue<>();
@@ -64,20 +65,20 @@ final class WatchClient implements AutoCloseable {
         return WatchRequest.newBuilder().setCancelRequest(WatchCancelRequest.newBuilder().setWatchId(id)).build();
     }
 
-    /** A response without its header, and with revisions counted from {@code base}. */
-    static String word(WatchResponse response, long base) {
+    /** @param number gives the number to show for a revision */
+    static String word(WatchResponse response, LongUnaryOperator number) {
         List<String> flags = List.of(
                 response.getCreated() ? " created" : "",
                 response.getCanceled() ? " canceled" : "",
-                response.getCompactRevision() != 0 ? " compacted " + (response.getCompactRevision() - base) : "",
+                response.getCompactRevision() != 0 ? " compacted " + number.applyAsLong(response.getCompactRevision()) : "",
                 response.getCancelReason().isEmpty() ? "" : " " + response.getCancelReason(),
-                response.getEventsList().stream().map(event -> " " + word(event, base)).collect(Collectors.joining()));
+                response.getEventsList().stream().map(event -> " " + word(event, number)).collect(Collectors.joining()));
         String rest = String.join("", flags);
-        return response.getWatchId() + ":" + (rest.isEmpty() ? " progress " + (response.getHeader().getRevision() - base) : rest);
+        return response.getWatchId() + ":" + (rest.isEmpty() ? " progress " + number.applyAsLong(response.getHeader().getRevision()) : rest);
     }
 
-    private static String word(Event event, long base) {
-        return (event.getKv().getModRevision() - base)
+    private static String word(Event event, LongUnaryOperator number) {
+        return number.applyAsLong(event.getKv().getModRevision())
                 + (event.getType() == Event.EventType.DELETE ? "-" : "=" + event.getKv().getValue().toStringUtf8())
                 + (event.hasPrevKv() ? "<" + event.getPrevKv().getValue().toStringUtf8() : "");
     }

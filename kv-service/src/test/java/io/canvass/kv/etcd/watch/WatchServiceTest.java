@@ -31,7 +31,7 @@ import static io.canvass.kv.etcd.watch.WatchClient.range;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** The Watch service of a real node, over gRPC. Revisions in expectations are counted from the test's beginning. */
+/** The Watch service of a real node, over gRPC. */
 @Timeout(180)
 class WatchServiceTest {
     private final Channel channel = EtcdNode.shared().channel();
@@ -40,7 +40,7 @@ class WatchServiceTest {
     private final String a = folder + "a";
     private final String b = folder + "b";
     private final String end = folder + "z";
-    private final long base = put(end, "");
+    private final List<Long> written = new ArrayList<>();
     private final WatchClient client = new WatchClient(channel);
 
     @AfterEach
@@ -50,14 +50,21 @@ class WatchServiceTest {
     }
 
     private long put(String key, String value) {
-        return kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFromUtf8(value)).build())
-                .getHeader().getRevision();
+        written.add(kv.put(PutRequest.newBuilder().setKey(ByteString.copyFromUtf8(key)).setValue(ByteString.copyFromUtf8(value)).build())
+                .getHeader().getRevision());
+        return written.getLast();
     }
 
     private long delete(String start, String before) {
-        return kv.deleteRange(DeleteRangeRequest.newBuilder()
+        written.add(kv.deleteRange(DeleteRangeRequest.newBuilder()
                         .setKey(ByteString.copyFromUtf8(start)).setRangeEnd(ByteString.copyFromUtf8(before)).build())
-                .getHeader().getRevision();
+                .getHeader().getRevision());
+        return written.getLast();
+    }
+
+    /** Counts only this test's writes up to the revision, because the leases of other tests may expire in between. */
+    private long number(long revision) {
+        return written.stream().filter(own -> own <= revision).count();
     }
 
     private void compact(long revision) {
@@ -65,11 +72,11 @@ class WatchServiceTest {
     }
 
     private String next() throws InterruptedException {
-        return WatchClient.word(client.next(), base);
+        return WatchClient.word(client.next(), this::number);
     }
 
     private String ask(WatchRequest request) throws InterruptedException {
-        return WatchClient.word(client.ask(request), base);
+        return WatchClient.word(client.ask(request), this::number);
     }
 
     @Test
@@ -101,20 +108,20 @@ class WatchServiceTest {
     @Test
     void eventsBeginAfterTheCreatedHeaderAndADeletionHasOnlyKeyAndRevision() throws Exception {
         put(a, "x");
-        assertThat(client.ask(create(range(a, end).setPrevKv(true))).getHeader().getRevision()).isEqualTo(base + 1);
+        assertThat(number(client.ask(create(range(a, end).setPrevKv(true))).getHeader().getRevision())).isEqualTo(1);
         put(b, "y");
         assertThat(next()).isEqualTo("0: 2=y");
         long revision = delete(a, end);
         WatchResponse deleted = client.next();
 
-        assertThat(WatchClient.word(deleted, base)).isEqualTo("0: 3-<x 3-<y");
+        assertThat(WatchClient.word(deleted, this::number)).isEqualTo("0: 3-<x 3-<y");
         assertThat(deleted.getHeader().getRevision()).isEqualTo(revision);
         assertThat(deleted.getEvents(0).getKv())
                 .isEqualTo(KeyValue.newBuilder().setKey(ByteString.copyFromUtf8(a)).setModRevision(revision).build());
     }
 
     @Test
-    void aFilterSendsNoEmptyResponseAndOnlyWhoAskedGetsPreviousValues() throws Exception {
+    void aFilterSendsNoEmptyResponseAndPreviousValuesComeOnlyOnRequest() throws Exception {
         put(a, "x");
         client.ask(create(key(a).addFilters(FilterType.NOPUT)));
         client.ask(create(key(a).addFilters(FilterType.NODELETE).setPrevKv(true)));
@@ -132,7 +139,7 @@ class WatchServiceTest {
         assertThat(next()).isEqualTo("0: 1=x");
         delete("\0", "");
         assertThat(next()).isEqualTo("0: 2-");
-        client.ask(create(range(b, "\0")));
+        client.ask(create(range(b, "\0").addFilters(FilterType.NODELETE)));
         put(a, "y");
         put(end, "z");
         assertThat(next()).isEqualTo("1: 4=z");
@@ -142,26 +149,27 @@ class WatchServiceTest {
     void aCompactedStartIsCreatedAndThenCancelled() throws Exception {
         put(a, "x");
         compact(put(a, "y"));
-        assertThat(ask(create(key(a).setStartRevision(base + 1)))).isEqualTo("0: created");
+        assertThat(ask(create(key(a).setStartRevision(written.getFirst())))).isEqualTo("0: created");
         WatchResponse compacted = client.next();
-        assertThat(WatchClient.word(compacted, base)).isEqualTo("0: canceled compacted 2");
+        assertThat(WatchClient.word(compacted, this::number)).isEqualTo("0: canceled compacted 2");
         assertThat(compacted.getHeader().getRevision()).isZero();
         assertThat(ask(cancel(0))).isEqualTo("0: canceled");
 
-        assertThat(ask(create(key(a).setStartRevision(base + 2).setPrevKv(true)))).isEqualTo("1: created");
+        assertThat(ask(create(key(a).setStartRevision(written.getLast()).setPrevKv(true)))).isEqualTo("1: created");
         assertThat(next()).isEqualTo("1: 2=y");
     }
 
     @Test
-    void progressCoversOtherKeysButNeedsAWatcherThatHasStarted() throws Exception {
+    void progressNeedsAWatcherAndCoversOtherKeysAndAFutureStartWaits() throws Exception {
         client.send(PROGRESS);
-        assertThat(ask(create(key(a).setStartRevision(base + 2)))).isEqualTo("0: created");
-        put(a, "x");
-        put(a, "y");
-        assertThat(next()).isEqualTo("0: 2=y");
+        long start = put(a, "x") + 3;
+        assertThat(ask(create(key(a).setStartRevision(start)))).isEqualTo("0: created");
+        while (written.getLast() < start) {
+            put(a, "y");
+        }
+        assertThat(next()).isEqualTo("0: " + written.size() + "=y");
         put(b, "z");
-        assertThat(ask(PROGRESS)).isEqualTo("-1: progress 3");
-        assertThat(ask(PROGRESS)).isEqualTo("-1: progress 3");
+        assertThat(List.of(ask(PROGRESS), ask(PROGRESS))).containsOnly("-1: progress " + written.size());
     }
 
     @Test
@@ -192,9 +200,8 @@ class WatchServiceTest {
     @Test
     void aClientThatStallsMissesNothing() throws Exception {
         client.ask(create(key(a)));
-        List<Long> written = new ArrayList<>();
         for (int i = 0; i < 100; i++) {
-            written.add(put(a, "x".repeat(100_000)));
+            put(a, "x".repeat(100_000));
         }
         client.send(PROGRESS);
         List<Long> got = new ArrayList<>();
