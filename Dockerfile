@@ -23,7 +23,8 @@ COPY docker/jvm.options docker/heap.flags /app/
 
 # The AOT cache fits only one JVM and class path, so it is trained on the final base image. Training needs no network.
 FROM node AS train
-RUN ["java", "-Xmx128m", "-cp", "/app/canvass.jar", "io.canvass.kv.aot.Train", "/tmp/canvass.aot", "24", "@/app/jvm.options", "-Xmx512m"]
+RUN ["java", "-Xmx128m", "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
+    "-cp", "/app/canvass.jar", "io.canvass.kv.aot.Train", "/tmp/canvass.aot", "24", "@/app/jvm.options", "-Xmx512m"]
 RUN ["java", "-cp", "/app/canvass.jar", "io.canvass.kv.tools.ToolJava", "/tmp/bin/tool-java"]
 
 FROM node
@@ -47,7 +48,8 @@ ENV SERVER_ADDRESS=0.0.0.0 \
 USER 10001:10001
 WORKDIR /data
 VOLUME /data
-EXPOSE 8080 9080
+# The etcd API listens only with KV_ETCD_PORT=2379.
+EXPOSE 8080 9080 2379
 STOPSIGNAL SIGTERM
 # Each check starts a JVM, so it is not asked often. While a node starts, engines from 25.0 on ask every 5 s (--start-interval).
 HEALTHCHECK --interval=30s --timeout=20s --start-period=60s --retries=3 \

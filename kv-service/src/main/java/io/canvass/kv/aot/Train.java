@@ -39,11 +39,14 @@ public final class Train {
         try (TrainingCluster cluster = new TrainingCluster(cache)) {
             TrainingLoad load = new TrainingLoad(time.isZero() ? cluster.start(2, withoutProfiles(flags)) : cluster.start(3, flags));
             load.touchCommonRoutes();
+            load.touchEtcdCalls(cluster.etcdPort());
             if (!time.isZero()) {
                 String token = load.createToken(cluster.adminToken());
                 Duration loaded = time.minus(FAILOVER_TIME);
-                load.run(loaded.dividedBy(3), 1, token);
-                load.run(loaded.multipliedBy(2).dividedBy(3), 0, token);
+                try (EtcdLoad etcd = new EtcdLoad(cluster.etcdPort())) {
+                    load.run(loaded.dividedBy(3), 1, token, etcd);
+                    load.run(loaded.multipliedBy(2).dividedBy(3), 0, token, etcd);
+                }
                 load.failOver(cluster);
             }
             cluster.writeCache();

@@ -15,6 +15,8 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 import org.springframework.util.FileSystemUtils;
 
@@ -23,6 +25,7 @@ final class TrainingCluster implements AutoCloseable {
     /** This node requires a token, so that the others also apply commands that name a principal. */
     static final int SECURED_NODE = 2;
 
+    private static final int MAX_NODES = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern UP = Pattern.compile(" is up: .* HTTP on port (\\d+),");
     /** The compiler flags that nodes should run with; see docs/performance.md. */
@@ -34,6 +37,8 @@ final class TrainingCluster implements AutoCloseable {
     private final Path folder;
     private final String adminToken = UUID.randomUUID().toString();
     private final List<Process> nodes = new CopyOnWriteArrayList<>();
+    /** The recording node's etcd port, and then the peer ports. */
+    private final List<Integer> ports = freePorts(1 + MAX_NODES);
 
     TrainingCluster(Path cache) throws IOException {
         this.cache = cache;
@@ -49,9 +54,16 @@ final class TrainingCluster implements AutoCloseable {
         return adminToken;
     }
 
+    /** The recording node's etcd port. */
+    int etcdPort() {
+        return ports.getFirst();
+    }
+
     /** @return the URLs of the nodes */
     List<String> start(int count, List<String> flags) throws IOException, InterruptedException {
-        String voters = voters(count);
+        String voters = IntStream.range(0, count)
+                .mapToObj(node -> nodeId(node) + "@127.0.0.1:" + ports.get(1 + node))
+                .collect(Collectors.joining(","));
         for (int node = 0; node < count; node++) {
             List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
             command.addAll(LESS_INLINING);
@@ -64,6 +76,9 @@ final class TrainingCluster implements AutoCloseable {
                     "--spring.config.location=classpath:/application.yaml", "--canvass.beside-jar=",
                     "--server.port=0", "--kv.node.id=" + nodeId(node), "--kv.cluster.voters=" + voters,
                     "--kv.data-dir=" + folder.resolve(nodeId(node))));
+            if (node == 0) {
+                command.add("--kv.etcd.port=" + etcdPort());
+            }
             if (node == SECURED_NODE) {
                 command.add("--kv.security.authentication=true");
                 command.add("--kv.security.admin-token-file=" + Files.writeString(folder.resolve("admin-token"), adminToken));
@@ -80,9 +95,11 @@ final class TrainingCluster implements AutoCloseable {
     }
 
     /** Keeps each port open while the next is chosen, so that no port is chosen twice. */
-    private static String voters(int count) throws IOException {
+    private static List<Integer> freePorts(int count) throws IOException {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            return (count == 1 ? "" : voters(count - 1) + ",") + nodeId(count - 1) + "@127.0.0.1:" + free.getLocalPort();
+            List<Integer> chosen = count == 1 ? new ArrayList<>() : freePorts(count - 1);
+            chosen.add(free.getLocalPort());
+            return chosen;
         }
     }
 

@@ -53,6 +53,16 @@ final class TrainingLoad {
         send("DELETE", node + "/v1/kv/train/first", "");
     }
 
+    /** The same for the etcd port. The JSON gateway reaches the handlers of gRPC, and the peer port loads its transport. */
+    void touchEtcdCalls(int port) throws IOException {
+        String put = "{\"key\":\"dHJhaW4=\",\"value\":\"dg==\"}";
+        String base = "http://127.0.0.1:" + port + "/v3/";
+        send("POST", base + "kv/put", put);
+        send("POST", base + "kv/txn", "{\"success\":[{\"request_put\":" + put + "}]}");
+        send("POST", base + "kv/range", "{\"key\":\"dHJhaW4=\"}");
+        send("POST", base + "maintenance/status", "{}");
+    }
+
     /** Creates a token that may read and write the training keys. */
     String createToken(String adminToken) throws IOException {
         String auth = urls.get(TrainingCluster.SECURED_NODE) + "/v1/auth/";
@@ -71,15 +81,20 @@ final class TrainingLoad {
     /**
      * Moves the leadership to the given node and sends most of the requests to that node. Some writes have a token or an
      * idempotency key. The JVM would otherwise compile the write path without these cases, and compile it again when they
-     * occur.
+     * occur. Some requests go to the recording node's etcd port.
      */
-    void run(Duration time, int leader, String token) throws IOException, InterruptedException {
+    void run(Duration time, int leader, String token, EtcdLoad etcd) throws IOException, InterruptedException {
         makeLeader(leader);
         long deadline = System.nanoTime() + time.toNanos();
         Callable<Boolean> client = () -> {
             ThreadLocalRandom random = ThreadLocalRandom.current();
             while (deadline - System.nanoTime() > 0) {
-                String path = "/v1/kv/train/" + random.nextInt(KEYS);
+                String key = "train/" + random.nextInt(KEYS);
+                if (random.nextInt(4) == 0) {
+                    etcd.readAndWrite(key, VALUE);
+                    continue;
+                }
+                String path = "/v1/kv/" + key;
                 String url = urls.get(random.nextInt(4) == 0 ? 0 : leader) + path;
                 switch (random.nextInt(16)) {
                     case 0 -> send("PUT", urls.get(TrainingCluster.SECURED_NODE) + path, VALUE, Map.of("Authorization", "Bearer " + token));
