@@ -12,9 +12,9 @@ import org.springframework.stereotype.Component;
 
 /** Describes this node as etcd's status does. It asks no other node. Thread-safe. */
 @Component
-final class NodeReports {
+public final class NodeReports {
     /** Clients parse three numbers. Below 3.5.13, kube-apiserver does not serve consistent lists from its cache. */
-    static final String VERSION = "3.6.0";
+    public static final String VERSION = "3.6.0";
 
     private final LocalView view;
     private final EtcdIds ids;

@@ -4,6 +4,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.etcd.cluster.NodeChecks;
+import io.canvass.kv.etcd.cluster.NodeReports;
 import io.canvass.kv.service.ReadBarrier;
 import org.springframework.stereotype.Component;
 
@@ -11,8 +12,6 @@ import org.springframework.stereotype.Component;
 @Component
 final class Probes {
     static final Set<String> PATHS = Set.of("/version", "/health", "/livez", "/readyz");
-
-    private static final String VERSION = "3.6.0";
 
     private final NodeChecks checks;
     private final ReadBarrier reads;
@@ -31,7 +30,7 @@ final class Probes {
     /** @param path one of {@link #PATHS} */
     CompletableFuture<Answer> answer(String path, String query) {
         return switch (path) {
-            case "/version" -> now(json(200, "{\"etcdserver\":\"" + VERSION + "\",\"etcdcluster\":\"" + VERSION + "\"}"));
+            case "/version" -> now(json(200, "{\"etcdserver\":\"%1$s\",\"etcdcluster\":\"%1$s\"}".formatted(NodeReports.VERSION)));
             case "/livez" -> now(checks.isLive() ? Answer.plain(200, "ok") : Answer.plain(503, "not live"));
             case "/readyz" -> now(checks.isReady() ? Answer.plain(200, "ok") : Answer.plain(503, "not ready"));
             default -> health(query);
