@@ -128,7 +128,22 @@ public final class KeyLocks {
     }
 
     long leaseOrNew(long lease) {
-        return lease != 0 ? lease : RefusedCommand.accepted(leases.grant(DEFAULT_TTL.toMillis())).getLease().getId();
+        if (lease != 0) {
+            return lease;
+        }
+        try {
+            return newLease();
+        } catch (Refusal e) {
+            if (e.kind() != Refusal.Kind.OUTCOME_UNKNOWN) {
+                throw e;
+            }
+            // The leader has changed. If the first lease was granted, it has no keys and soon expires.
+            return newLease();
+        }
+    }
+
+    private long newLease() {
+        return RefusedCommand.accepted(leases.grant(DEFAULT_TTL.toMillis())).getLease().getId();
     }
 
     private Result write(Compare condition, Operation.Builder operation, Repeat repeat) {

@@ -3,6 +3,7 @@ package io.canvass.kv.service;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.service.KeyClaims.Queued;
@@ -39,6 +40,7 @@ public final class KeyWait implements Waiting {
     private @Nullable Entered entered;
     private @Nullable Queued queued;
     private @Nullable KeyQueue queue;
+    private @Nullable CompletableFuture<Void> barrier;
     private @Nullable Held held;
     private boolean left;
 
@@ -114,8 +116,9 @@ public final class KeyWait implements Waiting {
         locks.queues.requireFollowing(queue);
         boolean first = queue.isEmptyBelow(createRevision);
         // A node that is behind must not return a lock whose lease has ended.
-        if (first && !hasCaughtUp()) {
-            return Optional.of(call.sleeper().sleep(RETRY_NANOS));
+        Optional<CompletableFuture<?>> behind = first ? catchUp(call) : Optional.empty();
+        if (behind.isPresent()) {
+            return behind;
         }
         KvReader.Lookup own = locks.queries.get(call.key());
         if (own.revision() >= createRevision && own.value().filter(found -> found.createRevision() == createRevision).isEmpty()) {
@@ -168,14 +171,24 @@ public final class KeyWait implements Waiting {
         }
     }
 
-    /** A waiter keeps its place through a change of leader, however long that takes. */
-    private boolean hasCaughtUp() {
+    /** Empty once this node has caught up with the leader. A waiter keeps its place however long there is none. */
+    private Optional<CompletableFuture<?>> catchUp(Entered call) {
+        if (barrier == null) {
+            barrier = locks.reads.begin();
+            CompletableFuture<?> _ = barrier.whenComplete((_, _) -> call.sleeper().wake());
+        }
+        CompletableFuture<Void> begun = barrier;
+        if (!begun.isDone()) {
+            return Optional.of(call.sleeper().sleep());
+        }
+        barrier = null;
         try {
-            locks.reads.awaitFreshness(Consistency.LINEARIZABLE);
-            return true;
+            locks.reads.await(begun);
+            return Optional.empty();
         } catch (Refusal e) {
             if (e.kind() == Refusal.Kind.NO_QUORUM || e.kind() == Refusal.Kind.OVERLOADED) {
-                return false;
+                // Not the sleeper's timer, because the failure has just woken it.
+                return Optional.of(new CompletableFuture<Boolean>().completeOnTimeout(true, RETRY_NANOS, TimeUnit.NANOSECONDS));
             }
             throw e;
         }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
@@ -159,7 +160,7 @@ public final class Renewals {
             if (failure == null) {
                 answered(lane, batch, positions, result);
             } else {
-                failed(lane, batch, failure);
+                failed(lane, batch, failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure);
             }
         }, Thread::startVirtualThread);
     }

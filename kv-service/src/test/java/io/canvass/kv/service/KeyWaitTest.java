@@ -212,6 +212,12 @@ class KeyWaitTest extends ServiceTest {
     }
 
     @Test
+    void aCallWithoutALeaseSurvivesTheLossOfItsGrant() {
+        store.answerWritesBy(() -> store.commands().size() == 1 ? failure(Reason.OUTCOME_UNKNOWN) : applyLast());
+        assertThat(lock(0).finish()).isPresent();
+    }
+
+    @Test
     void aCallThatNeverLearnsItsOutcomeLeavesNoKey() {
         store.answerWritesBy(() -> applyLast().thenCompose(_ -> failure(Reason.OUTCOME_UNKNOWN)));
         assertThatThrownBy(lock(1)::step)

@@ -87,11 +87,9 @@ class RenewalsTest extends ServiceTest {
     @Test
     void aRenewalIsSentAgainWhenTheLeaderChanges() {
         grant(1, 1000);
-        CompletableFuture<Result> held = holdNextWrite();
-        List<CompletableFuture<Renewed>> answers = renew(admin(), List.of(1L));
-        held.completeExceptionally(failure(Reason.OUTCOME_UNKNOWN).exceptionNow());
+        store.answerWritesBy(() -> store.commands().size() == 1 ? failure(Reason.OUTCOME_UNKNOWN) : applyLast());
 
-        assertThat(ttls(answers)).containsExactly(1000L);
+        assertThat(ttls(renew(admin(), List.of(1L)))).containsExactly(1000L);
         assertThat(entries()).hasSize(2);
     }
 

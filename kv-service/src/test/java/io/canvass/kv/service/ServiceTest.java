@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.LocalStore;
@@ -62,8 +63,9 @@ abstract class ServiceTest {
         return CompletableFuture.completedFuture(store.apply(store.commands().getLast()));
     }
 
+    /** Wrapped, as the failure of a dependent future is. */
     static <T> CompletableFuture<T> failure(ReplicationException.Reason reason) {
-        return CompletableFuture.failedFuture(new ReplicationException(reason, "Injected."));
+        return CompletableFuture.failedFuture(new CompletionException(new ReplicationException(reason, "Injected.")));
     }
 
     static ByteString bytes(String text) {
