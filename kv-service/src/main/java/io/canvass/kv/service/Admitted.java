@@ -178,6 +178,12 @@ public final class Admitted implements AutoCloseable {
         }
     }
 
+    /** Like {@link #holdResult}, for a request that has already done much of its work. */
+    void awaitResult(long bytes) {
+        begun = true;
+        holdResult(bytes);
+    }
+
     /** Reserves direct memory for the whole response, until the request is closed. Call it once, and without a result. */
     void holdResponse(long bytes) {
         reserve(Part.RESPONSE, budgets.responses, bytes, RESPONSE_WAIT);

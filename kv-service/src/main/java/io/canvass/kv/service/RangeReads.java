@@ -104,7 +104,7 @@ public final class RangeReads {
             throw tooLarge("Sorting the range needs " + sortBytes + " bytes, but this node has " + 2 * maxShare + " for it",
                     Budgets.RESULTS, maxShare, "Set a lower limit, sort by key");
         }
-        request.holdResult(sortShare);
+        request.awaitResult(sortShare);
         RangeRead.Size size = RangeRead.Size.NONE;
         for (RangeRead read : reads) {
             read.measure();
@@ -113,12 +113,12 @@ public final class RangeReads {
         }
         request.releaseResult();
         if (size.heapBytes() <= MAX_HEAP_BYTES) {
-            request.holdResult(sortShare + size.heapBytes());
+            request.awaitResult(sortShare + size.heapBytes());
             return false;
         }
         request.holdResponse(size.encodedBytes());
         requireClient(request);
-        request.holdResult(sortShare + ReadResult.PAGE_BYTES + size.largestBytes());
+        request.awaitResult(sortShare + ReadResult.PAGE_BYTES + size.largestBytes());
         return true;
     }
 

@@ -2,16 +2,13 @@ package io.canvass.kv.service;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.Rights;
-import io.canvass.kv.api.TestServer;
 import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.security.Call;
-import io.canvass.kv.security.Security;
 import io.canvass.kv.store.RangeRead;
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.Compare;
@@ -20,7 +17,6 @@ import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Range;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Bytes;
-import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -30,8 +26,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.awaitility.Awaitility.await;
 
 /** The rights and budgets of transactions without writes. */
-class RangeReadsTest {
-    private static final TestServer SERVER = TestServer.guarded();
+class RangeReadsTest extends ServiceTest {
     private static final RangeRead.Encoding VALUES = (_, valueBytes) -> valueBytes;
     private static final int KEYS = 50;
     private static final int VALUE_BYTES = 60_000;
@@ -43,11 +38,11 @@ class RangeReadsTest {
 
     @BeforeEach
     void fill() {
-        SERVER.store().reset();
-        String header = new Rights(SERVER.store()).token("reader", Rights.grant(Right.READ, "a"));
-        reader = new Call(SERVER.bean(Security.class).identify(Optional.of(header.split(": ", 2)[1]), List.of()), "POST", "/test", "127.0.0.1", "test");
+        try (Admitted request = request(rights.token("reader", Rights.grant(Right.READ, "a")))) {
+            reader = request.call();
+        }
         for (int i = 0; i < KEYS; i++) {
-            SERVER.store().seed(Bytes.ofUtf8("a/" + i), new byte[VALUE_BYTES]);
+            store.seed(Bytes.ofUtf8("a/" + i), new byte[VALUE_BYTES]);
         }
     }
 
@@ -55,11 +50,6 @@ class RangeReadsTest {
     void everythingIsGivenBack() {
         assertThat(responses.usedBytes()).isZero();
         assertThat(budgets.results.budget().usedBytes()).isZero();
-    }
-
-    @AfterAll
-    static void stop() {
-        SERVER.stop();
     }
 
     private static KeyRange prefix(String prefix) {
@@ -101,7 +91,7 @@ class RangeReadsTest {
                 await().until(responses::hasWaiters);
                 ReadResult result = smaller.run(() -> reads.read(Txn.newBuilder().addThen(range("a/1")).build(), VALUES));
                 assertThat(result.done().getResults(0).getRanged().getEntriesCount()).isEqualTo(11);
-                SERVER.store().compact(SERVER.store().seed(Bytes.ofUtf8("a/new"), new byte[0]).modRevision());
+                store.compact(store.seed(Bytes.ofUtf8("a/new"), new byte[0]).modRevision());
             }
             ReadResult.Entries entries = waiting.get().paged().getFirst();
             AtomicInteger count = new AtomicInteger();

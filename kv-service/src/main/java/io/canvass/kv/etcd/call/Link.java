@@ -12,6 +12,11 @@ public interface Link {
     /** The client's verified chain, leaf first; empty if it showed none. */
     List<X509Certificate> certificates();
 
+    /** Whether responses are sent as JSON. */
+    default boolean isJson() {
+        return false;
+    }
+
     /** The connection's event loop. */
     Executor loop();
 

@@ -15,6 +15,7 @@ import com.google.protobuf.CodedOutputStream;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
 import io.canvass.kv.service.ReadResult;
+import io.canvass.kv.store.RangeRead;
 import io.canvass.kv.store.StoredValue;
 import io.canvass.proto.etcd.KeyValue;
 import io.canvass.proto.etcd.RangeResponse;
@@ -30,6 +31,8 @@ import io.grpc.MethodDescriptor;
  */
 public final class PagedResponse {
     private static final int BUFFER_BYTES = 32 << 10;
+    private static final int JSON_NAMES_BYTES =
+            "{'key':'','create_revision':'','mod_revision':'','version':'','value':'','lease':''},".length();
 
     private final Message outline;
     @SuppressWarnings("IdentityHashMapUsage") // Two ranges can have equal outlines.
@@ -37,7 +40,7 @@ public final class PagedResponse {
 
     /**
      * @param outline a {@link RangeResponse} or {@link TxnResponse} without entries
-     * @param paged the entries of each range, depth first, measured with {@link #entryBytes}
+     * @param paged the entries of each range, depth first, measured with {@link #encoding}
      */
     public PagedResponse(Message outline, List<ReadResult.Entries> paged) {
         this.outline = outline;
@@ -56,8 +59,19 @@ public final class PagedResponse {
         return operation.hasResponseTxn() ? operation.getResponseTxn() : operation.getResponseRange();
     }
 
+    /** Measures entries as the current call will send them. */
+    public static RangeRead.Encoding encoding() {
+        return Exchange.current().link().isJson() ? PagedResponse::jsonBytes : PagedResponse::entryBytes;
+    }
+
+    /** An upper bound. */
+    private static long jsonBytes(StoredValue entry, int valueBytes) {
+        long digits = 3L * Long.toString(entry.modRevision()).length() + (entry.lease() == 0 ? 0 : Long.toString(entry.lease()).length());
+        return JSON_NAMES_BYTES + digits + 4L * Math.ceilDiv(entry.key().size(), 3) + 4L * Math.ceilDiv(valueBytes, 3);
+    }
+
     /** The bytes that an entry adds to a {@link RangeResponse}, if its value has this length. */
-    public static long entryBytes(StoredValue entry, int valueBytes) {
+    private static long entryBytes(StoredValue entry, int valueBytes) {
         long bytes = fieldBytes(entry.key().size()) + (valueBytes == 0 ? 0 : fieldBytes(valueBytes));
         for (long number : new long[] {entry.createRevision(), entry.modRevision(), entry.version(), entry.lease()}) {
             bytes += number == 0 ? 0 : 1 + CodedOutputStream.computeInt64SizeNoTag(number);

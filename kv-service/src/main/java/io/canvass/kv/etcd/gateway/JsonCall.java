@@ -212,6 +212,11 @@ final class JsonCall extends ServerCall<Object, Object> implements Link, Convers
     }
 
     @Override
+    public boolean isJson() {
+        return true;
+    }
+
+    @Override
     public Executor loop() {
         return peer.loop();
     }

@@ -92,7 +92,7 @@ final class KvReads {
                 return response(queries.get(key()));
             }
             Txn txn = Txn.newBuilder().addThen(Operation.newBuilder().setRange(TxnTranslation.range(request))).build();
-            ReadResult result = ranges.read(txn, PagedResponse::entryBytes);
+            ReadResult result = ranges.read(txn, PagedResponse.encoding());
             TxnResponse whole = outline(result);
             return sendable(whole.getResponses(0).getResponseRange().toBuilder().setHeader(whole.getHeader()).build(), result);
         }
@@ -129,7 +129,7 @@ final class KvReads {
         } else {
             barrier.awaitFreshness(Consistency.LINEARIZABLE);
         }
-        ReadResult result = ranges.read(TxnTranslation.command(request), PagedResponse::entryBytes);
+        ReadResult result = ranges.read(TxnTranslation.command(request), PagedResponse.encoding());
         return sendable(outline(result), result);
     }
 

@@ -1,11 +1,18 @@
 package io.canvass.kv.etcd.kv;
 
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.Collections;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.service.RangeScans;
 import io.canvass.proto.etcd.CompactionRequest;
@@ -21,6 +28,8 @@ import io.canvass.proto.etcd.TxnResponse;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -153,6 +162,33 @@ class KvReadsTest {
         assertThat(txn.getResponses(1).getResponseTxn().getResponses(0).getResponseRange().getKvsList())
                 .isEqualTo(entries.reversed().subList(0, 29));
         assertThat(shown(txn.getResponses(2).getResponseRange())).isEqualTo("[] of 30");
+    }
+
+    @Test
+    void aJsonResponseIsMeasuredInBase64() throws Exception {
+        for (String name : List.of("a", "b", "c", "d", "e", "f")) {
+            put(name, "x".repeat(750_000));
+        }
+        String range = "{\"request_range\":{\"key\":\"" + base64("a") + "\",\"range_end\":\"" + base64("~") + "\"}}";
+        assertThat(postTxn(range, 2).at("/responses/1/response_range/kvs/0/value").asString()).hasSize(1_000_000);
+
+        // These would fit as protocol buffers.
+        int ranges = (int) (node.bean(Capacity.class).responseBytes() / 6_000_000) + 1;
+        assertThat(postTxn(range, ranges).path("message").asString()).contains("capacity.response_bytes");
+    }
+
+    private String base64(String name) {
+        return Base64.getEncoder().encodeToString(key(name).toByteArray());
+    }
+
+    private JsonNode postTxn(String operation, int times) throws Exception {
+        String body = "{\"success\":[" + String.join(",", Collections.nCopies(times, operation)) + "]}";
+        HttpRequest request = HttpRequest.newBuilder(URI.create("http://127.0.0.1:" + node.etcdPort() + "/v3/kv/txn"))
+                .POST(HttpRequest.BodyPublishers.ofString(body))
+                .build();
+        try (HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build()) {
+            return new JsonMapper().readTree(http.send(request, HttpResponse.BodyHandlers.ofString()).body());
+        }
     }
 
     @Test
