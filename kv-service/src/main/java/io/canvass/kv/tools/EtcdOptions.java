@@ -94,8 +94,8 @@ final class EtcdOptions {
     private ChannelCredentials tls() {
         PemSslStoreDetails own = certificate.isEmpty()
                 ? null
-                : PemSslStoreDetails.forCertificates(text("--etcd-cert", certificate)).withPrivateKey(text("--etcd-key", key));
-        PemSslStoreDetails trusted = ca.isEmpty() ? null : PemSslStoreDetails.forCertificates(text("--etcd-ca", ca));
+                : PemSslStoreDetails.forCertificates(pem("--etcd-cert", certificate)).withPrivateKey(pem("--etcd-key", key));
+        PemSslStoreDetails trusted = ca.isEmpty() ? null : PemSslStoreDetails.forCertificates(pem("--etcd-ca", ca));
         try {
             SslManagerBundle managers = SslBundle.of(new PemSslStoreBundle(own, trusted)).getManagers();
             return TlsChannelCredentials.newBuilder()
@@ -121,11 +121,20 @@ final class EtcdOptions {
         }
         String password = passwordFile.isEmpty()
                 ? System.getenv().getOrDefault(PASSWORD_VARIABLE, "")
-                : text("--etcd-password-file", passwordFile).strip();
+                : text("--etcd-password-file", passwordFile);
         if (password.lines().count() != 1) {
             throw usage("--etcd-user needs one password on a single line, in --etcd-password-file or " + PASSWORD_VARIABLE);
         }
         return Optional.of(AuthenticateRequest.newBuilder().setName(user).setPassword(password).build());
+    }
+
+    /** Spring would take an empty text for "not set", and any other for the location of a file. */
+    private static String pem(String option, String file) {
+        String text = text(option, file);
+        if (!text.contains("-----BEGIN ")) {
+            throw usage(option + " " + file + " is not a PEM file");
+        }
+        return text;
     }
 
     private static String text(String option, String file) {

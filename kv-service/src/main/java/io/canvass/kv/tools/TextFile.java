@@ -7,6 +7,7 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.Collectors;
 
 /** Reads a small file of credentials, in UTF-8 or in the UTF-16 that Windows programs write. */
 final class TextFile {
@@ -14,7 +15,7 @@ final class TextFile {
 
     private TextFile() {}
 
-    /** Returns the text without a byte order mark, and with {@code \n} as the line break. */
+    /** Returns the text without a byte order mark or white space around it and its lines, which are separated by {@code \n}. */
     static String read(Path file) throws IOException {
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
@@ -24,7 +25,7 @@ final class TextFile {
             throw new IOException("it has more than " + MAX_BYTES + " bytes");
         }
         String text = charset(bytes).newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-        return text.replace("\ufeff", "").replaceAll("\r+\n?", "\n");
+        return text.replace("\ufeff", "").lines().map(String::strip).collect(Collectors.joining("\n")).strip();
     }
 
     private static Charset charset(byte[] bytes) {

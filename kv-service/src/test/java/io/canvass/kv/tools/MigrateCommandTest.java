@@ -351,6 +351,7 @@ class MigrateCommandTest extends ApiTest {
             String wrong = "--etcd-password-file=" + Files.writeString(folder.resolve("wrong"), "guess");
 
             assertExit(kvctl("copy", "--etcd=https://localhost:" + port), ExitStatus.UNAVAILABLE, "--etcd-ca");
+            assertExit(kvctl("copy", url, "--etcd-ca=" + Files.createFile(folder.resolve("empty"))), ExitStatus.USAGE, "not a PEM file");
             assertExit(kvctl("copy", url, ca, cert, key), ExitStatus.REFUSED, "--etcd-user");
             assertExit(kvctl("copy", url, ca, cert, key, "--etcd-user=root", wrong), ExitStatus.REFUSED, "authentication failed");
             assertThat(store.commands()).isEmpty();
@@ -370,7 +371,7 @@ class MigrateCommandTest extends ApiTest {
     }
 
     private static Path fromWindows(Path file, String text) throws IOException {
-        return Files.writeString(file, "\ufeff" + text.replace("\n", "\r\n"), StandardCharsets.UTF_16LE);
+        return Files.writeString(file, "\ufeff" + text.replace("\n", " \r\n"), StandardCharsets.UTF_16LE);
     }
 
     @Test
