@@ -1,0 +1,49 @@
+# shellcheck shell=bash
+# Moves the one-node Kubernetes from its etcd to the secured cluster. Only the API server is restarted.
+
+# Prints the kind, name, UID and resource version of every object. Kubernetes itself keeps changing some kinds.
+all_objects() {
+    kubectl get -A -o json "$(kubectl api-resources --verbs list,watch -o name | paste -sd,)" | jq -r '
+        .items[] | select(.kind | IN("Event", "Lease") | not)
+        | (if .kind | IN("Node", "Endpoints", "EndpointSlice") then "" else .metadata.resourceVersion end) as $version
+        | [.kind, .metadata.namespace, .metadata.name, .metadata.uid, $version] | @tsv' | sort
+}
+
+has_settled() { all_objects >objects-before && sleep 3 && all_objects | diff objects-before -; }
+
+scenario_migration() {
+    local revision begun
+    create_objects
+    start_secured_cluster
+    recipe Kubernetes 1
+    recipe "Migrate from etcd" 1
+    # The finish has to catch up with this.
+    roll_out 1
+    kubectl get widget w2 -o json | jq '.text = "changed"' >update.json
+    await 120 "the end of the rollout" has_settled
+
+    begun=$SECONDS
+    "$APISERVER" stop
+    recipe "Migrate from etcd" 2
+    canvass_ctl get --prefix "" -w json >canvass.json
+    revision=$(jq .header.revision canvass.json)
+    etcdctl --endpoints 127.0.0.1:2379 get --prefix "" --rev "$revision" -w json >etcd.json
+    cmp <(jq .kvs etcd.json) <(jq .kvs canvass.json)
+    say "At revision $revision, etcd and Canvass have the same $(jq .count etcd.json) keys, with their revisions and leases."
+    kill -KILL "$(cat "$HOME/etc/etcd.pid")"
+    start_apiserver
+    say "The API server was down for $((SECONDS - begun)) s."
+
+    all_objects | diff objects-before -
+    say "$(wc -l <objects-before) objects kept their UIDs, and $(grep -c '[0-9]$' objects-before) of them their resource versions."
+    kubectl replace -f update.json
+    ! kubectl replace -f update.json 2>refusal || fail "an outdated resource version was accepted"
+    say "An update with a resource version from etcd succeeds once:"
+    quote "the object has been modified" refusal
+    check_pages
+    check_sizes
+    kill_leader
+    roll_out 2
+    say "A deployment rolled out, after a leader was killed."
+    require_no_error_in_logs
+}
