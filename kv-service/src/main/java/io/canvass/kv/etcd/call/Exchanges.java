@@ -50,7 +50,7 @@ public final class Exchanges implements AutoCloseable {
     private final ReadBarrier reads;
     private final Spans spans;
     private final int maxCalls;
-    private final long leaderlessNanos;
+    private final LeaderRequirement leader;
     private final long bodyNanos;
     private final Set<Exchange<?, ?>> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger streams = new AtomicInteger();
@@ -58,9 +58,6 @@ public final class Exchanges implements AutoCloseable {
     private final GuardedScheduler sweeper = new GuardedScheduler("kv-etcd-calls");
     private volatile boolean crowded;
     private volatile boolean stopping;
-
-    /** Only the sweeper uses it. */
-    private long leaderSeenNanos = System.nanoTime();
 
     Exchanges(
             Admission admission,
@@ -80,7 +77,7 @@ public final class Exchanges implements AutoCloseable {
         this.reads = reads;
         this.spans = spans.getIfAvailable(() -> Spans.OFF);
         maxCalls = capacity.calls();
-        leaderlessNanos = settings.raft().electionTimeout().multipliedBy(3).toNanos();
+        leader = new LeaderRequirement(settings.raft().electionTimeout(), System.nanoTime());
         bodyNanos = settings.request().bodyTimeout().toNanos();
         meters.gauge("kv.etcd.calls", "Open calls on the etcd port, including streams", open::size);
         meters.gauge("kv.etcd.backlog.bytes", "Memory held for unsent output and waiting input on the etcd port", backlog::usedBytes);
@@ -113,7 +110,9 @@ public final class Exchanges implements AutoCloseable {
         if (open.size() > maxCalls) {
             return tooMany();
         }
-        return exchange.requiresLeader() && reads.view().leaderId().isEmpty() ? EtcdError.NO_LEADER.status() : null;
+        return exchange.requiresLeader() && leader.refusesNew(exchange.getMethodDescriptor().getType(), reads.view().leaderId())
+                ? EtcdError.NO_LEADER.status()
+                : null;
     }
 
     private Status tooMany() {
@@ -163,10 +162,7 @@ public final class Exchanges implements AutoCloseable {
 
     private void sweep() {
         long now = System.nanoTime();
-        if (!reads.view().leaderId().isEmpty()) {
-            leaderSeenNanos = now;
-        }
-        boolean leaderless = now - leaderSeenNanos > leaderlessNanos;
+        leader.observe(reads.view().leaderId(), now);
         boolean fewPlaces = crowded;
         boolean shortage = fewPlaces || backlog.isFull();
         crowded = false;
@@ -174,7 +170,7 @@ public final class Exchanges implements AutoCloseable {
         for (Exchange<?, ?> exchange : open) {
             if (ending != null) {
                 exchange.endIfStream(ending);
-            } else if (leaderless && exchange.requiresLeader()) {
+            } else if (leader.endsStreams() && exchange.requiresLeader()) {
                 exchange.endIfStream(EtcdError.NO_LEADER.status());
             }
             exchange.check(now, bodyNanos);
