@@ -1,12 +1,12 @@
 package io.canvass.kv.etcd.call;
 
-import static io.grpc.MethodDescriptor.MethodType.BIDI_STREAMING;
-import static io.grpc.MethodDescriptor.MethodType.UNARY;
-import static org.assertj.core.api.Assertions.assertThat;
-
 import java.time.Duration;
 
 import org.junit.jupiter.api.Test;
+
+import static io.grpc.MethodDescriptor.MethodType.BIDI_STREAMING;
+import static io.grpc.MethodDescriptor.MethodType.UNARY;
+import static org.assertj.core.api.Assertions.assertThat;
 
 class LeaderRequirementTest {
     private final LeaderRequirement requirement = new LeaderRequirement(Duration.ofNanos(100), 0);
