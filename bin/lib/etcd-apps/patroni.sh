@@ -1,12 +1,18 @@
 # shellcheck shell=bash
-# Two Patroni members on the secured cluster, with a token that covers only their prefix.
+# Two Patroni members on the secured cluster, with rights to their prefix only. The first has the manual's token. The
+# second has a client certificate, and finds the nodes in the member list.
 
 readonly PATRONI=/run/patroni PATRONI_TTL=20
 
 start_member() {
     local n=$1 programs=(/usr/lib/postgresql/*/bin)
     {
-        block "$PAGE" Patroni 2 | sed "s|/etc/patroni|$PATRONI|; s|TOKEN|$(cat patroni-token)|"
+        block "$PAGE" Patroni 2 | sed "s|/etc/patroni|$PATRONI|; s|TOKEN|$(cat patroni-token)|" | if [ "$n" = 1 ]; then
+            cat
+        else
+            sed -E '/username|password|use_proxies/d; s/(hosts: [^,]*).*/\1/'
+            printf '  %s\n' "cert: $PATRONI/pg2.crt" "key: $PATRONI/pg2.key"
+        fi
         cat <<END
 name: pg$n
 watchdog: {mode: "off"}
@@ -38,7 +44,10 @@ scenario_patroni() {
     start_secured_cluster
     recipe Patroni 1
     install -d -o postgres "$PATRONI"
-    install -m 644 ca.crt "$PATRONI"
+    openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=pg2 -CA ca.crt -CAkey ca.key \
+        -addext basicConstraints=CA:false -keyout pg2.key -out pg2.crt
+    admin_curl -X PUT https://kv-1.example.net:8443/v1/auth/certificates/pg2 --json '{"certificate":"subject:CN=pg2","roles":["patroni"]}'
+    install -o postgres -m 600 ca.crt pg2.crt pg2.key "$PATRONI"
     start_member 1
     await 120 "the primary" has_role 1 primary
     start_member 2
