@@ -90,10 +90,6 @@
       <artifactId>canvass-etcd-proto</artifactId>
     </dependency>
     <dependency>
-      <groupId>com.google.protobuf</groupId>
-      <artifactId>protobuf-java-util</artifactId>
-    </dependency>
-    <dependency>
       <!-- Spring Boot 4 deprecates this starter in favor of the equivalent spring-boot-starter-webmvc. Users
            require it by name, so it stays until Spring Boot removes it. -->
       <groupId>org.springframework.boot</groupId>

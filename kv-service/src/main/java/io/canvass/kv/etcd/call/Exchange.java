@@ -31,8 +31,6 @@ import org.slf4j.LoggerFactory;
  * back its place and its memory. Thread-safe.
  */
 public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingServerCall<Q, R> implements Client {
-    static final Status ONE_MESSAGE = Status.INVALID_ARGUMENT.withDescription("canvass: This method takes exactly one request.");
-
     private static final Status TOO_SLOW = Status.DEADLINE_EXCEEDED.withDescription(
             "canvass: The request did not arrive within kv.request.body-timeout. Nothing was done.");
     private static final Logger LOG = LoggerFactory.getLogger(Exchange.class);
@@ -40,7 +38,6 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
 
     private final Exchanges node;
     private final Link link;
-    private final Call call;
     private final Status denial;
     private final boolean requiresLeader;
     private final Spans.@Nullable Work span;
@@ -54,6 +51,7 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     private final AtomicInteger users = new AtomicInteger(1);
 
     private final List<Runnable> whenOver = new ArrayList<>(2);
+    private volatile Call call;
     private volatile Status outcome = Status.CANCELLED;
     private volatile long movedNanos = startNanos;
     private volatile boolean gone;
@@ -63,7 +61,6 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     // Only the loop uses these.
     private Listener<Q> handler = new Listener<>() {};
     private int requestBytes;
-    private int requests;
 
     Exchange(Exchanges node, ServerCall<Q, R> transport, Link link, Call call, Status denial, boolean requiresLeader,
             Spans.@Nullable Work span) {
@@ -363,16 +360,12 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
 
     /** The transport's events, all on the loop. */
     private final class Events extends Listener<Q> {
-        private final boolean oneRequest = getMethodDescriptor().getType().clientSendsOneMessage();
-
         @Override
         public void onMessage(Q message) {
-            if (oneRequest && ++requests > 1) {
-                fail(ONE_MESSAGE);
-            }
             if (!hasEnded()) {
                 requestBytes = message instanceof MessageLite known ? known.getSerializedSize() : 0;
                 guarded(() -> {
+                    call = node.naming(call, message);
                     handler.onMessage(message);
                     inbox.delivered();
                 });
@@ -382,9 +375,6 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
         @Override
         public void onHalfClose() {
             inbox.halfClosed();
-            if (oneRequest && requests == 0) {
-                fail(ONE_MESSAGE);
-            }
             if (!hasEnded()) {
                 guarded(handler::onHalfClose);
             }

@@ -1,5 +1,7 @@
 package io.canvass.kv.etcd.call;
 
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -8,12 +10,16 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Message;
 import io.canvass.kv.config.EtcdCapacity;
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.security.Call;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Admission;
+import io.canvass.kv.service.CommandLimits;
 import io.canvass.kv.service.Consistency;
 import io.canvass.kv.service.ReadBarrier;
 import io.canvass.kv.service.Refusal;
@@ -103,6 +109,20 @@ public final class Exchanges implements AutoCloseable {
         return named != null && RequestScope.isSound(named)
                 ? named
                 : HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong());
+    }
+
+    /** Adds the request's key to the path, if the audit log may show the call. */
+    Call naming(Call call, Object request) {
+        if (!(request instanceof Message message) || !(security.isOn() || admission.isAudited(Admission.Effect.WRITE))) {
+            return call;
+        }
+        FieldDescriptor field = message.getDescriptorForType().findFieldByName("key");
+        if (field == null || !(message.getField(field) instanceof ByteString key)) {
+            return call;
+        }
+        String bytes = key.substring(0, Math.min(key.size(), CommandLimits.MAX_KEY_BYTES)).toString(StandardCharsets.ISO_8859_1);
+        String path = call.path() + "?key=" + URLEncoder.encode(bytes, StandardCharsets.ISO_8859_1).replace("%2F", "/");
+        return new Call(call.caller(), call.method(), path, call.remote(), call.id());
     }
 
     /** Why a new call may not begin; null if it may. */

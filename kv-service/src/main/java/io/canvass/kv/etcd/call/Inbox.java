@@ -6,6 +6,7 @@ import java.util.List;
 
 import io.canvass.kv.service.Admitted;
 import io.grpc.ServerCall;
+import io.grpc.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,10 +15,14 @@ import org.jspecify.annotations.Nullable;
  * back. Only the event loop uses it, except where noted.
  */
 final class Inbox {
+    private static final Status ONE_MESSAGE = Status.INVALID_ARGUMENT.withDescription("canvass: This method takes exactly one request.");
+
     private final Exchanges node;
     private final Exchange<?, ?> exchange;
     private final ServerCall<?, ?> transport;
     private final Deque<Integer> announced = new ArrayDeque<>(2);
+    private final boolean oneMessage;
+    private boolean anyAnnounced;
     private long demand;
     private boolean pumping;
     private boolean reserving;
@@ -35,12 +40,17 @@ final class Inbox {
         this.node = node;
         this.exchange = exchange;
         this.transport = transport;
-        if (transport.getMethodDescriptor().getType().clientSendsOneMessage()) {
+        oneMessage = transport.getMethodDescriptor().getType().clientSendsOneMessage();
+        if (oneMessage) {
             awaitedSinceNanos = System.nanoTime();
         }
     }
 
     void announce(int bytes) {
+        if (anyAnnounced && oneMessage) {
+            throw ONE_MESSAGE.asRuntimeException();
+        }
+        anyAnnounced = true;
         announced.add(bytes);
         pump();
     }
@@ -70,9 +80,6 @@ final class Inbox {
         if (bytes <= Admitted.SMALL_BYTES) {
             take();
             return;
-        }
-        if (body != null) {
-            throw Exchange.ONE_MESSAGE.asRuntimeException();
         }
         // An unknown caller gets no memory.
         node.admission.authorize(exchange.call(), List::of);
@@ -107,7 +114,7 @@ final class Inbox {
     /** Call it after the handler has got the message. */
     void delivered() {
         taking = false;
-        if (!transport.getMethodDescriptor().getType().clientSendsOneMessage()) {
+        if (!oneMessage) {
             awaitedSinceNanos = 0;
             Admitted memory = body;
             body = null;
@@ -120,6 +127,9 @@ final class Inbox {
 
     void halfClosed() {
         awaitedSinceNanos = 0;
+        if (oneMessage && !anyAnnounced) {
+            exchange.fail(ONE_MESSAGE);
+        }
     }
 
     /** How long the client has owed a message; 0 if it owes none. */

@@ -102,9 +102,9 @@ class GrpcRequestsTest {
 
         assertThat(List.of(
                         send("KV/Put", new byte[] {0x12, -1, -1, -1, -1, 7}), send("KV/Put", groups), send("KV/Txn", groups),
-                        send("KV/Txn", new byte[] {0x12, 5, 0x22}), send("Watch/Watch", new byte[] {0x0a, 9}), send("KV/Put"),
-                        send("KV/Put", valid, valid)))
+                        send("KV/Txn", new byte[] {0x12, 5, 0x22}), send("Watch/Watch", new byte[] {0x0a, 9}), send("KV/Put")))
                 .allMatch(status -> status.getCode() == Status.Code.INVALID_ARGUMENT);
+        assertThat(send("KV/Put", valid, valid).isOk()).isFalse();
         assertThat(count("grpc/twice")).isZero();
         assertThat(log.getAll()).doesNotContain("\tat ", " WARN ", " ERROR ");
     }

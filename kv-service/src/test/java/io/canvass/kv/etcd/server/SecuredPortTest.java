@@ -166,12 +166,13 @@ class SecuredPortTest {
         String token = token("audited");
 
         assertThatThrownBy(() -> write(with(anonymous, "token", token, "x-request-id", "denied"), "other")).hasMessageContaining("denied");
-        write(with(anonymous, "token", token, "x-request-id", "written"), "app/a");
+        write(with(anonymous, "token", token, "x-request-id", "written"), "app/a\n");
 
         await().atMost(Duration.ofMinutes(1)).untilAsserted(() -> assertThat(node.bean(AuditLog.class).page(0, 1000).entries())
                 .filteredOn(entry -> entry.principal().equals("token:audited"))
                 .map(entry -> entry.requestId() + " " + entry.event() + " " + entry.path() + " " + entry.status())
-                .containsExactly("denied REFUSED /etcdserverpb.KV/Put 0", "written CHANGED /etcdserverpb.KV/Put 200"));
+                .containsExactly(
+                        "denied REFUSED /etcdserverpb.KV/Put?key=other 0", "written CHANGED /etcdserverpb.KV/Put?key=app/a%0A 200"));
     }
 
     @Test
