@@ -142,6 +142,6 @@ class EtcdOverload {
     }
 
     private static List<String> metrics(LocalNode node, String names) {
-        return node.http().get(node.url() + "/actuator/prometheus").text().lines().filter(line -> line.matches("(" + names + ").*")).toList();
+        return node.http().get(node.url() + "/actuator/prometheus").body().lines().filter(line -> line.matches("(" + names + ").*")).toList();
     }
 }
