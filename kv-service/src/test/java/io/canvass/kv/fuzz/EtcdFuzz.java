@@ -115,7 +115,8 @@ public final class EtcdFuzz {
             JsonNode json = reply.json();
             boolean documented = reply.status() == 200
                     ? json.has("header")
-                    : json.path("code").asInt(INTERNAL) != INTERNAL && json.path("message").asString().matches("(?s)(etcdserver|canvass|election|grpc): .*|.*leader.*");
+                    : json.path("code").asInt(INTERNAL) != INTERNAL
+                            && json.path("message").asString().matches("(?s)(etcdserver|canvass|election|grpc): .*|.*leader.*");
             return documented
                     ? Optional.empty()
                     : Optional.of(method.getValue() + " answered " + reply + " to " + body.substring(0, Math.min(body.length(), 2000)));

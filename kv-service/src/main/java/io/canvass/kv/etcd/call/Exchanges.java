@@ -64,6 +64,7 @@ public final class Exchanges implements AutoCloseable {
     private final GuardedScheduler sweeper = new GuardedScheduler("kv-etcd-calls");
     private volatile boolean crowded;
     private volatile boolean stopping;
+    private long sweptNanos = System.nanoTime();
 
     Exchanges(
             Admission admission,
@@ -184,7 +185,10 @@ public final class Exchanges implements AutoCloseable {
         long now = System.nanoTime();
         leader.observe(reads.view().leaderId(), now);
         boolean fewPlaces = crowded;
-        boolean shortage = fewPlaces || backlog.isFull();
+        // After a pause of this process, every client looks stalled.
+        boolean paused = now - sweptNanos > TimeUnit.MILLISECONDS.toNanos(4 * SWEEP_MILLIS);
+        sweptNanos = now;
+        boolean shortage = !paused && (fewPlaces || backlog.isFull());
         crowded = false;
         Status ending = ending();
         for (Exchange<?, ?> exchange : open) {

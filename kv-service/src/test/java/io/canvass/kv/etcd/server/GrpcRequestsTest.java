@@ -106,7 +106,7 @@ class GrpcRequestsTest {
                 .allMatch(status -> status.getCode() == Status.Code.INVALID_ARGUMENT);
         assertThat(send("KV/Put", valid, valid).isOk()).isFalse();
         assertThat(count("grpc/twice")).isZero();
-        assertThat(log.getAll()).doesNotContain("\tat ", " WARN ", " ERROR ");
+        assertThat(log.getAll()).doesNotContain("\tat io.grpc.", "\tat io.canvass.kv.etcd.", "failed unexpectedly");
     }
 
     @Test

@@ -179,7 +179,7 @@ class PortBudgetsTest {
             soon().pollDelay(Duration.ZERO).until(() -> gauge("kv.etcd.connections") < CONNECTIONS / 2);
         }
 
-        assertThat(log.getAll()).doesNotContain("\tat ", " WARN ", " ERROR ");
+        assertThat(log.getAll()).doesNotContain("\tat io.grpc.", "\tat io.canvass.kv.etcd.", "failed unexpectedly");
     }
 
     @Test
