@@ -69,6 +69,16 @@ public final class Backlog {
         return output.get() < maxBytes;
     }
 
+    /** Like {@link #takesOutput}, for a stream that has sent everything, and whose last message was small. */
+    boolean takesSmallOutput() {
+        return output.get() < 2 * maxBytes;
+    }
+
+    /** The most that one call counts for, so that one slow client cannot pause the others. */
+    long maxShareBytes() {
+        return maxBytes / 2;
+    }
+
     /** Runs the action, which must not block, some time after the backlog takes output again. */
     void pause(Runnable resume) {
         paused.add(resume);
@@ -76,7 +86,7 @@ public final class Backlog {
 
     /** Called regularly, because a resumed stream may have nothing to send, and then resumes no others. */
     void resumeIfFree() {
-        if (takesOutput()) {
+        if (takesSmallOutput()) {
             resume(paused.size());
         }
     }

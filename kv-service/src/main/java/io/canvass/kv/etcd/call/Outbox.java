@@ -2,6 +2,8 @@ package io.canvass.kv.etcd.call;
 
 import java.util.concurrent.atomic.AtomicBoolean;
 
+import io.canvass.kv.service.Admitted;
+import io.canvass.proto.etcd.LeaseGrpc;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.Status;
@@ -20,10 +22,15 @@ final class Outbox {
     private final ServerCall<?, ?> transport;
     private final Backlog backlog;
     private final Runnable resume;
+
+    /** Keep-alive answers are tiny, and a client that misses them gives up its locks. */
+    private final boolean keepsLeasesAlive;
+
     private final AtomicBoolean paused = new AtomicBoolean();
 
     // Guarded by this.
     private volatile long unsent;
+    private volatile boolean lastWasSmall = true;
     private long waitingSinceNanos;
     private boolean sending;
     private boolean closed;
@@ -34,6 +41,8 @@ final class Outbox {
         this.transport = transport;
         this.backlog = backlog;
         this.resume = resume;
+        keepsLeasesAlive =
+                transport.getMethodDescriptor().getFullMethodName().equals(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
         // The transport is then ready only while it has nothing to write.
         transport.setOnReadyThreshold(1);
     }
@@ -51,8 +60,10 @@ final class Outbox {
                 return;
             }
             sending = true;
-            unsent += bytes + OVERHEAD_BYTES;
-            backlog.addOutput(bytes + OVERHEAD_BYTES);
+            lastWasSmall = bytes <= Admitted.SMALL_BYTES;
+            long share = Math.min(unsent + bytes + OVERHEAD_BYTES, backlog.maxShareBytes());
+            backlog.addOutput(share - unsent);
+            unsent = share;
         }
         try {
             write.run();
@@ -124,7 +135,7 @@ final class Outbox {
         if (unsent >= MAX_UNSENT_BYTES) {
             return false;
         }
-        if (backlog.takesOutput()) {
+        if (backlog.takesOutput() || (unsent == 0 && (keepsLeasesAlive || (lastWasSmall && backlog.takesSmallOutput())))) {
             return true;
         }
         if (paused.compareAndSet(false, true)) {

@@ -2,10 +2,13 @@ package io.canvass.kv.etcd.gateway;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.ArrayDeque;
-import java.util.Date;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 
@@ -40,6 +43,8 @@ import org.slf4j.LoggerFactory;
 /** One HTTP/1.1 connection. It serves one request at a time. Only the event loop uses it. */
 final class Conversation extends ChannelInboundHandlerAdapter {
     private static final Logger LOG = LoggerFactory.getLogger(Conversation.class);
+    private static final DateTimeFormatter DATE =
+            DateTimeFormatter.ofPattern("EEE, dd MMM yyyy HH:mm:ss 'GMT'", Locale.US).withZone(ZoneOffset.UTC);
 
     /** Closing a socket with unread input resets it, which can destroy the response before the client has read it. */
     private static final Duration LINGER = Duration.ofSeconds(5);
@@ -190,7 +195,7 @@ final class Conversation extends ChannelInboundHandlerAdapter {
 
     static HttpResponse head(int status, CharSequence type) {
         HttpResponse head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status));
-        head.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(HttpHeaderNames.DATE, new Date());
+        head.headers().set(HttpHeaderNames.CONTENT_TYPE, type).set(HttpHeaderNames.DATE, DATE.format(Instant.now()));
         return head;
     }
 
