@@ -1,5 +1,6 @@
 package io.canvass.kv.service;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,9 @@ import org.springframework.stereotype.Component;
 final class KeyClaims {
     private static final Logger LOG = LoggerFactory.getLogger(KeyClaims.class);
     private static final int ATTEMPTS = 3;
+    /** The deletion of a first key must not wait for a leader, because the client may get the lock elsewhere meanwhile. */
+    private static final Optional<Duration> AT_ONCE = Optional.of(Duration.ofSeconds(1));
+
     private static final Set<Refusal.Kind> PASSING = Set.of(Refusal.Kind.OUTCOME_UNKNOWN, Refusal.Kind.NO_QUORUM, Refusal.Kind.OVERLOADED);
 
     private final Writes writes;
@@ -168,7 +172,9 @@ final class KeyClaims {
             for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
                 try {
                     Optional<Place> seen = attempt == 1 ? lastSeen : Optional.empty();
-                    if (evenIfFirst ? delete(Txn.newBuilder()) : deleteBehind(seen.or(() -> OldestKeys.read(queries, prefix).first()))) {
+                    if (evenIfFirst
+                            ? delete(Txn.newBuilder(), AT_ONCE)
+                            : deleteBehind(seen.or(() -> OldestKeys.read(queries, prefix).first()))) {
                         return;
                     }
                 } catch (RuntimeException e) {
@@ -178,7 +184,7 @@ final class KeyClaims {
                         return;
                     }
                     // By now the client may hold the lock through another node.
-                    evenIfFirst &= refusal.kind() != Refusal.Kind.NO_QUORUM;
+                    evenIfFirst = false;
                 }
             }
         }
@@ -188,18 +194,18 @@ final class KeyClaims {
             if (first.isEmpty() || first.get().createRevision() >= (unsureFrom != 0 ? unsureFrom : queued)) {
                 return true;
             }
-            return delete(Txn.newBuilder()
-                    .addCompare(KeyLocks.createdAt(ByteString.copyFrom(first.get().key().array()), first.get().createRevision())));
+            Compare older = KeyLocks.createdAt(ByteString.copyFrom(first.get().key().array()), first.get().createRevision());
+            return delete(Txn.newBuilder().addCompare(older), Optional.empty());
         }
 
         /** Returns whether the comparisons in {@code onlyIf} held. */
-        private boolean delete(Txn.Builder onlyIf) {
+        private boolean delete(Txn.Builder onlyIf, Optional<Duration> within) {
             Compare same = unsureFrom == 0
                     ? KeyLocks.createdAt(keyBytes, queued)
                     : KeyLocks.createdAt(keyBytes, unsureFrom).toBuilder().setRelation(Compare.Relation.GREATER_OR_EQUAL).build();
             Txn.Builder deletion =
                     Txn.newBuilder().addCompare(same).addThen(Operation.newBuilder().setDelete(Delete.newBuilder().setKey(keyBytes)));
-            return writes.withdraw(onlyIf.addThen(Operation.newBuilder().setTxn(deletion)).build()).getTxn().getSucceeded();
+            return writes.withdraw(onlyIf.addThen(Operation.newBuilder().setTxn(deletion)).build(), within).getTxn().getSucceeded();
         }
     }
 }

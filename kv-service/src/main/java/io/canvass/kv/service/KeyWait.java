@@ -34,6 +34,7 @@ public final class KeyWait implements Waiting {
     private final long askedLease;
     private final Kind kind;
     private volatile boolean leaving;
+    private volatile boolean interrupted;
 
     // Guarded by this.
     private Optional<ByteString> value;
@@ -85,7 +86,7 @@ public final class KeyWait implements Waiting {
             return step();
         } catch (RuntimeException e) {
             // Before the client hears of the failure, so that the deletion cannot hit its next attempt.
-            leave(locks.waits.isStopping() ? Ending.INTERRUPTED : Ending.CANCELLED);
+            leave(interrupted || locks.waits.isStopping() ? Ending.INTERRUPTED : Ending.CANCELLED);
             throw e;
         }
     }
@@ -96,6 +97,10 @@ public final class KeyWait implements Waiting {
     }
 
     private Optional<CompletableFuture<?>> step() {
+        if (queued == null) {
+            // The writes can wait for a leader, and watchers and keep-alives need the turns meanwhile.
+            Admitted.current().orElseThrow().tradeTurnForThread();
+        }
         Entered call = entered != null ? entered : enter();
         Optional<Wait.End> end = call.sleeper().end();
         if (end.equals(Optional.of(Wait.End.CLIENT_LEFT))) {
@@ -214,6 +219,12 @@ public final class KeyWait implements Waiting {
             }
             throw e;
         }
+    }
+
+    /** Tells a running step how the call has ended. Never blocks. Call {@link #leave} next. */
+    public void ended(Ending ending) {
+        interrupted = ending == Ending.INTERRUPTED;
+        leaving = true;
     }
 
     /** Waits for a running step, and deletes the key unless the client holds it. May block. A second call does nothing. */

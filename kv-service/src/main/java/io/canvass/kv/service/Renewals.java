@@ -1,5 +1,6 @@
 package io.canvass.kv.service;
 
+import io.canvass.proto.kv.v1.Refused;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -177,8 +178,9 @@ public final class Renewals {
         // Before the answers, so that a client's next renewal finds the lane free.
         proceed(lane, Math.min(MAX_PAUSE_NANOS, (batch.size() - 1) * PAUSE_PER_RENEWAL_NANOS));
         if (!result.hasLeasesRenewed()) {
-            // The command is valid, so the principal has lost its right.
-            fail(batch, Refusal.of(Refusal.Kind.FORBIDDEN, result.getRefused().getDetail()));
+            // The command is valid, so either a migration is running or the principal has lost its right.
+            boolean migrating = result.getRefused().getReason() == Refused.Reason.MIGRATING;
+            fail(batch, Refusal.of(migrating ? Refusal.Kind.MIGRATING : Refusal.Kind.FORBIDDEN, result.getRefused().getDetail()));
             return;
         }
         unanswered.addAndGet(-batch.size());

@@ -184,8 +184,8 @@ public final class Writes {
     }
 
     /** Like {@link #withdraw(LockRelease)}, for a waiter that is a key. */
-    Result withdraw(Txn deletion) {
-        return replicate(Command.newBuilder().setTxn(deletion).build(), Repeat.SAFE).get();
+    Result withdraw(Txn deletion, Optional<Duration> within) {
+        return await(propose(Command.newBuilder().setTxn(deletion).build(), within.orElse(timeout)), Attempt.REPEATABLE_WRITE);
     }
 
     private Command authorized(Command command) {
@@ -209,13 +209,13 @@ public final class Writes {
     }
 
     private Pending<Result> replicate(Command command, Repeat repeat) {
-        CompletableFuture<Result> begun = propose(command);
+        CompletableFuture<Result> begun = propose(command, timeout);
         return new Pending<>(begun, () -> await(begun, repeat == Repeat.SAFE ? Attempt.REPEATABLE_WRITE : Attempt.WRITE));
     }
 
-    private CompletableFuture<Result> propose(Command command) {
+    private CompletableFuture<Result> propose(Command command, Duration within) {
         try {
-            return replication.write(command, timeout);
+            return replication.write(command, within);
         } catch (ReplicationException e) {
             return CompletableFuture.failedFuture(e);
         }

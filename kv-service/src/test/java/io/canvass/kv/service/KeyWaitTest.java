@@ -1,5 +1,8 @@
 package io.canvass.kv.service;
 
+import java.time.Duration;
+import io.canvass.kv.config.Capacity;
+import static org.awaitility.Awaitility.await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -224,6 +227,51 @@ class KeyWaitTest extends ServiceTest {
                 .isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(Refusal.Kind.OUTCOME_UNKNOWN));
         assertThat(store.revision()).isEqualTo(2);
         assertThat(store.contents()).isEmpty();
+    }
+
+    @Test
+    void aFailingStepKeepsTheFirstKeyOfACallThatTheNodeHasEnded() {
+        Caller caller = lock(1);
+        store.answerWritesBy(() -> {
+            // The client hears that there is no leader, and gets the lock through another node.
+            caller.waiter().ended(Ending.INTERRUPTED);
+            return applyLast().thenCompose(_ -> failure(Reason.OUTCOME_UNKNOWN));
+        });
+        assertThatThrownBy(caller::step).isInstanceOf(Refusal.class);
+        assertThat(store.contents()).containsOnlyKeys("l/1");
+    }
+
+    @Test
+    void theDeletionOfAFirstKeyIsNeitherRepeatedNorWaitsForALeader() {
+        Caller caller = lock(1);
+        caller.finish();
+        store.answerWritesBy(() -> store.commands().size() == 2 ? failure(Reason.OUTCOME_UNKNOWN) : applyLast());
+        caller.end(Ending.CANCELLED);
+        assertThat(store.contents()).containsOnlyKeys("l/1");
+        assertThat(store.lastTimeout()).hasSeconds(1);
+    }
+
+    @Test
+    void callsThatWaitForTheirWritesLeaveTheTurnsToOthers() {
+        CompletableFuture<Result> write = new CompletableFuture<>();
+        store.answerWritesBy(() -> write);
+        Caller caller = lock(1);
+        CompletableFuture<Boolean> now = CompletableFuture.completedFuture(true);
+        caller.request().park(now, () -> {});
+        int turns = Math.ceilDiv(SERVER.bean(Capacity.class).activeRequests(), 4);
+        LongStream.range(1, turns).forEach(_ -> admin().park(now, () -> {}));
+        CompletableFuture<Boolean> watcher = new CompletableFuture<>();
+        admin().park(now, () -> watcher.complete(true));
+        assertThat(watcher).as("all turns are taken").isNotDone();
+
+        Thread.startVirtualThread(caller::step);
+
+        try {
+            assertThat(watcher).succeedsWithin(Duration.ofSeconds(30));
+        } finally {
+            await().until(() -> store.commands().size() == 1);
+            write.complete(applyLast().join());
+        }
     }
 
     @Test

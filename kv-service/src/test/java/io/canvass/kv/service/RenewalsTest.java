@@ -1,5 +1,6 @@
 package io.canvass.kv.service;
 
+import io.canvass.proto.kv.v1.Refused;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -68,6 +69,15 @@ class RenewalsTest extends ServiceTest {
         assertThat(ttls(one)).containsExactly(2000L, 0L, 0L);
         assertThat(ttls(other)).containsExactly(1000L, 2000L);
         assertThat(entries()).containsExactly(List.of(1L), List.of(-2L, 9L, 1L));
+    }
+
+    @Test
+    void aRenewalDuringAMigrationSaysSo() {
+        store.answerWritesBy(() -> CompletableFuture.completedFuture(
+                Result.newBuilder().setRefused(Refused.newBuilder().setReason(Refused.Reason.MIGRATING)).build()));
+
+        assertThat(renew(admin(), List.of(1L)).getFirst().handle((_, failure) -> failure).join())
+                .isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(Refusal.Kind.MIGRATING));
     }
 
     @Test

@@ -16,7 +16,10 @@ import io.grpc.Status;
  */
 record WaitingCall<R>(Calls.Stream<R> stream, KeyWait waiter, Function<KeyWait.Held, R> response, Status keyGone) {
     void start() {
-        stream.onEnd(() -> stream.cleanUp(() -> waiter.leave(ending())));
+        stream.onEnd(() -> {
+            waiter.ended(ending());
+            stream.cleanUp(() -> waiter.leave(ending()));
+        });
         stream.execute(this::step);
     }
 
