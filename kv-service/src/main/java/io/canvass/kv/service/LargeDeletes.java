@@ -1,21 +1,25 @@
 package io.canvass.kv.service;
 
+import io.canvass.proto.kv.v1.KeyRange;
+import io.canvass.proto.kv.v1.DeleteRange;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.kv.store.ResultSizes;
+import io.canvass.kv.store.Validity;
+import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.RangeQuery;
+import io.canvass.proto.kv.v1.Result;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.kv.store.KeySpan;
-import io.canvass.kv.store.KvQueries;
-import io.canvass.kv.store.RangeQuery;
-import io.canvass.kv.store.ResultSizes;
-import io.canvass.kv.store.StoredValue;
-import io.canvass.kv.store.Validity;
-import io.canvass.proto.kv.v1.Command;
-import io.canvass.proto.kv.v1.DeleteRange;
-import io.canvass.proto.kv.v1.Deleted;
-import io.canvass.proto.kv.v1.KeyRange;
-import io.canvass.proto.kv.v1.Refused;
-import io.canvass.proto.kv.v1.Result;
 import org.springframework.stereotype.Component;
+import io.canvass.proto.kv.v1.KeyValue;
+import io.canvass.proto.kv.v1.Deleted;
 
-/** Deletes a range of any size. One that does not fit into a log entry is deleted in parts, which is not atomic. Thread-safe. */
+/**
+ * Deletes a range of any size. One with more keys than a log entry may delete is deleted in parts, which is not atomic. Previous
+ * values that do not fit into a result are read from history. Thread-safe.
+ */
 @Component
 public final class LargeDeletes {
     /** The most memory that the returned entries may need. */
@@ -25,59 +29,77 @@ public final class LargeDeletes {
     private static final long PAGE_BYTES = 256 << 10;
 
     private final Writes writes;
+    private final ReadBarrier reads;
     private final GuardedQueries queries;
 
-    LargeDeletes(Writes writes, GuardedQueries queries) {
+    LargeDeletes(Writes writes, ReadBarrier reads, GuardedQueries queries) {
         this.writes = writes;
+        this.reads = reads;
         this.queries = queries;
     }
 
     /**
      * Returns the results of all parts as one, at the last part's revision.
      *
-     * @throws Refusal of an unknown outcome, if a later part fails
+     * @throws Refusal of an unknown outcome, if it fails after keys were deleted
      */
     public Result delete(KeyRange range, boolean returnsEntries) {
-        DeleteRange.Builder delete = DeleteRange.newBuilder().setRange(range).setReturnPrevious(returnsEntries);
-        Admitted request = Admitted.current().orElseThrow();
         if (returnsEntries) {
-            Result whole = write(delete);
+            Result whole = write(DeleteRange.newBuilder().setRange(range).setReturnPrevious(true));
             Refused.Reason reason = whole.getRefused().getReason();
             if (reason != Refused.Reason.TOO_MANY_KEYS && reason != Refused.Reason.RESULT_TOO_LARGE) {
                 return whole;
             }
-            request.holdBody(measure(Validity.span(range)));
+            reads.awaitRevision(whole.getRevision());
+            Admitted.current().orElseThrow().holdBody(measure(Validity.span(range)));
         }
-        Result part = write(delete.setPartial(true));
-        Deleted.Builder all = part.getDeleted().toBuilder();
-        while (part.getDeleted().getMore()) {
-            request.madeProgress();
-            part = nextPart(delete, all);
-            all.setDeleted(all.getDeleted() + part.getDeleted().getDeleted()).addAllTaken(part.getDeleted().getTakenList());
-        }
-        return part.hasDeleted() ? part.toBuilder().setDeleted(all.clearMore()).build() : part;
+        DeleteRange.Builder delete = DeleteRange.newBuilder().setRange(range).setPartial(true);
+        Result first = write(delete);
+        return first.hasRefused() ? first : finish(delete, first, returnsEntries);
     }
 
     private Result write(DeleteRange.Builder delete) {
         return writes.write(Command.newBuilder().setDeleteRange(delete).build(), Repeat.UNSAFE);
     }
 
-    private Result nextPart(DeleteRange.Builder delete, Deleted.Builder soFar) {
+    private Result finish(DeleteRange.Builder delete, Result first, boolean returnsEntries) {
+        Deleted.Builder all = Deleted.newBuilder();
         String why;
         try {
-            // Other clients may have added keys since the range was measured.
-            Admitted.current().orElseThrow().holdBody(soFar.getTakenList().stream()
-                    .mapToLong(entry -> entry.getKey().size() + entry.getValue().size() + ResultSizes.ENTRY_BYTES)
-                    .sum());
-            Result part = write(delete);
-            if (!part.hasRefused()) {
-                return part;
+            Result part = first;
+            for (; !part.hasRefused(); part = write(delete)) {
+                all.setDeleted(all.getDeleted() + part.getDeleted().getDeleted());
+                if (returnsEntries) {
+                    addPrevious(Validity.span(delete.getRange()), part.getRevision(), all);
+                }
+                if (!part.getDeleted().getMore()) {
+                    return part.toBuilder().setDeleted(all).build();
+                }
+                Admitted.current().orElseThrow().madeProgress();
             }
             why = part.getRefused().getDetail();
-        } catch (Refusal e) {
-            why = e.detail();
+        } catch (RuntimeException e) {
+            why = Refusal.from(e).orElseThrow(() -> e).detail();
         }
-        throw Refusal.unknown("Only a part of the range was deleted, at least " + soFar.getDeleted() + " keys. " + why, Repeat.UNSAFE);
+        throw Refusal.unknown("The request failed after it had deleted " + all.getDeleted() + " keys. " + why, Repeat.UNSAFE);
+    }
+
+    /** A part deletes the first keys that the span had just before. */
+    private void addPrevious(KeySpan span, long revision, Deleted.Builder all) {
+        reads.awaitRevision(revision);
+        long bytes = all.getTakenList().stream().mapToLong(LargeDeletes::bytesOf).sum();
+        RangeQuery query = RangeQuery.of(span, PAGE_ITEMS, PAGE_BYTES).at(revision - 1);
+        while (all.getTakenCount() < all.getDeleted()) {
+            KvQueries.RangePage page = queries.range(query);
+            for (StoredValue entry : page.items().subList(0, Math.min(page.items().size(), all.getDeleted() - all.getTakenCount()))) {
+                KeyValue message = entry.message();
+                all.addTaken(message);
+                bytes += bytesOf(message);
+            }
+            // Other clients may have added keys since the range was measured.
+            Admitted.current().orElseThrow().holdBody(bytes);
+            query = query.after(page.last().orElseThrow());
+        }
     }
 
     /** Refuses a range whose entries are too many to return, before anything is deleted. */
@@ -86,9 +108,7 @@ public final class LargeDeletes {
         long bytes = 0;
         while (true) {
             KvQueries.RangePage page = queries.range(query);
-            for (StoredValue entry : page.items()) {
-                bytes += entry.key().size() + entry.value().size() + ResultSizes.ENTRY_BYTES;
-            }
+            bytes += page.items().stream().map(StoredValue::message).mapToLong(LargeDeletes::bytesOf).sum();
             if (bytes > MAX_RETURNED_BYTES) {
                 throw Refusal.of(Refusal.Kind.INVALID, "The previous values need more than " + MAX_RETURNED_BYTES
                         + " bytes. Nothing was deleted. Delete smaller ranges, or do not ask for the previous values.");
@@ -98,5 +118,9 @@ public final class LargeDeletes {
             }
             query = query.after(page.last().orElseThrow());
         }
+    }
+
+    private static long bytesOf(KeyValue entry) {
+        return entry.getKey().size() + entry.getValue().size() + ResultSizes.ENTRY_BYTES;
     }
 }

@@ -174,19 +174,9 @@ final class ApplyBatch implements AutoCloseable {
         return Optional.ofNullable(keys.get(key)).map(PendingKey::value);
     }
 
-    /** The newest versions that this batch has written to the span's keys, up to a revision. */
-    NavigableMap<byte[], PendingKey> pendingAt(KeySpan span, long upTo) {
-        NavigableMap<byte[], PendingKey> found = new TreeMap<>(Arrays::compareUnsigned);
-        span.within(keys).forEach((key, newest) -> {
-            PendingKey version = newest;
-            while (version != null && version.revision() > upTo) {
-                version = version.earlier();
-            }
-            if (version != null) {
-                found.put(key, version);
-            }
-        });
-        return found;
+    /** What this batch has written to the span's keys. Do not change it. */
+    NavigableMap<byte[], PendingKey> pendingIn(KeySpan span) {
+        return span.within(keys);
     }
 
     void put(byte[] key, KeyState before, KeyState after, ByteString value) throws RocksDBException {

@@ -73,6 +73,10 @@ public final class RangeSelection {
         }
     }
 
+    long offered() {
+        return count;
+    }
+
     /** The entries to return, in order. */
     public List<StoredValue> selected() {
         return best.stream().sorted(order).toList();

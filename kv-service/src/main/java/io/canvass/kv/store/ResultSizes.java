@@ -81,7 +81,7 @@ public final class ResultSizes {
             return ApplyLimits.MAX_RESULT_BYTES;
         }
         int limit = range.getLimit() == 0 ? ApplyLimits.MAX_SCANNED_KEYS : Math.clamp(range.getLimit(), 1, ApplyLimits.MAX_SCANNED_KEYS);
-        boolean isFirstKeys = RangeSelection.needsOnlyFirstKeys(range);
+        boolean isFirstKeys = RangeSelection.needsOnlyFirstKeys(range.toBuilder().clearCounted().build());
         RangeQuery query = RangeQuery.of(Validity.span(range.getRange()), isFirstKeys ? limit : ApplyLimits.MAX_SCANNED_KEYS, MEASURED_BYTES)
                 .only(range.getContent() == Range.Content.KEYS ? RangeQuery.Content.KEYS : RangeQuery.Content.ENTRIES);
         return measured(() -> {

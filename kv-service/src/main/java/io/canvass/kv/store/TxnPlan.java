@@ -165,12 +165,13 @@ final class TxnPlan {
             throw new RefusedException(CommandRefusals.compacted(batch.compactRevision(), revision));
         }
         RangeSelection selection = new RangeSelection(range);
-        long enough = scannedKeys + wanted(range);
         PastKeys.visit(batch, Validity.span(range.getRange()), revision, entry -> {
             scannedKeys(1);
-            scannedBytes(entry.value().size());
-            selection.offer(entry);
-            return scannedKeys < enough;
+            entry.ifPresent(found -> {
+                scannedBytes(found.value().size());
+                selection.offer(found);
+            });
+            return selection.offered() < wanted(range);
         });
         Ranged.Builder ranged = selection.summary();
         for (StoredValue entry : selection.selected()) {

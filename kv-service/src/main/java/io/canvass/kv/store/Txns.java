@@ -108,20 +108,15 @@ final class Txns {
         if (found.size() > limit && !delete.getPartial()) {
             return Result.newBuilder().setRefused(tooManyKeys(found.size()));
         }
-        int fitting = Math.min(found.size(), limit);
+        List<byte[]> part = found.subList(0, Math.min(found.size(), limit));
         long bytes = 0;
-        for (int i = 0; delete.getReturnPrevious() && i < fitting; i++) {
-            byte[] key = found.get(i);
+        for (byte[] key : delete.getReturnPrevious() ? part : List.<byte[]>of()) {
             bytes += (long) key.length + keys.value(key, batch.key(key)).size();
             if (bytes > ApplyLimits.MAX_RESULT_BYTES) {
-                if (!delete.getPartial() || i == 0) {
-                    return Result.newBuilder().setRefused(resultTooLarge(bytes));
-                }
-                fitting = i;
+                return Result.newBuilder().setRefused(resultTooLarge(bytes));
             }
         }
-        return Result.newBuilder()
-                .setDeleted(deleteAll(found.subList(0, fitting), delete.getReturnPrevious()).setMore(fitting < found.size()));
+        return Result.newBuilder().setDeleted(deleteAll(part, delete.getReturnPrevious()).setMore(part.size() < found.size()));
     }
 
     private Deleted.Builder deleteAll(List<byte[]> range, boolean returnsEntries) throws RocksDBException {

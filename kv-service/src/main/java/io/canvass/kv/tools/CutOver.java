@@ -25,6 +25,8 @@ import io.canvass.proto.kv.v1.MigrationStep;
  * deletions are followed instead of counting as writes. Use an instance once.
  */
 final class CutOver {
+    private static final int MAX_ROUNDS = 5;
+
     private final EtcdSource source;
     private final MigrationTarget target;
     private final EtcdFollower follower;
@@ -54,6 +56,16 @@ final class CutOver {
         copyLeases();
         Retries.sleep(quiet.minusNanos(System.nanoTime() - startNanos));
 
+        MigrationStep.Finish finish = catchUp(listed);
+        // Leases that keep expiring must not delay the end for ever.
+        for (int round = 1; round < MAX_ROUNDS && source.revision() != finish.getRevision(); round++) {
+            finish = catchUp(listed);
+        }
+        target.apply(MigrationStep.newBuilder().setFinish(finish));
+    }
+
+    /** Follows the leases that have ended since they were listed, and refuses any other change. */
+    private MigrationStep.Finish catchUp(List<Long> listed) {
         // The leases come first, so that the catch-up includes the deletions of all leases that have ended.
         forgetEndedLeases(new HashSet<>(listed));
         follower.catchUp(this::requireExpiry);
@@ -63,10 +75,7 @@ final class CutOver {
             throw different("The leases differ");
         }
         long revision = target.state().getRevision();
-        target.apply(MigrationStep.newBuilder().setFinish(MigrationStep.Finish.newBuilder()
-                .setRevision(revision)
-                .setKeys(source.count(revision))
-                .setLeases(ttls.size())));
+        return MigrationStep.Finish.newBuilder().setRevision(revision).setKeys(source.count(revision)).setLeases(ttls.size()).build();
     }
 
     private void compareKeys(long revision) {

@@ -133,6 +133,7 @@ final class MigrateCommand {
                     EtcdFollower follower = new EtcdFollower(source, target, text, copy::caughtUp);
                     copy.claim();
                     copy.completeAnd(() -> new CutOver(source, target, follower, text).run(quiet));
+                    warnOfLaterChanges(target.state(), source.revision());
                 }
             } catch (MigrationTarget.TakenOver _) {
                 throw takenOver(target);
@@ -149,11 +150,17 @@ final class MigrateCommand {
         }
         long revision = source.revision();
         boolean same = source.clusterId() == state.getSource() && revision >= state.getRevision();
-        if (same && revision > state.getRevision()) {
-            text().report("The migration was finished earlier. etcd has since reached revision " + revision + ", and those changes"
-                    + " are not copied.");
+        if (same) {
+            warnOfLaterChanges(state, revision);
         }
         return same;
+    }
+
+    private void warnOfLaterChanges(MigrationState finished, long revision) {
+        if (revision > finished.getRevision()) {
+            text().report("The migration is finished. etcd has since reached revision " + revision + ", and those changes are not"
+                    + " copied.");
+        }
     }
 
     @Command(name = "status", description = "Show the progress of the newest migration.")

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compare;
 import io.canvass.proto.kv.v1.DeleteRange;
-import io.canvass.proto.kv.v1.Deleted;
 import io.canvass.proto.kv.v1.FirstRevision;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.LeaseKeepAlives;
@@ -71,15 +70,14 @@ class EtcdCommandLimitsTest extends StoreTest {
                 .build();
         assertThat(apply(reads).getTxn().getResults(1).getRanged().getEntriesList()).hasSize(ApplyLimits.MAX_SCANNED_KEYS);
         assertThat(apply(compares).getTxn().getSucceeded()).isTrue();
-        long full = store.revision();
+        assertThat(apply(then(reading(all().setRevision(store.revision())))).getTxn().getResults(0).getRanged().getEntriesList())
+                .hasSize(ApplyLimits.MAX_SCANNED_KEYS);
 
         apply(put("k/more", "v"));
 
         assertThat(whyRefused(reads)).isEqualTo(Refused.Reason.SCAN_TOO_LARGE);
         assertThat(whyRefused(compares)).isEqualTo(Refused.Reason.SCAN_TOO_LARGE);
         assertThat(whyRefused(then(reading(all().setRevision(store.revision()))))).isEqualTo(Refused.Reason.SCAN_TOO_LARGE);
-        assertThat(apply(then(reading(all().setRevision(full)))).getTxn().getResults(0).getRanged().getEntriesList())
-                .hasSize(ApplyLimits.MAX_SCANNED_KEYS);
         Ranged first = apply(then(reading(all().setLimit(2)))).getTxn().getResults(0).getRanged();
         assertThat(first.getEntriesList()).as("the first keys of a larger range").hasSize(2);
         assertThat(first.getMore()).isTrue();
@@ -92,6 +90,8 @@ class EtcdCommandLimitsTest extends StoreTest {
         assertThat(apply(sorts).hasTxn()).isTrue();
         assertThat(whyRefused(then(putting("other"), reading(all())))).isEqualTo(Refused.Reason.RESULT_TOO_LARGE);
         assertThat(whyRefused(then(Operation.newBuilder().setTakeRange(prefix("k/"))))).isEqualTo(Refused.Reason.RESULT_TOO_LARGE);
+        DeleteRange.Builder takes = DeleteRange.newBuilder().setRange(prefix("k/")).setReturnPrevious(true);
+        assertThat(whyRefused(Command.newBuilder().setDeleteRange(takes).build())).isEqualTo(Refused.Reason.RESULT_TOO_LARGE);
 
         apply(put("k/more", "v"));
 
@@ -103,18 +103,18 @@ class EtcdCommandLimitsTest extends StoreTest {
     }
 
     @Test
-    void aPartialDeleteStopsBeforeItsPreviousValuesBecomeTooLarge() {
-        fill(10, MIB);
-        DeleteRange.Builder delete = DeleteRange.newBuilder().setRange(prefix("k/")).setReturnPrevious(true);
-        assertThat(whyRefused(Command.newBuilder().setDeleteRange(delete).build())).isEqualTo(Refused.Reason.RESULT_TOO_LARGE);
+    void keysThatDidNotExistAtAPastRevisionCountUnlessTheirHistoryIsCompacted() {
+        long empty = apply(put("other", "v")).getRevision();
+        fill(ApplyLimits.MAX_SCANNED_KEYS + 1, 1);
+        assertThat(whyRefused(then(reading(all().setRevision(empty).setLimit(1))))).isEqualTo(Refused.Reason.SCAN_TOO_LARGE);
 
-        Command partial = Command.newBuilder().setDeleteRange(delete.setPartial(true)).build();
-        Deleted first = apply(partial).getDeleted();
-        Deleted second = apply(partial).getDeleted();
+        apply(TestLog.delete("k/100000"));
+        long deleted = apply(TestLog.deleteRange(prefix("k/"))).getRevision();
+        Command reads = then(reading(all().setRevision(deleted)));
+        List<Result> results = applyAll(store, List.of(reads, TestLog.compact(deleted), reads));
 
-        assertThat(List.of(first.getDeleted(), first.getTakenCount(), second.getDeleted(), second.getTakenCount()))
-                .containsExactly(7, 7, 3, 3);
-        assertThat(List.of(first.getMore(), second.getMore())).containsExactly(true, false);
+        assertThat(results.getFirst().getRefused().getReason()).isEqualTo(Refused.Reason.SCAN_TOO_LARGE);
+        assertThat(results.getLast().hasTxn()).isTrue();
     }
 
     @Test

@@ -124,6 +124,14 @@ class KvWritesTest {
         assertInvalid("Nothing was deleted", () -> kv.deleteRange(all().setPrevKv(true).build()));
 
         assertThat(count()).isEqualTo(keys + 1);
-        assertThat(kv.deleteRange(all().setRangeEnd(key(100_000 + keys)).setPrevKv(true).build()).getPrevKvsCount()).isEqualTo(keys);
+        DeleteRangeResponse deleted = kv.deleteRange(all().setRangeEnd(key(100_000 + keys)).setPrevKv(true).build());
+        assertThat(deleted.getPrevKvsList()).extracting(entry -> entry.getValue().size()).hasSize(keys).containsOnly(MIB - 256);
+        RangeRequest before = RangeRequest.newBuilder()
+                .setKey(key(""))
+                .setRangeEnd(key("~"))
+                .setCountOnly(true)
+                .setRevision(deleted.getHeader().getRevision() - 1)
+                .build();
+        assertThat(kv.range(before).getCount()).as("all keys go in one revision").isEqualTo(keys + 1);
     }
 }
