@@ -41,7 +41,6 @@ public final class WatchGroup implements AutoCloseable {
     private final KvQueries queries;
     private final GroupQueue queue;
     private final Watch.Meter meter;
-    private final long maxEventBytes;
 
     private final Set<Watcher> watchers = new LinkedHashSet<>();
     private final SubscriptionIndex index = new SubscriptionIndex();
@@ -65,7 +64,6 @@ public final class WatchGroup implements AutoCloseable {
         this.queries = queries;
         this.queue = queue;
         this.meter = meter;
-        this.maxEventBytes = maxEventBytes;
         this.catchUp = new CatchUp(queries, index, meter, maxEventBytes);
     }
 
