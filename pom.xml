@@ -27,6 +27,7 @@
     <module>spring-boot-starter</module>
     <module>examples</module>
     <module>client-tests</module>
+    <module>tests/etcd-clients</module>
     <module>chart-tests</module>
     <module>benchmarks</module>
   </modules>
