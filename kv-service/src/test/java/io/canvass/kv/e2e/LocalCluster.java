@@ -44,6 +44,7 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
     private Surroundings surroundings = (id, own) -> Map.of();
     private Path folder = Path.of("");
     private boolean ownSessions;
+    private boolean etcdPorts;
     private boolean shared;
 
     private LocalCluster(
@@ -110,6 +111,12 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
         return this;
     }
 
+    /** Gives each node a port for etcd's clients. */
+    LocalCluster withEtcdPorts() {
+        etcdPorts = true;
+        return this;
+    }
+
     /** JUnit calls this only for an extension in a static field. */
     @Override
     public void beforeAll(ExtensionContext context) throws IOException {
@@ -143,6 +150,9 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
         }
         if (ownSessions) {
             nodes.forEach(LocalNode::inOwnSession);
+        }
+        if (etcdPorts) {
+            nodes.forEach(node -> node.serveEtcdOn(Ports.next()));
         }
         Access access = surroundings.access();
         if (!access.equals(Access.OPEN)) {

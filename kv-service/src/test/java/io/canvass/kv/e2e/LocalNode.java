@@ -34,6 +34,7 @@ final class LocalNode implements AutoCloseable {
     private Http http = new Http(Duration.ofSeconds(2));
     private List<String> application;
     private List<String> launcher = List.of();
+    private int etcdPort;
     private @Nullable Process process;
 
     /** @param folder the working directory, which also holds the log */
@@ -72,6 +73,15 @@ final class LocalNode implements AutoCloseable {
     /** Applies from the next start. */
     void inOwnSession() {
         launcher = List.of("setsid");
+    }
+
+    /** Applies from the next start. 0 turns the port off, which a release without it requires. */
+    void serveEtcdOn(int port) {
+        etcdPort = port;
+    }
+
+    int etcdPort() {
+        return etcdPort;
     }
 
     /** Starts the process without waiting for readiness. */
@@ -266,6 +276,9 @@ final class LocalNode implements AutoCloseable {
         command.add(Repository.java());
         command.addAll(application);
         command.addAll(settings.arguments());
+        if (etcdPort != 0) {
+            command.add("--kv.etcd.port=" + etcdPort);
+        }
         return command;
     }
 

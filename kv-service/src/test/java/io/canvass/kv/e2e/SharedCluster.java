@@ -55,7 +55,7 @@ final class SharedCluster implements ParameterResolver, TestWatcher {
     private static Running start() {
         LocalCluster cluster = LocalCluster.of(
                 3, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms", "--kv.raft.log.compact-entries=200",
-                "--kv.raft.log.keep-entries=" + KEPT_ENTRIES);
+                "--kv.raft.log.keep-entries=" + KEPT_ENTRIES).withEtcdPorts();
         try {
             cluster.create();
         } catch (IOException e) {

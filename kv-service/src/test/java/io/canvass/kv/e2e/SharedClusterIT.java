@@ -11,7 +11,7 @@ import org.junit.platform.suite.api.Suite;
 @Suite(failIfNoTests = false)
 @ConfigurationParameter(key = "junit.jupiter.testclass.order.default", value = "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
 @SelectClasses({
-    Guide.class, FreshReads.class, IdempotentWrites.class, HealthReports.class, CatchingUp.class, JavaClientUnderFaults.class,
-    LeaderShutdown.class, RollingRestart.class, KillLoop.class
+    Guide.class, SameAsEtcd.class, EtcdctlCommands.class, FreshReads.class, IdempotentWrites.class, HealthReports.class,
+    CatchingUp.class, JavaClientUnderFaults.class, LeaderShutdown.class, RollingRestart.class, KillLoop.class
 })
 class SharedClusterIT {}
