@@ -44,8 +44,13 @@ final class ClientHistory {
     Optional<String> read(String node, String key, long invoked, Http.Reply reply) {
         Optional<String> value = reply.status() == 404 ? DELETED : Optional.of(reply.body()).filter(_ -> reply.isSuccess());
         // A read that failed says nothing about the key.
-        value.ifPresent(_ -> add(node, sawValue(key, invoked, value), Http.Outcome.ACKNOWLEDGED));
+        value.ifPresent(_ -> read(node, key, invoked, value));
         return value;
+    }
+
+    /** Records a read that has returned this value. */
+    void read(String node, String key, long invoked, Optional<String> value) {
+        add(node, sawValue(key, invoked, value), Http.Outcome.ACKNOWLEDGED);
     }
 
     /**
@@ -55,20 +60,23 @@ final class ClientHistory {
      * @param reply the response to a request with {@code prev=true}, which includes the previous value
      */
     Http.Outcome write(String node, Operation sent, Http.Reply reply) {
-        Operation operation = switch (reply.outcome()) {
-            case ACKNOWLEDGED -> new Operation(
-                    sent.key(),
-                    Operation.Kind.COMPARE_AND_SET,
-                    sent.invoked(),
-                    now(),
-                    sent.value(),
-                    before(sent, reply.json().path("prev")),
-                    true);
-            case PRECONDITION_FAILED -> sawValue(sent.key(), sent.invoked(), value(reply.json().path("current")));
+        return write(node, sent, reply.outcome(), switch (reply.outcome()) {
+            case ACKNOWLEDGED -> before(sent, reply.json().path("prev"));
+            case PRECONDITION_FAILED -> value(reply.json().path("current"));
+            case NOT_APPLIED, UNKNOWN -> Optional.empty();
+        });
+    }
+
+    /** @param found the value that the write has replaced, or that has failed its condition; empty if it has created the key */
+    Http.Outcome write(String node, Operation sent, Http.Outcome outcome, Optional<String> found) {
+        Operation operation = switch (outcome) {
+            case ACKNOWLEDGED ->
+                new Operation(sent.key(), Operation.Kind.COMPARE_AND_SET, sent.invoked(), now(), sent.value(), found, true);
+            case PRECONDITION_FAILED -> sawValue(sent.key(), sent.invoked(), found);
             case NOT_APPLIED, UNKNOWN -> sent;
         };
-        add(node, operation, reply.outcome());
-        return reply.outcome();
+        add(node, operation, outcome);
+        return outcome;
     }
 
     /** The history of the first key that is not linearizable, with one operation per line. */

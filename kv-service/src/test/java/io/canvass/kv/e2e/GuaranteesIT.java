@@ -2,37 +2,47 @@ package io.canvass.kv.e2e;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 import java.util.function.Consumer;
 
+import com.google.protobuf.ByteString;
+import io.canvass.proto.etcd.RangeRequest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
-/** Checks all guarantees of the README at once, on one cluster with TLS and tokens, under kills and pauses. */
+/** Checks all guarantees of the README at once, on one cluster with TLS, tokens and both APIs, under kills and pauses. */
 @Tag("promise")
-@Timeout(900)
+@Timeout(3600)
 class GuaranteesIT {
     /** The test asserts that no election happens, so a busy machine must not cause one. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
     /** Longer than the longest election timer, so that the timer has expired when the node resumes. */
     private static final Duration PAUSE = ELECTION_TIMEOUT.multipliedBy(2).plusSeconds(1);
+    /** Random faults continue until the test has run for so long. Override with {@code -Dcanvass.faults.time=PT10M}. */
+    private static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT0S"));
 
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.in(
-            new Secured(), 3, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms", MixedLoad.QUICK_PROGRESS);
+            new Secured(), 3, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms", MixedLoad.QUICK_PROGRESS)
+            .withEtcdPorts();
 
     @Test
     void allGuaranteesHoldUnderKillsAndPauses() throws InterruptedException {
-        try (MixedLoad load = new MixedLoad(cluster, Secured.application(cluster))) {
+        Pace pace = TIME.isZero() ? Pace.inBursts() : Pace.steady(Duration.ofMillis(50));
+        try (MixedLoad load = new MixedLoad(cluster, Secured.application(cluster), pace)) {
+            long endNanos = System.nanoTime() + TIME.toNanos();
             load.awaitProgress();
             pauseAndRestartFollowers(load);
             replaceLeader(load, LocalNode::pause, LocalNode::resume);
             replaceLeader(load, LocalNode::kill, LocalNode::start);
             crashAllNodes(load);
+            causeRandomFaults(load, endNanos);
             requireAuthentication();
             load.verify();
         }
@@ -72,6 +82,15 @@ class GuaranteesIT {
         load.awaitProgress();
     }
 
+    private void causeRandomFaults(MixedLoad load, long endNanos) throws InterruptedException {
+        NodeFaults faults = new NodeFaults(cluster, new Random(Long.getLong("canvass.seed", System.nanoTime())), PAUSE);
+        while (endNanos - System.nanoTime() > 0) {
+            faults.next();
+            load.awaitProgress();
+        }
+        System.out.println("Random faults: " + faults);
+    }
+
     private void requireUndisturbed(LocalNode leader, long epoch, MixedLoad load) {
         cluster.nodes().forEach(LocalNode::awaitReady);
         load.awaitProgress();
@@ -84,6 +103,11 @@ class GuaranteesIT {
             try (Http anonymous = new Http(LocalNode.START_LIMIT, node.access().withToken(""))) {
                 assertThat(anonymous.put(node.url() + "/v1/kv/anonymous", "v").status()).isEqualTo(401);
                 assertThat(anonymous.get(node.url() + "/v1/kv/counter").status()).isEqualTo(401);
+            }
+            try (EtcdConnection anonymous = new EtcdConnection(node, node.access().withToken(""))) {
+                assertThatThrownBy(() -> anonymous.kv(LocalNode.START_LIMIT)
+                                .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("counter")).build()))
+                        .hasMessage("INVALID_ARGUMENT: etcdserver: user name is empty");
             }
         }
     }

@@ -4,6 +4,8 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -21,6 +23,8 @@ final class LinearizableLoad implements AutoCloseable {
     private final Threads threads = new Threads();
     private final List<RandomClient> clients;
     private final SharedKeys keys;
+    private final Pace pace;
+    private final AtomicLong etcdWrites = new AtomicLong();
     private volatile boolean stopped;
 
     /** Starts the clients. */
@@ -30,12 +34,21 @@ final class LinearizableLoad implements AutoCloseable {
                         "c" + i, urls, history, new Random(seed + i), new Http(i % 2 == 0 ? IMPATIENT : PATIENT, access)))
                 .toList();
         keys = new SharedKeys(clients.getFirst()::create);
-        clients.forEach(client -> threads.start("random-client", () -> {
-            while (!stopped) {
-                client.step(keys);
-                pace.next();
-            }
-        }));
+        this.pace = pace;
+        clients.forEach(client -> start(client::step));
+    }
+
+    /** Starts more clients on the same keys, which use the etcd API. */
+    void addEtcdClients(List<EtcdConnection> nodes, int count, Random random) {
+        for (int i = 0; i < count; i++) {
+            Duration timeout = i % 2 == 0 ? IMPATIENT : PATIENT;
+            start(new RandomEtcdClient("e" + i, nodes, history, new Random(random.nextLong()), timeout, etcdWrites)::step);
+        }
+    }
+
+    void awaitEtcdWrites(int count) {
+        long before = etcdWrites.get();
+        await("acknowledged writes of etcd clients").atMost(PROGRESS_LIMIT).until(() -> etcdWrites.get() >= before + count);
     }
 
     void awaitWrites(int count) {
@@ -56,7 +69,7 @@ final class LinearizableLoad implements AutoCloseable {
         // A final read detects writes that were lost after their key was last used.
         keys.created().forEach(key -> await("reading " + key).atMost(PROGRESS_LIMIT).pollDelay(Duration.ZERO)
                 .until(() -> clients.getLast().read(key)));
-        System.out.println(history.summary());
+        System.out.println(history.summary() + "; etcd clients made " + etcdWrites + " of the writes");
         System.out.println("Longest time without an acknowledged write: " + history.longestPause().toMillis() + " ms");
         long begunNanos = System.nanoTime();
         Optional<String> violation = history.violation();
@@ -69,5 +82,14 @@ final class LinearizableLoad implements AutoCloseable {
     public void close() {
         stop();
         clients.forEach(RandomClient::close);
+    }
+
+    private void start(Consumer<SharedKeys> step) {
+        threads.start("random-client", () -> {
+            while (!stopped) {
+                step.accept(keys);
+                pace.next();
+            }
+        });
     }
 }

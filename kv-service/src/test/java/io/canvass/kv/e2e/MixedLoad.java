@@ -1,6 +1,7 @@
 package io.canvass.kv.e2e;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
@@ -8,7 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /**
  * All loads at once, with one check of all their guarantees: durability, linearizability, idempotency, watches and locks.
- * The clients work in bursts, so that two cores can start nodes meanwhile.
+ * Nodes with an etcd port also get etcd clients, on the same keys.
  * The long tier runs each load alone at full speed.
  */
 final class MixedLoad implements AutoCloseable {
@@ -17,30 +18,46 @@ final class MixedLoad implements AutoCloseable {
 
     private static final String COUNTER = "added";
     private static final int RANDOM_CLIENTS = 4;
+    private static final int ETCD_CLIENTS = 4;
     private static final int STREAMS = 10;
+    /** Prefixes with many changes, few and none. */
+    private static final List<String> ETCD_WATCHES = List.of("", "shared/", "plain-1/", "nobody/");
     private static final Duration PATIENCE = Duration.ofMinutes(1);
 
     private final LocalCluster cluster;
     private final Access access;
-    private final Pace pace = Pace.inBursts();
+    private final Pace pace;
     private final IdempotentWriter additions;
     private final Workload writes;
     private final LinearizableLoad registers;
     private final LockLoad locks;
     private final WatchLoad watches;
+    private final List<EtcdConnection> etcd;
+    private final List<EtcdWatchFollower> etcdWatches = new ArrayList<>();
 
-    /** Starts the clients. */
+    /** Starts the clients. They work in bursts, so that two cores can start nodes meanwhile. */
     MixedLoad(LocalCluster cluster, Access access) {
+        this(cluster, access, Pace.inBursts());
+    }
+
+    MixedLoad(LocalCluster cluster, Access access, Pace pace) {
         long seed = Long.getLong("canvass.seed", System.nanoTime());
         System.out.println("Mixed load with -Dcanvass.seed=" + seed);
         this.cluster = cluster;
         this.access = access;
+        this.pace = pace;
         additions = new IdempotentWriter(COUNTER, new Random(seed));
         writes = Workload.besideOthers(cluster.urls(), access, List.of(additions), pace);
         registers = new LinearizableLoad(cluster.urls(), access, RANDOM_CLIENTS, pace, seed);
         locks = new LockLoad(cluster.urls(), access, pace);
         watches = new WatchLoad(cluster.urls(), access, STREAMS, new Random(seed));
         watches.stallSome();
+        etcd = cluster.nodes().stream().filter(node -> node.etcdPort() != 0).map(node -> new EtcdConnection(node, access)).toList();
+        if (!etcd.isEmpty()) {
+            Random random = new Random(seed);
+            registers.addEtcdClients(etcd, ETCD_CLIENTS, random);
+            ETCD_WATCHES.forEach(prefix -> etcdWatches.add(new EtcdWatchFollower(etcd, prefix, new Random(random.nextLong()))));
+        }
     }
 
     /** Waits only for the writers that avoid a node that does not answer. */
@@ -50,7 +67,12 @@ final class MixedLoad implements AutoCloseable {
 
     void awaitProgress() {
         locks.awaitWrites(1);
-        pace.hurry(() -> registers.awaitWrites(10));
+        pace.hurry(() -> {
+            registers.awaitWrites(10);
+            if (!etcd.isEmpty()) {
+                registers.awaitEtcdWrites(5);
+            }
+        });
         writes.awaitProgress();
     }
 
@@ -70,7 +92,8 @@ final class MixedLoad implements AutoCloseable {
         LocalNode leader = cluster.awaitLeader();
         // A lease that expired later would change the store while the replicas are compared.
         leader.revokeLeases();
-        watches.verify(cluster);
+        long last = watches.verify(cluster);
+        etcdWatches.forEach(watch -> watch.verify(last, WatchFollower.history(cluster.urls(), access, "prefix=" + watch.prefix(), last)));
         try (Keys keys = new Keys(leader.url(), access)) {
             assertThat(watches.changesOf(COUNTER)).as("watched additions").isEqualTo(Long.parseLong(keys.read(COUNTER).body()));
         }
@@ -81,8 +104,10 @@ final class MixedLoad implements AutoCloseable {
     @Override
     public void close() {
         watches.close();
+        etcdWatches.forEach(EtcdWatchFollower::close);
         locks.close();
         registers.close();
         writes.close();
+        etcd.forEach(EtcdConnection::close);
     }
 }

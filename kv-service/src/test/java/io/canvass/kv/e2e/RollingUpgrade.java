@@ -5,12 +5,21 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 
+import com.google.protobuf.ByteString;
+import io.canvass.proto.etcd.LeaseGrantRequest;
+import io.canvass.proto.etcd.LeaseGrpc;
+import io.canvass.proto.etcd.PutRequest;
+import io.canvass.proto.etcd.RangeRequest;
+import io.canvass.raft.transport.Ports;
+import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import tools.jackson.databind.JsonNode;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /**
@@ -21,6 +30,7 @@ import static org.awaitility.Awaitility.await;
 abstract class RollingUpgrade {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String HOLDER = "{\"owner\":\"holder\",\"ttl\":\"1h\"}";
+    private static final long CHOSEN_LEASE = 0x7e57_0000_0000L;
 
     private final List<String> older = Repository.application(olderJar());
 
@@ -47,6 +57,7 @@ abstract class RollingUpgrade {
             // Both releases lead a mixed cluster.
             cluster.transferTo(third);
             load.awaitProgress();
+            requireOnlyOldCommandsOfEtcdClients(second, access);
             crashAsLeader(first, older, load);
             become(second, older, load);
 
@@ -59,11 +70,42 @@ abstract class RollingUpgrade {
             assertThat(succeed(() -> http.send("PUT", second.url() + "/v1/locks/held", HOLDER)).path("token")).isEqualTo(token);
             succeed(() -> http.post(second.url() + "/v1/leases/" + lease + "/keepalive"));
             assertThat(succeed(() -> http.get(third.url() + "/v1/kv/leased?format=json")).path("lease").asString()).isEqualTo(lease);
+            try (EtcdConnection etcd = new EtcdConnection(second, access)) {
+                assertThat(despiteElections(() -> grantChosenLease(etcd))).isEqualTo(CHOSEN_LEASE);
+            }
             load.verify();
         }
     }
 
+    /** A new command would stop the member of the older release, and prevent the rollback. */
+    private static void requireOnlyOldCommandsOfEtcdClients(LocalNode upgraded, Access access) {
+        ByteString key = ByteString.copyFromUtf8("by-etcd");
+        try (EtcdConnection etcd = new EtcdConnection(upgraded, access)) {
+            despiteElections(() -> etcd.kv(PATIENCE).put(PutRequest.newBuilder().setKey(key).setValue(key).build()));
+            assertThat(despiteElections(() -> etcd.kv(PATIENCE).range(RangeRequest.newBuilder().setKey(key).build())).getKvs(0).getValue())
+                    .isEqualTo(key);
+            assertThatThrownBy(() -> despiteElections(() -> grantChosenLease(etcd)))
+                    .hasMessageStartingWith("FAILED_PRECONDITION")
+                    .hasMessageContaining("upgrade");
+        }
+    }
+
+    private static long grantChosenLease(EtcdConnection etcd) {
+        return LeaseGrpc.newBlockingStub(etcd.channel())
+                .withDeadlineAfter(PATIENCE)
+                .leaseGrant(LeaseGrantRequest.newBuilder().setID(CHOSEN_LEASE).setTTL(3600).build())
+                .getID();
+    }
+
+    private static <T> T despiteElections(Callable<T> call) {
+        return await().atMost(PATIENCE)
+                .pollDelay(Duration.ZERO)
+                .ignoreExceptionsMatching(e -> e instanceof StatusRuntimeException && Status.fromThrowable(e).getCode() == Status.Code.UNAVAILABLE)
+                .until(call, _ -> true);
+    }
+
     private void become(LocalNode node, List<String> release, MixedLoad load) {
+        node.serveEtcdOn(release.equals(older) ? 0 : Ports.next());
         node.becomes(release);
         load.awaitProgress();
         System.out.println(node + " runs the " + (release.equals(older) ? "older" : "newer") + " release; "

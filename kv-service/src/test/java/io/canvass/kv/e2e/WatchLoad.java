@@ -37,8 +37,12 @@ final class WatchLoad implements AutoCloseable {
         followers.forEach(WatchFollower::readOn);
     }
 
-    /** Requires each stream to have seen its range's history once, complete and in order. Writes must have stopped. */
-    void verify(LocalCluster cluster) {
+    /**
+     * Requires each stream to have seen its range's history once, complete and in order. Writes must have stopped.
+     *
+     * @return the last revision
+     */
+    long verify(LocalCluster cluster) {
         long last = cluster.nodes().stream().mapToLong(WatchLoad::revision).max().orElseThrow();
         await("all streams at revision " + last)
                 .atMost(CATCH_UP_LIMIT)
@@ -58,6 +62,7 @@ final class WatchLoad implements AutoCloseable {
                 assertThat(follower.seen(last)).as("stream of %s", range).isEqualTo(history);
             });
         }
+        return last;
     }
 
     /** The number of changes of this key that the stream of all keys has delivered. */
