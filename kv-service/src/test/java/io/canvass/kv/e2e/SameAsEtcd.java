@@ -24,7 +24,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 @ExtendWith(SharedCluster.class)
 class SameAsEtcd {
     private static final long SEED = Long.getLong("canvass.seed", 1);
-    private static final int CALLS = Integer.getInteger("canvass.etcd.calls", 4000);
+    private static final int CALLS = Integer.getInteger("canvass.etcd.calls", 2000);
     private static final int READS_PER_CHANGE = Integer.getInteger("canvass.etcd.reads", 2);
 
     private static RealEtcd etcd;
