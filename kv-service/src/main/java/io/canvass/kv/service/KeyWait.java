@@ -43,6 +43,7 @@ public final class KeyWait implements Waiting {
     private @Nullable KeyQueue queue;
     private @Nullable CompletableFuture<Void> barrier;
     private @Nullable Held held;
+    private long rewrittenRevision;
     private boolean left;
 
     enum Kind {
@@ -63,7 +64,7 @@ public final class KeyWait implements Waiting {
 
     /**
      * @param queuedRevision the revision at which the call wrote or found its key
-     * @param revision a revision at which the key was the oldest
+     * @param revision a revision at which the key was the oldest, and at or after every write of the call
      */
     public record Held(Bytes key, long createRevision, long lease, long queuedRevision, long revision) {}
 
@@ -158,6 +159,7 @@ public final class KeyWait implements Waiting {
                 value = Optional.of(asked);
                 return enqueue(call);
             }
+            rewrittenRevision = result.getRevision();
         }
         return place;
     }
@@ -200,7 +202,7 @@ public final class KeyWait implements Waiting {
     }
 
     private Optional<CompletableFuture<?>> hold(Entered call, Queued place, long revision) {
-        held = new Held(call.key(), place.createRevision(), call.lease(), place.revision(), revision);
+        held = new Held(call.key(), place.createRevision(), call.lease(), place.revision(), Math.max(revision, rewrittenRevision));
         return Optional.empty();
     }
 

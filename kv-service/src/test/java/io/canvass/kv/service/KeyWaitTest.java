@@ -100,6 +100,16 @@ class KeyWaitTest extends ServiceTest {
     }
 
     @Test
+    void aCampaignThatChangesItsValueHoldsAtTheRevisionOfThatChange() {
+        hold(1);
+        Caller again = new Caller(admin(), locks.campaign(bytes("l"), 1, bytes("new")));
+        callers.add(again);
+        assertThat(again.finish()).contains("l/1");
+        KeyWait.Held held = again.waiter().held().orElseThrow();
+        assertThat(held.revision()).isEqualTo(store.revision()).isGreaterThan(held.queuedRevision());
+    }
+
+    @Test
     void aCallThatIsCancelledBeforeItsFirstStepWritesNothing() {
         Caller caller = lock(1);
         caller.end(Ending.CANCELLED);
