@@ -11,6 +11,18 @@ all_objects() {
 
 has_settled() { all_objects >objects-before && sleep 3 && all_objects | diff objects-before -; }
 
+# check_objects REVISION: a resource version may differ only if Kubernetes wrote the object after the migration. It does that
+# to pods if the API server was down for long.
+check_objects() {
+    local kept
+    all_objects >objects-after
+    diff <(cut -f1-4 objects-before) <(cut -f1-4 objects-after)
+    same "objects with another version" "" "$(paste objects-before objects-after | awk -F '\t' -v last="$1" '$5 != $10 && $10 <= last')"
+    kept=$(comm -12 objects-before objects-after | cut -f5 | grep -c .)
+    [ "$kept" -gt "$WIDGET_COUNT" ] || fail "only $kept objects kept their resource versions"
+    say "All $(wc -l <objects-before) objects kept their UIDs. $kept kept their resource versions, and Kubernetes may have updated the rest."
+}
+
 scenario_migration() {
     local revision begun
     create_objects
@@ -34,8 +46,7 @@ scenario_migration() {
     start_apiserver
     say "The API server was down for $((SECONDS - begun)) s."
 
-    all_objects | diff objects-before -
-    say "$(wc -l <objects-before) objects kept their UIDs, and $(grep -c '[0-9]$' objects-before) of them their resource versions."
+    check_objects "$revision"
     kubectl replace -f update.json
     ! kubectl replace -f update.json 2>refusal || fail "an outdated resource version was accepted"
     say "An update with a resource version from etcd succeeds once:"
