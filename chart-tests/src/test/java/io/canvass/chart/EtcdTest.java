@@ -67,6 +67,7 @@ class EtcdTest {
         "etcd.port, 9080, etcd.port and ports.peer are both 9080.",
         "etcd.servicePort, 8080, etcd.servicePort and service.port are both 8080.",
         "etcd.url, example.net:2379, at '/etcd/url'",
+        "etcd.url, https://etcd.example.net, at '/etcd/url'",
         "config.kv.etcd.port, 2379, config: kv.etcd.port is set by the chart itself"
     })
     void aWrongValueIsRefused(String path, String value, String words) {

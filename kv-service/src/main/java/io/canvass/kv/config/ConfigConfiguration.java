@@ -7,9 +7,9 @@ import io.canvass.kv.config.HttpAddress.Listener;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.annotation.Value;
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
@@ -70,7 +70,7 @@ public class ConfigConfiguration {
     }
 
     @Bean
-    @ConditionalOnProperty("kv.etcd.port")
+    @Conditional(EtcdPortIsSet.class)
     EtcdCapacity etcdCapacity(KvProperties properties, Environment environment) {
         Capacity.Port port = new Capacity.Port(0, usesTls(environment), false);
         EtcdCapacity capacity = EtcdCapacity.of(properties.etcd(), port, Resources.ofThisProcess());

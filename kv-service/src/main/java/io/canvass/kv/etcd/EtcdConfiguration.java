@@ -1,13 +1,14 @@
 package io.canvass.kv.etcd;
 
-import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
+import io.canvass.kv.config.EtcdPortIsSet;
 import org.springframework.context.annotation.ComponentScan;
+import org.springframework.context.annotation.Conditional;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGenerator;
 
 /** Creates the components of the subpackages, and only if the port is on. */
 @Configuration(proxyBeanMethods = false)
-@ConditionalOnProperty("kv.etcd.port")
+@Conditional(EtcdPortIsSet.class)
 // Some classes have the same simple name as one of the HTTP API.
 @ComponentScan(nameGenerator = FullyQualifiedAnnotationBeanNameGenerator.class)
 class EtcdConfiguration {}

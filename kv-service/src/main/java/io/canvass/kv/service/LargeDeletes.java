@@ -1,20 +1,20 @@
 package io.canvass.kv.service;
 
-import io.canvass.proto.kv.v1.KeyRange;
-import io.canvass.proto.kv.v1.DeleteRange;
-import io.canvass.proto.kv.v1.Refused;
-import io.canvass.kv.store.ResultSizes;
-import io.canvass.kv.store.Validity;
-import io.canvass.kv.store.StoredValue;
-import io.canvass.kv.store.RangeQuery;
-import io.canvass.proto.kv.v1.Result;
-import io.canvass.proto.kv.v1.Command;
-import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.ApplyLimits;
 import io.canvass.kv.store.KeySpan;
-import org.springframework.stereotype.Component;
-import io.canvass.proto.kv.v1.KeyValue;
+import io.canvass.kv.store.KvQueries;
+import io.canvass.kv.store.RangeQuery;
+import io.canvass.kv.store.ResultSizes;
+import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.store.Validity;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.DeleteRange;
 import io.canvass.proto.kv.v1.Deleted;
+import io.canvass.proto.kv.v1.KeyRange;
+import io.canvass.proto.kv.v1.KeyValue;
+import io.canvass.proto.kv.v1.Refused;
+import io.canvass.proto.kv.v1.Result;
+import org.springframework.stereotype.Component;
 
 /**
  * Deletes a range of any size. One with more keys than a log entry may delete is deleted in parts, which is not atomic. Previous

@@ -1,6 +1,5 @@
 package io.canvass.kv.service;
 
-import io.canvass.proto.kv.v1.Refused;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -25,6 +24,7 @@ import io.canvass.kv.store.ApplyLimits;
 import io.canvass.proto.kv.v1.Authority;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseKeepAlives;
+import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import org.jspecify.annotations.Nullable;
 import org.springframework.context.annotation.Lazy;

@@ -1,11 +1,12 @@
 package io.canvass.kv.store;
 
-import java.util.Optional;
-import java.util.NavigableMap;
-import io.canvass.raft.core.Bytes;
-import java.util.function.Predicate;
-import java.util.Map;
 import java.util.Arrays;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+import io.canvass.raft.core.Bytes;
 
 /** Reads a range at an earlier revision while entries are applied. That revision may still be in the {@link ApplyBatch}. */
 final class PastKeys {

@@ -5,7 +5,6 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 
@@ -69,7 +68,7 @@ final class Batch {
 
     /** Finds those of its readers that the batch concerns. Call it once. */
     void match(SubscriptionIndex index, Predicate<Watcher> isReader) {
-        Map<Watcher, Share> found = new IdentityHashMap<>();
+        IdentityHashMap<Watcher, Share> found = new IdentityHashMap<>();
         for (int i = 0; i < events.size(); i++) {
             int at = i;
             Event event = events.get(i);

@@ -1,8 +1,6 @@
 package io.canvass.kv.service;
 
 import java.time.Duration;
-import io.canvass.kv.config.Capacity;
-import static org.awaitility.Awaitility.await;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -12,6 +10,7 @@ import java.util.stream.LongStream;
 
 import io.canvass.kv.api.Rights;
 import io.canvass.kv.api.TestServer;
+import io.canvass.kv.config.Capacity;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.service.KeyWait.Ending;
@@ -27,6 +26,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.awaitility.Awaitility.await;
 
 /** Runs the steps of waiters by hand, so that each race happens every time. */
 @Timeout(60)

@@ -1,6 +1,5 @@
 package io.canvass.kv.service;
 
-import io.canvass.proto.kv.v1.Refused;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -14,6 +13,7 @@ import io.canvass.kv.security.DeniedException;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.service.Renewals.Renewed;
 import io.canvass.kv.store.Right;
+import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -117,7 +117,7 @@ class RenewalsTest extends ServiceTest {
 
     @Test
     void theNumberOfWaitingRenewalsIsLimited() {
-        holdNextWrite();
+        CompletableFuture<Result> _ = holdNextWrite();
         renew(admin(), Collections.nCopies(Renewals.MAX_WAITING, 1L));
         assertThatThrownBy(() -> renew(admin(), List.of(1L)))
                 .isInstanceOfSatisfying(Refusal.class, refusal -> assertThat(refusal.kind()).isEqualTo(Refusal.Kind.OVERLOADED));
@@ -129,7 +129,7 @@ class RenewalsTest extends ServiceTest {
         Admitted other = request(rights.token("other", Rights.grant(Right.WRITE, "a")));
         Admitted reader = request(rights.token("reader", Rights.grant(Right.READ, "a")));
         owner.run(() -> SERVER.bean(LeaseOperations.class).grant(1000, 7));
-        holdNextWrite();
+        CompletableFuture<Result> _ = holdNextWrite();
         renew(admin(), List.of(7L));
 
         assertThat(ttls(renew(owner, List.of(7L)))).containsExactly(1000L);

@@ -71,7 +71,7 @@ class RangeReadTest extends StoreTest {
             for (int i = 0; i < 100; i++) {
                 Range range = range(random).setRevision(revision).build();
                 try (PinnedView view = store.queries().pin()) {
-                    RangeRead read = surveyed(view, range, random.nextInt(3) * 2000);
+                    RangeRead read = surveyed(view, range, random.nextInt(3) * 2000L);
                     Ranged found = rest(read, 1 + random.nextInt(20_000));
                     assertThat(found).as("%s", range).isEqualTo(expected(range, all));
                     assertThat(read.size().encodedBytes()).as("size of %s", range)
@@ -102,7 +102,7 @@ class RangeReadTest extends StoreTest {
         return Range.newBuilder()
                 .setRange(keys)
                 .setCounted(true)
-                .setLimit(random.nextInt(3) * random.nextInt(40))
+                .setLimit((long) random.nextInt(3) * random.nextInt(40))
                 .setContent(Range.Content.forNumber(random.nextInt(5) % 3))
                 .setOrder(Range.Order.forNumber(random.nextInt(10) % 5 * random.nextInt(2)))
                 .setDescending(random.nextInt(3) == 0)

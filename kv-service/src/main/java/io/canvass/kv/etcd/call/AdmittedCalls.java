@@ -103,11 +103,16 @@ final class AdmittedCalls implements Calls {
     @Override
     public <R> void local(StreamObserver<R> out, Supplier<R> work) {
         Exchange.current().requireKnown();
-        anonymous(out, work);
+        withoutLeader(out, work);
     }
 
     @Override
     public <R> void anonymous(StreamObserver<R> out, Supplier<R> work) {
+        node.admission.limitRate(Exchange.current().call().remote());
+        withoutLeader(out, work);
+    }
+
+    private static <R> void withoutLeader(StreamObserver<R> out, Supplier<R> work) {
         Exchange<?, ?> exchange = Exchange.current();
         Admitted request = exchange.admit(Effect.READ);
         exchange.spawn(() -> answer(request, out, work));

@@ -11,10 +11,12 @@ import java.util.concurrent.atomic.AtomicReference;
 import com.google.protobuf.MessageLite;
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.security.Call;
+import io.canvass.kv.security.Caller;
 import io.canvass.kv.service.Admission.Effect;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.Client;
 import io.canvass.kv.tracing.Spans;
+import io.canvass.proto.etcd.LeaseGrpc;
 import io.grpc.ForwardingServerCall;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -224,7 +226,9 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     /** Begins the request in the service layer. Call it once, on the loop. */
     Admitted admit(Effect admitted) {
         effect = admitted;
-        link.admitted();
+        if (!isAnonymous()) {
+            link.admitted();
+        }
         Admitted request = node.admission.admit(call, this);
         whenOver(request::close);
         return request;
@@ -330,7 +334,17 @@ public final class Exchange<Q, R> extends ForwardingServerCall.SimpleForwardingS
     }
 
     boolean isAwaitingAnswer() {
-        return stream == null && getMethodDescriptor().getType().serverSendsOneMessage();
+        return isSingleRenewal() || (stream == null && getMethodDescriptor().getType().serverSendsOneMessage());
+    }
+
+    /** Clients of the JSON gateway renew a lease with one short request, although the method is a stream. */
+    boolean isSingleRenewal() {
+        return link.isJson() && getMethodDescriptor().getFullMethodName().equals(LeaseGrpc.getLeaseKeepAliveMethod().getFullMethodName());
+    }
+
+    /** Whether the call lacks credentials that the node requires. */
+    boolean isAnonymous() {
+        return call.caller() instanceof Caller.Nobody;
     }
 
     public boolean hasEnded() {

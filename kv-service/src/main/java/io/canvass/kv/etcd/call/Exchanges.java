@@ -47,6 +47,9 @@ public final class Exchanges implements AutoCloseable {
     /** One call in this many is kept from streams, so that short calls always get through. */
     private static final int SHORT_CALL_SHARE = 5;
 
+    /** Callers without credentials get at most one call in this many. */
+    private static final int ANONYMOUS_SHARE = 10;
+
     final Admission admission;
     final Backlog backlog;
     final CallMeters meters;
@@ -60,6 +63,7 @@ public final class Exchanges implements AutoCloseable {
     private final long bodyNanos;
     private final Set<Exchange<?, ?>> open = ConcurrentHashMap.newKeySet();
     private final AtomicInteger streams = new AtomicInteger();
+    private final AtomicInteger anonymous = new AtomicInteger();
     private final AtomicInteger working = new AtomicInteger();
     private final GuardedScheduler sweeper = new GuardedScheduler("kv-etcd-calls");
     private volatile boolean crowded;
@@ -102,6 +106,10 @@ public final class Exchanges implements AutoCloseable {
         Exchange<Q, R> exchange =
                 new Exchange<>(this, transport, link, call, identity.denial(), "true".equals(metadata.get(HAS_LEADER)), span);
         open.add(exchange);
+        if (exchange.isAnonymous()) {
+            anonymous.incrementAndGet();
+            exchange.whenOver(anonymous::decrementAndGet);
+        }
         return exchange;
     }
 
@@ -128,7 +136,7 @@ public final class Exchanges implements AutoCloseable {
 
     /** Why a new call may not begin; null if it may. */
     @Nullable Status refusal(Exchange<?, ?> exchange) {
-        if (open.size() > maxCalls) {
+        if (open.size() > maxCalls || (exchange.isAnonymous() && anonymous.get() > maxCalls / ANONYMOUS_SHARE)) {
             return tooMany();
         }
         return exchange.requiresLeader() && leader.refusesNew(exchange.getMethodDescriptor().getType(), reads.view().leaderId())
@@ -148,7 +156,7 @@ public final class Exchanges implements AutoCloseable {
         if (streams.incrementAndGet() > maxCalls - maxCalls / SHORT_CALL_SHARE) {
             throw tooMany().asRuntimeException();
         }
-        if (stopping) {
+        if (stopping && !exchange.isSingleRenewal()) {
             throw EtcdError.STOPPED.exception();
         }
     }
@@ -178,7 +186,7 @@ public final class Exchanges implements AutoCloseable {
     @EventListener(ContextClosedEvent.class)
     void nodeStops() {
         stopping = true;
-        open.forEach(exchange -> exchange.endIfStream(EtcdError.STOPPED.status()));
+        open.stream().filter(exchange -> !exchange.isSingleRenewal()).forEach(exchange -> exchange.endIfStream(EtcdError.STOPPED.status()));
     }
 
     private void sweep() {
@@ -192,7 +200,7 @@ public final class Exchanges implements AutoCloseable {
         crowded = false;
         Status ending = ending();
         for (Exchange<?, ?> exchange : open) {
-            if (ending != null) {
+            if (ending != null && !(stopping && exchange.isSingleRenewal())) {
                 exchange.endIfStream(ending);
             } else if (leader.endsStreams() && exchange.requiresLeader()) {
                 exchange.endIfStream(EtcdError.NO_LEADER.status());

@@ -29,7 +29,7 @@ final class Loops {
     private EventLoopGroup group(int threads, String name) {
         IoHandlerFactory handler = epoll ? EpollIoHandler.newFactory() : NioIoHandler.newFactory();
         return new MultiThreadIoEventLoopGroup(threads, new DefaultThreadFactory(name, true), handler) {
-            /** gRPC registers each connection that it gets, but by then the first bytes have been read. */
+            // gRPC registers each connection that it gets, but by then the first bytes have been read.
             @Override
             public ChannelFuture register(Channel channel) {
                 return channel.isRegistered() ? channel.newSucceededFuture() : super.register(channel);

@@ -1,15 +1,18 @@
 package io.canvass.kv.etcd.server;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 
 import io.grpc.netty.shaded.io.netty.handler.ssl.SslHandler;
+import org.apache.tomcat.util.net.openssl.ciphers.OpenSSLCipherConfigurationParser;
 import org.springframework.boot.ssl.SslBundle;
 import org.springframework.boot.ssl.SslBundles;
-import org.springframework.boot.ssl.SslOptions;
 import org.springframework.boot.web.server.Ssl;
 import org.springframework.boot.web.server.WebServerSslBundle;
 
@@ -18,18 +21,46 @@ final class ServerTls {
     private final Ssl.ClientAuth clientAuth;
     private volatile Material material;
 
-    private record Material(SSLContext context, SslOptions options) {
-        Material(SslBundle bundle) {
-            this(bundle.createSslContext(), bundle.getOptions());
+    /** Both lists hold only names that the JVM supports. Tomcat also leaves the others out. */
+    private record Material(SSLContext context, List<String> protocols, List<String> ciphers) {
+        static Material of(SslBundle bundle) {
+            SSLContext context = bundle.createSslContext();
+            SSLEngine engine = context.createSSLEngine();
+            engine.setUseClientMode(false);
+            String[] protocols = bundle.getOptions().getEnabledProtocols();
+            String[] ciphers = bundle.getOptions().getCiphers();
+            return new Material(
+                    context,
+                    protocols == null || List.of(protocols).contains("all")
+                            ? List.of(engine.getEnabledProtocols())
+                            : supported("protocols", Stream.of(protocols), engine.getSupportedProtocols()),
+                    ciphers == null
+                            ? List.of(engine.getEnabledCipherSuites())
+                            : supported("ciphers", withJavaNames(ciphers), engine.getSupportedCipherSuites()));
+        }
+
+        /** The HTTP port also accepts OpenSSL's names and expressions. */
+        private static Stream<String> withJavaNames(String[] ciphers) {
+            Stream<String> ofOpenSsl = Stream.of(ciphers).filter(name -> !name.startsWith("TLS_"));
+            return Stream.concat(
+                    Stream.of(ciphers), OpenSSLCipherConfigurationParser.parseExpression(ofOpenSsl.collect(Collectors.joining(":"))).stream());
+        }
+
+        private static List<String> supported(String what, Stream<String> wanted, String[] known) {
+            List<String> names = wanted.filter(List.of(known)::contains).distinct().toList();
+            if (names.isEmpty()) {
+                throw new IllegalArgumentException("The etcd port supports none of the TLS " + what + " of the HTTP port");
+            }
+            return names;
         }
     }
 
     private ServerTls(Ssl settings, SslBundles bundles) {
         clientAuth = settings.getClientAuth() == null ? Ssl.ClientAuth.NONE : settings.getClientAuth();
-        material = new Material(WebServerSslBundle.get(settings, bundles));
+        material = Material.of(WebServerSslBundle.get(settings, bundles));
         String name = settings.getBundle();
         if (name != null && !name.isBlank()) {
-            bundles.addBundleUpdateHandler(name, bundle -> material = new Material(bundle));
+            bundles.addBundleUpdateHandler(name, bundle -> material = Material.of(bundle));
         }
     }
 
@@ -43,12 +74,8 @@ final class ServerTls {
         SSLEngine engine = current.context().createSSLEngine();
         engine.setUseClientMode(false);
         SSLParameters parameters = engine.getSSLParameters();
-        if (current.options().getEnabledProtocols() != null) {
-            parameters.setProtocols(current.options().getEnabledProtocols());
-        }
-        if (current.options().getCiphers() != null) {
-            parameters.setCipherSuites(current.options().getCiphers());
-        }
+        parameters.setProtocols(current.protocols().toArray(String[]::new));
+        parameters.setCipherSuites(current.ciphers().toArray(String[]::new));
         switch (clientAuth) {
             case NEED -> parameters.setNeedClientAuth(true);
             case WANT -> parameters.setWantClientAuth(true);

@@ -197,7 +197,8 @@ class PortBudgetsTest {
         jsonWatcher.post("/v3/watch", "{\"create_request\":{\"key\":\"bmV2ZXI=\"}}");
         jsonWatcher.chunk();
         RawHttp writer = kept(new RawHttp(port)).send(RawHttp.head("POST", "/v3/kv/put", "Content-Length: 14") + "{\"key\":");
-        soon().until(() -> gauge("kv.etcd.calls") == 3);
+        RawHttp renewer = kept(new RawHttp(port)).send(RawHttp.head("POST", "/v3/lease/keepalive", "Content-Length: 8") + "{\"ID\":");
+        soon().until(() -> gauge("kv.etcd.calls") == 4);
 
         stopped = true;
         CompletableFuture<Void> stopping = CompletableFuture.runAsync(node::close);
@@ -209,6 +210,8 @@ class PortBudgetsTest {
         RawHttp.Reply late = writer.send("\"YQ==\"}").reply();
         assertThat(late.status()).isEqualTo(200);
         assertThat(late.headers()).containsEntry("connection", "close");
+        assertThat(renewer.send("7}").reply().status()).isEqualTo(200);
+        assertThat(renewer.chunk()).contains("\"ID\":\"7\"");
         stopping.get();
     }
 

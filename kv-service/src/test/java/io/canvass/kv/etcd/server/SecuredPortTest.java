@@ -9,6 +9,7 @@ import java.security.cert.Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 
 import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLParameters;
@@ -16,16 +17,25 @@ import javax.net.ssl.SSLSocket;
 import javax.net.ssl.TrustManager;
 
 import io.canvass.kv.api.HttpCertificates;
+import io.canvass.kv.config.EtcdCapacity;
 import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.etcd.server.Clients.Watcher;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.proto.etcd.KVGrpc;
+import io.canvass.proto.etcd.PutRequest;
+import io.canvass.proto.etcd.PutResponse;
 import io.canvass.raft.transport.TestAuthority;
+import io.grpc.CallOptions;
 import io.grpc.Channel;
+import io.grpc.ClientCall;
 import io.grpc.Grpc;
 import io.grpc.ManagedChannel;
+import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
+import io.grpc.Status;
 import io.grpc.TlsChannelCredentials;
+import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,6 +69,9 @@ class SecuredPortTest {
         files = new HttpCertificates(folder, authority, authority.issue("localhost"));
         node = EtcdNode.start(files.settings(
                 "--server.ssl.client-auth=want", "--kv.security.authentication=true", "--kv.security.audit-writes=true",
+                "--kv.etcd.max-connections=50",
+                // OpenSSL's names, which Tomcat accepts.
+                "--spring.ssl.bundle.pem.http.options.ciphers=ECDHE-ECDSA-AES128-GCM-SHA256,ECDHE-RSA-AES128-GCM-SHA256,TLS_AES_128_GCM_SHA256",
                 "--kv.security.admin-token-file=" + Files.writeString(folder.resolve("admin"), ADMIN)));
         anonymous = connect(List.of());
         administer("PUT", "roles/app", "{\"rights\":[{\"right\":\"read\",\"prefix\":\"app/\"},{\"right\":\"write\",\"prefix\":\"app/\"}]}");
@@ -121,6 +134,31 @@ class SecuredPortTest {
         assertThatThrownBy(() -> write(with(anonymous, "token", "wrong"), "app/a")).hasMessage("UNAUTHENTICATED: etcdserver: invalid auth token");
         assertThat(new Watcher(anonymous, "app/a").end.join().getDescription()).isEqualTo("etcdserver: user name is empty");
         assertThatThrownBy(() -> write(with(node.channel(), "token", ADMIN), "plaintext")).hasMessageStartingWith("UNAVAILABLE");
+    }
+
+    @Test
+    void callsWithoutCredentialsLeaveMostPlacesToOthers() {
+        int places = node.bean(EtcdCapacity.class).calls();
+        Channel stranger = connect(List.of());
+        // As a stream, because gRPC holds back the headers of a unary call until its message is there.
+        MethodDescriptor<PutRequest, PutResponse> put = KVGrpc.getPutMethod().toBuilder().setType(MethodDescriptor.MethodType.BIDI_STREAMING).build();
+        List<ClientCall<PutRequest, PutResponse>> silent = new ArrayList<>();
+        AtomicInteger refused = new AtomicInteger();
+        for (int i = 0; i < places / 2; i++) {
+            silent.add(stranger.newCall(put, CallOptions.DEFAULT));
+            silent.getLast().start(new ClientCall.Listener<>() {
+                @Override
+                public void onClose(Status status, Metadata trailers) {
+                    refused.addAndGet(status.getCode() == Status.Code.RESOURCE_EXHAUSTED ? 1 : 0);
+                }
+            }, new Metadata());
+        }
+
+        await().atMost(Duration.ofMinutes(1)).until(() -> refused.get() >= places / 2 - places / 10);
+        write(with(anonymous, "token", ADMIN), "app/a");
+
+        silent.forEach(call -> call.cancel("done", null));
+        await().atMost(Duration.ofMinutes(1)).until(() -> node.bean(MeterRegistry.class).get("kv.etcd.calls").gauge().value() == 0);
     }
 
     @Test

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 
 import static io.canvass.kv.etcd.watch.WatchClient.PROGRESS;
 import static io.canvass.kv.etcd.watch.WatchClient.cancel;
-import static io.canvass.kv.etcd.watch.WatchClient.create;
+import static io.canvass.kv.etcd.watch.WatchClient.creating;
 import static io.canvass.kv.etcd.watch.WatchClient.key;
 import static java.time.Duration.ZERO;
 import static java.time.Duration.ofMillis;
@@ -194,7 +194,7 @@ class WatchCallTest {
 
     @Test
     void aWatcherWithoutTheRightIsRefusedAndOneThatLosesItIsCancelled() {
-        transport.write(create(key("c")), create(WatchClient.range("a", "c")), create(key("a1")), create(key("a2")), create(key("b")));
+        transport.write(creating(key("c")), creating(WatchClient.range("a", "c")), creating(key("a1")), creating(key("a2")), creating(key("b")));
         assertThat(transport.read(5)).containsExactly(
                 "-1: created canceled " + DENIED, "-1: created canceled " + DENIED, "0: created", "1: created", "2: created");
 
@@ -207,7 +207,7 @@ class WatchCallTest {
     @Test
     void aNewWatcherBeginsAfterEveryRevisionThatTheNodeHasReturned() {
         whileAwaitingReturned = () -> put("a", "returned");
-        transport.write(create(key("a")));
+        transport.write(creating(key("a")));
         assertThat(transport.read(1)).containsExactly("0: created");
         put("a", "new");
         assertThat(transport.read(1)).containsExactly("0: 2=new");
@@ -216,7 +216,7 @@ class WatchCallTest {
     @Test
     void aClientThatNeverReadsHasOneRequestTakenFromIt() {
         for (int i = 0; i < 50; i++) {
-            transport.write(create(key("a")), PROGRESS);
+            transport.write(creating(key("a")), PROGRESS);
         }
         assertThat(transport.unread).hasSize(99);
         assertThat(transport.read(100)).filteredOn(word -> word.equals("-1: progress 0")).hasSize(50);
@@ -224,8 +224,8 @@ class WatchCallTest {
 
     @Test
     void onlyAnIdleWatcherThatAskedGetsProgressUnderItsId() {
-        transport.write(create(key("a")), create(key("b").setProgressNotify(true).setStartRevision(base + 100)),
-                create(key("b").setProgressNotify(true)));
+        transport.write(creating(key("a")), creating(key("b").setProgressNotify(true).setStartRevision(base + 100)),
+                creating(key("b").setProgressNotify(true)));
         transport.read(3);
         put("other", "x");
         assertThat(transport.read(3)).endsWith("2: progress 1").allMatch(word -> word.startsWith("2: progress"));
@@ -235,12 +235,12 @@ class WatchCallTest {
     void aWatcherPastTheLimitIsRefusedAndTheOthersContinue() {
         int limit = 10 * TestServer.WATCHES.maxStreams();
         for (int i = 0; i <= limit; i++) {
-            transport.write(create(key("a" + i)));
+            transport.write(creating(key("a" + i)));
         }
         assertThat(transport.read(limit + 1).subList(limit - 1, limit + 1)).satisfiesExactly(
                 last -> assertThat(last).isEqualTo(limit - 1 + ": created"),
                 refused -> assertThat(refused).startsWith("-1: created canceled canvass: ").contains("kv.watch.max-streams"));
-        transport.write(cancel(0), create(key("b")));
+        transport.write(cancel(0), creating(key("b")));
         assertThat(transport.read(2)).containsExactly("0: canceled", limit + ": created");
         put("a1", "x");
         assertThat(transport.read(1)).containsExactly("1: 1=x");
@@ -251,10 +251,10 @@ class WatchCallTest {
         put("a", "x");
         store.compact(put("a", "y"));
         for (int i = 0; i <= 100; i++) {
-            transport.write(create(key("a").setStartRevision(base + 1)));
+            transport.write(creating(key("a").setStartRevision(base + 1)));
         }
         assertThat(transport.read(202)).endsWith("100: created", "100: canceled compacted 2");
-        transport.write(cancel(0), create(key("a").setWatchId(1)), cancel(1), create(key("a").setWatchId(1)));
+        transport.write(cancel(0), creating(key("a").setWatchId(1)), cancel(1), creating(key("a").setWatchId(1)));
 
         assertThat(transport.read(3)).containsExactly(
                 "-1: created canceled mvcc: duplicate watch ID provided on the WatchStream", "1: canceled", "1: created");
@@ -262,7 +262,7 @@ class WatchCallTest {
 
     /** Two watchers need the same page of history, and the client has read it for the first. */
     private void stallInAPage() {
-        transport.write(create(key("a")), create(key("a")));
+        transport.write(creating(key("a")), creating(key("a")));
         transport.read(2);
         for (int i = 0; i < 12; i++) {
             put("a", "x".repeat(60_000));
@@ -292,7 +292,7 @@ class WatchCallTest {
     @Test
     @Order(Integer.MAX_VALUE)
     void aStoppingNodeEndsAStalledStreamAsUnavailable() {
-        transport.write(create(key("a")));
+        transport.write(creating(key("a")));
         transport.read(1);
         SERVER.hub().close();
         transport.work();

@@ -57,7 +57,7 @@ final class WatchClient implements AutoCloseable {
         return key(start).setRangeEnd(ByteString.copyFromUtf8(end));
     }
 
-    static WatchRequest create(WatchCreateRequest.Builder watcher) {
+    static WatchRequest creating(WatchCreateRequest.Builder watcher) {
         return WatchRequest.newBuilder().setCreateRequest(watcher).build();
     }
 

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 
 import static io.canvass.kv.etcd.watch.WatchClient.PROGRESS;
 import static io.canvass.kv.etcd.watch.WatchClient.cancel;
-import static io.canvass.kv.etcd.watch.WatchClient.create;
+import static io.canvass.kv.etcd.watch.WatchClient.creating;
 import static io.canvass.kv.etcd.watch.WatchClient.key;
 import static io.canvass.kv.etcd.watch.WatchClient.range;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -81,34 +81,34 @@ class WatchServiceTest {
 
     @Test
     void idsCountFromZeroAndARefusalLeavesTheStreamOpen() throws Exception {
-        assertThat(ask(create(key(a).setWatchId(1)))).isEqualTo("1: created");
-        assertThat(ask(create(key(b)))).isEqualTo("0: created");
-        assertThat(ask(create(range(b, a)))).isEqualTo("-1: created canceled mvcc: watcher range is empty");
-        assertThat(ask(create(range(a, a)))).isEqualTo("-1: created canceled mvcc: watcher range is empty");
-        assertThat(ask(create(key(a).setWatchId(1))))
+        assertThat(ask(creating(key(a).setWatchId(1)))).isEqualTo("1: created");
+        assertThat(ask(creating(key(b)))).isEqualTo("0: created");
+        assertThat(ask(creating(range(b, a)))).isEqualTo("-1: created canceled mvcc: watcher range is empty");
+        assertThat(ask(creating(range(a, a)))).isEqualTo("-1: created canceled mvcc: watcher range is empty");
+        assertThat(ask(creating(key(a).setWatchId(1))))
                 .isEqualTo("-1: created canceled mvcc: duplicate watch ID provided on the WatchStream");
-        assertThat(ask(create(key(b)))).isEqualTo("2: created");
-        assertThat(ask(create(key(b).setWatchId(-7)))).isEqualTo("-7: created");
+        assertThat(ask(creating(key(b)))).isEqualTo("2: created");
+        assertThat(ask(creating(key(b).setWatchId(-7)))).isEqualTo("-7: created");
         assertThat(ask(cancel(0))).isEqualTo("0: canceled");
         client.send(cancel(0));
         client.send(cancel(99));
         client.send(WatchRequest.getDefaultInstance());
-        assertThat(ask(create(key(b)))).as("a cancelled ID is not assigned again").isEqualTo("3: created");
+        assertThat(ask(creating(key(b)))).as("a cancelled ID is not assigned again").isEqualTo("3: created");
         put(a, "x");
         assertThat(next()).isEqualTo("1: 1=x");
     }
 
     @Test
     void aNegativeStartAndTheIdOfAllWatchersAreRefused() throws Exception {
-        assertThat(ask(create(key(a).setStartRevision(-1))))
+        assertThat(ask(creating(key(a).setStartRevision(-1))))
                 .isEqualTo("-1: created canceled etcdserver: mvcc: required revision has been compacted");
-        assertThat(ask(create(key(a).setWatchId(-1)))).startsWith("-1: created canceled canvass: The watch ID -1 is reserved");
+        assertThat(ask(creating(key(a).setWatchId(-1)))).startsWith("-1: created canceled canvass: The watch ID -1 is reserved");
     }
 
     @Test
     void eventsBeginAfterTheCreatedHeaderAndADeletionHasOnlyKeyAndRevision() throws Exception {
         put(a, "x");
-        assertThat(number(client.ask(create(range(a, end).setPrevKv(true))).getHeader().getRevision())).isEqualTo(1);
+        assertThat(number(client.ask(creating(range(a, end).setPrevKv(true))).getHeader().getRevision())).isEqualTo(1);
         put(b, "y");
         assertThat(next()).isEqualTo("0: 2=y");
         long revision = delete(a, end);
@@ -123,8 +123,8 @@ class WatchServiceTest {
     @Test
     void aFilterSendsNoEmptyResponseAndPreviousValuesComeOnlyOnRequest() throws Exception {
         put(a, "x");
-        client.ask(create(key(a).addFilters(FilterType.NOPUT)));
-        client.ask(create(key(a).addFilters(FilterType.NODELETE).setPrevKv(true)));
+        client.ask(creating(key(a).addFilters(FilterType.NOPUT)));
+        client.ask(creating(key(a).addFilters(FilterType.NODELETE).setPrevKv(true)));
         put(a, "y");
         assertThat(next()).isEqualTo("1: 2=y<x");
         delete(a, "");
@@ -134,12 +134,12 @@ class WatchServiceTest {
 
     @Test
     void anEmptyKeyIsTheZeroByteAndAZeroEndHasNoBound() throws Exception {
-        client.ask(create(key("")));
+        client.ask(creating(key("")));
         put("\0", "x");
         assertThat(next()).isEqualTo("0: 1=x");
         delete("\0", "");
         assertThat(next()).isEqualTo("0: 2-");
-        client.ask(create(range(b, "\0").addFilters(FilterType.NODELETE)));
+        client.ask(creating(range(b, "\0").addFilters(FilterType.NODELETE)));
         put(a, "y");
         put(end, "z");
         assertThat(next()).isEqualTo("1: 4=z");
@@ -149,13 +149,13 @@ class WatchServiceTest {
     void aCompactedStartIsCreatedAndThenCancelled() throws Exception {
         put(a, "x");
         compact(put(a, "y"));
-        assertThat(ask(create(key(a).setStartRevision(written.getFirst())))).isEqualTo("0: created");
+        assertThat(ask(creating(key(a).setStartRevision(written.getFirst())))).isEqualTo("0: created");
         WatchResponse compacted = client.next();
         assertThat(WatchClient.word(compacted, this::number)).isEqualTo("0: canceled compacted 2");
         assertThat(compacted.getHeader().getRevision()).isZero();
         assertThat(ask(cancel(0))).isEqualTo("0: canceled");
 
-        assertThat(ask(create(key(a).setStartRevision(written.getLast()).setPrevKv(true)))).isEqualTo("1: created");
+        assertThat(ask(creating(key(a).setStartRevision(written.getLast()).setPrevKv(true)))).isEqualTo("1: created");
         assertThat(next()).isEqualTo("1: 2=y");
     }
 
@@ -163,7 +163,7 @@ class WatchServiceTest {
     void progressNeedsAWatcherAndCoversOtherKeysAndAFutureStartWaits() throws Exception {
         client.send(PROGRESS);
         long start = put(a, "x") + 3;
-        assertThat(ask(create(key(a).setStartRevision(start)))).isEqualTo("0: created");
+        assertThat(ask(creating(key(a).setStartRevision(start)))).isEqualTo("0: created");
         while (written.getLast() < start) {
             put(a, "y");
         }
@@ -174,7 +174,7 @@ class WatchServiceTest {
 
     @Test
     void watchersContinueAfterAHalfClose() throws Exception {
-        client.ask(create(key(a)));
+        client.ask(creating(key(a)));
         client.halfClose();
         for (int i = 1; i <= 3; i++) {
             put(a, "x");
@@ -188,9 +188,9 @@ class WatchServiceTest {
             put(a + i, "x".repeat(900_000));
         }
         long revision = delete(a, b);
-        client.ask(create(range(a, b).setPrevKv(true).setStartRevision(revision)));
+        client.ask(creating(range(a, b).setPrevKv(true).setStartRevision(revision)));
         assertThat(client.next().getEventsCount()).isEqualTo(5);
-        client.ask(create(range(a, b).setPrevKv(true).setStartRevision(revision).setFragment(true)));
+        client.ask(creating(range(a, b).setPrevKv(true).setStartRevision(revision).setFragment(true)));
 
         assertThat(List.of(client.next(), client.next(), client.next()))
                 .map(part -> part.getEventsCount() + " " + part.getFragment())
@@ -199,7 +199,7 @@ class WatchServiceTest {
 
     @Test
     void aClientThatStallsMissesNothing() throws Exception {
-        client.ask(create(key(a)));
+        client.ask(creating(key(a)));
         for (int i = 0; i < 100; i++) {
             put(a, "x".repeat(100_000));
         }
@@ -217,7 +217,7 @@ class WatchServiceTest {
         WatchHub hub = EtcdNode.shared().bean(WatchHub.class);
         int watchers = 5000;
         for (int i = 0; i < watchers; i++) {
-            client.send(create(key(a)));
+            client.send(creating(key(a)));
         }
         for (int i = 0; i < watchers; i++) {
             assertThat(next()).isEqualTo(i + ": created");
