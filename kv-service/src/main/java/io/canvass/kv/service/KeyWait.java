@@ -154,7 +154,12 @@ public final class KeyWait implements Waiting {
         queued = place;
         value = value.filter(kept -> kept.size() <= MAX_KEPT_VALUE_BYTES);
         if (kind == Kind.CAMPAIGN && !place.hasValue()) {
-            Result result = RefusedCommand.accepted(locks.rewrite(call.key(), place.createRevision(), call.lease(), asked));
+            Result result = locks.rewrite(call.key(), place.createRevision(), call.lease(), asked);
+            if (result.getRefused().getReason() == Refused.Reason.LEASE_NOT_FOUND) {
+                // The key has outlived its lease, and would lead for ever.
+                locks.resign(ByteString.copyFrom(call.key().array()), place.createRevision());
+            }
+            RefusedCommand.accepted(result);
             if (!result.getTxn().getSucceeded()) {
                 value = Optional.of(asked);
                 return enqueue(call);

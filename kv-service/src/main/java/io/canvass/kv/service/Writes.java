@@ -1,5 +1,6 @@
 package io.canvass.kv.service;
 
+import java.util.concurrent.atomic.AtomicLong;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +43,7 @@ public final class Writes {
     private final ReadBarrier reads;
     private final GuardedQueries queries;
     private final RetryMeters retries;
+    private final AtomicLong highestRevision = new AtomicLong();
 
     Writes(
             Replication replication,
@@ -67,6 +69,11 @@ public final class Writes {
     /** This node's current view of the leader. Makes no network call. */
     public ClusterView view() {
         return replication.view();
+    }
+
+    /** The highest revision that a write through this node has reached. The node's own store may not have it yet. */
+    public long highestRevision() {
+        return highestRevision.get();
     }
 
     /** Replicates a command that has no idempotency key, and waits for its result. */
@@ -223,7 +230,11 @@ public final class Writes {
 
     private Result await(CompletableFuture<Result> begun, Attempt attempt) {
         try {
-            return Pending.join(begun);
+            Result result = Pending.join(begun);
+            if (result.getRevision() > highestRevision.get()) {
+                highestRevision.accumulateAndGet(result.getRevision(), Math::max);
+            }
+            return result;
         } catch (ReplicationException e) {
             throw ClusterRefusals.explained(attempt, e, replication, timeout);
         } catch (InterruptedException e) {

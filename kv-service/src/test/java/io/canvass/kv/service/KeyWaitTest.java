@@ -285,6 +285,18 @@ class KeyWaitTest extends ServiceTest {
     }
 
     @Test
+    void aCampaignDeletesItsKeyIfThatHasOutlivedItsLease() {
+        store.seed(Bytes.ofUtf8("l/1"), new byte[0]);
+        store.revoke(1);
+        Caller candidate = new Caller(admin(), locks.campaign(bytes("l"), 1, bytes("new")));
+
+        assertThatThrownBy(candidate::step).isInstanceOf(RefusedCommand.class);
+
+        assertThat(store.contents()).isEmpty();
+        assertThat(SERVER.bean(Writes.class).highestRevision()).isGreaterThanOrEqualTo(store.revision());
+    }
+
+    @Test
     void aWaiterOutlastsATimeWithoutALeader() {
         hold(1);
         Caller caller = lock(2).waiting();

@@ -1,5 +1,6 @@
 package io.canvass.kv.etcd.call;
 
+import io.canvass.kv.service.Writes;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.kv.service.GuardedQueries;
@@ -7,18 +8,20 @@ import io.canvass.kv.service.ReadBarrier;
 import io.canvass.proto.etcd.ResponseHeader;
 import org.springframework.stereotype.Component;
 
-/** Remembers the highest revision that this node has put into a header. */
+/** Remembers the highest revision that this node has put into a header, or has written. */
 @Component
 final class ReturnedRevisions implements Headers {
     private final EtcdIds ids;
     private final ReadBarrier reads;
     private final GuardedQueries queries;
+    private final Writes writes;
     private final AtomicLong returned = new AtomicLong();
 
-    ReturnedRevisions(EtcdIds ids, ReadBarrier reads, GuardedQueries queries) {
+    ReturnedRevisions(EtcdIds ids, ReadBarrier reads, GuardedQueries queries, Writes writes) {
         this.ids = ids;
         this.reads = reads;
         this.queries = queries;
+        this.writes = writes;
     }
 
     @Override
@@ -34,19 +37,24 @@ final class ReturnedRevisions implements Headers {
                 .build();
     }
 
+    /** A call can write after the revision in its header, or fail after a write. */
+    private long highest() {
+        return Math.max(returned.get(), writes.highestRevision());
+    }
+
     @Override
     public ResponseHeader now() {
-        return at(Math.max(queries.revision(), returned.get()));
+        return at(Math.max(queries.revision(), highest()));
     }
 
     @Override
     public boolean isCaughtUp() {
-        return returned.get() <= queries.revision();
+        return highest() <= queries.revision();
     }
 
     @Override
     public void awaitReturned() {
-        long wanted = returned.get();
+        long wanted = highest();
         if (wanted > queries.revision()) {
             reads.awaitRevision(wanted);
         }

@@ -47,8 +47,6 @@ final class EtcdElections extends ElectionGrpc.ElectionImplBase {
 
     /** As in etcd, the header is that of the write, however long the candidate has waited. */
     private CampaignResponse elected(ByteString name, KeyWait.Held held) {
-        // A new value is written after that revision, and later reads on this node must see it.
-        headers.at(held.revision());
         return CampaignResponse.newBuilder()
                 .setHeader(headers.at(held.queuedRevision()))
                 .setLeader(LeaderKey.newBuilder()

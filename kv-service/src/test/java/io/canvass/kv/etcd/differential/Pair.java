@@ -76,7 +76,7 @@ final class Pair {
         Side.Replies ofEtcd = etcd.start(call);
         Side.Replies ofCanvass = canvass.start(call);
         ArrayNode expected = all(call, ofEtcd);
-        // A campaign may write again after the revision in its header.
+        // A campaign may write again after the revision in its header, or write and fail.
         history.await(call.name().equals("Campaign") ? revision(etcd) : Json.number(expected.at("/0/header/revision")));
         compare(call, expected, all(call, ofCanvass));
         return expected.get(0);
