@@ -34,6 +34,8 @@ import io.canvass.raft.core.Bytes;
  * permissions, and a large result is counted against the memory budget. Another principal's lease is reported as not found.
  */
 public final class GuardedQueries implements KvQueries {
+    private static final long TURN_NANOS = 1_000_000;
+
     private final KvQueries queries;
     private final Security security;
 
@@ -85,6 +87,17 @@ public final class GuardedQueries implements KvQueries {
     PinnedView pin(Runnable beforeScan) {
         PinnedView view = queries.pin();
         view.guardWith(new PinnedView.Guard() {
+            private long turnBeganNanos = System.nanoTime();
+
+            @Override
+            @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted, so a long read would delay other requests.
+            public void giveWay() {
+                if (System.nanoTime() - turnBeganNanos > TURN_NANOS) {
+                    Thread.yield();
+                    turnBeganNanos = System.nanoTime();
+                }
+            }
+
             @Override
             public void require(RequiredPermission need) {
                 GuardedQueries.this.require(need);

@@ -1,10 +1,10 @@
 package io.canvass.kv.store;
 
+import java.util.LinkedHashSet;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -44,7 +44,7 @@ final class Database implements AutoCloseable {
     private final RecentKeys recent = new RecentKeys(RecentKeys.MAX_BYTES);
     private final ResultSummaries resultSummaries = new ResultSummaries();
     private final KnownCounts counts = new KnownCounts(KnownCounts.MAX_BYTES);
-    private final Set<ReadView> pinned = new HashSet<>();
+    private final Set<ReadView> pinned = new LinkedHashSet<>();
     private final EmptySpans withoutKeys = new EmptySpans();
     private final EmptySpans withoutRows = new EmptySpans();
     private final HistorySpace historySpace;

@@ -11,13 +11,10 @@ import java.util.function.Supplier;
  * <p>One thread at a time may read. Any thread may close the view, which never waits for a slice.
  */
 public final class PinnedView implements AutoCloseable {
-    private static final long TURN_NANOS = 1_000_000;
-
     private final KvStore store;
     private final Database database;
     private final ReadView view;
     private Guard guard = new Guard() {};
-    private long turnBeganNanos = System.nanoTime();
     // Guarded by this.
     private boolean reading;
     private boolean closed;
@@ -25,6 +22,9 @@ public final class PinnedView implements AutoCloseable {
     /** Decides whether each slice may be read. Its methods refuse by throwing. */
     public interface Guard {
         default void require(RequiredPermission need) {}
+
+        /** Called before each slice of a long read, which may then let other threads run. */
+        default void giveWay() {}
 
         /** Runs a slice that visits many rows, exactly once. */
         default <T> T scan(Supplier<T> slice) {
@@ -69,15 +69,6 @@ public final class PinnedView implements AutoCloseable {
 
     Guard guard() {
         return guard;
-    }
-
-    /** Call it before each slice. */
-    @SuppressWarnings("ThreadPriorityCheck") // Virtual threads are not preempted, so a long read would delay other requests.
-    void giveWay() {
-        if (System.nanoTime() - turnBeganNanos > TURN_NANOS) {
-            Thread.yield();
-            turnBeganNanos = System.nanoTime();
-        }
     }
 
     /** Reads one slice. */

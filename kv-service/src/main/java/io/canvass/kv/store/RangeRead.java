@@ -224,7 +224,7 @@ public final class RangeRead {
                 throw new IllegalStateException("A pinned range has fewer keys than before");
             }
         } else {
-            view.giveWay();
+            view.guard().giveWay();
             view.read(need, (database, state) -> addSorted(page, database, state));
         }
         if (!hasMorePages()) {

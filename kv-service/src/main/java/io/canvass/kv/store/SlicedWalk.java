@@ -48,13 +48,13 @@ final class SlicedWalk {
 
     /** Visits one slice, as one of the node's few concurrent scans. */
     void scan(BooleanSupplier visitor) {
-        view.giveWay();
+        view.guard().giveWay();
         done = rest.isOnly() ? slice(visitor) : view.guard().scan(() -> slice(visitor));
     }
 
     /** Visits one slice without waiting for other scans, for a response that has begun and can no longer be refused. */
     void read(BooleanSupplier visitor) {
-        view.giveWay();
+        view.guard().giveWay();
         done = slice(visitor);
     }
 

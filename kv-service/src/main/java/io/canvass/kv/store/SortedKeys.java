@@ -6,7 +6,6 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
-import java.util.concurrent.ThreadLocalRandom;
 
 import io.canvass.proto.kv.v1.Range;
 import io.canvass.raft.core.Bytes;
@@ -119,11 +118,13 @@ final class SortedKeys {
     }
 
     private void rankByValue(Tie tie) {
-        Ranked pivot = keys.get(ThreadLocalRandom.current().nextInt(tie.from(), tie.to()));
+        // The state's hash scatters the pivots, so that no order of the values takes quadratic time.
+        long scattered = HashChain.raise(HashChain.raise(view.state().stateHash(), tie.from()), tie.to());
+        Ranked pivot = keys.get(tie.from() + Math.floorMod(scattered, tie.to() - tie.from()));
         int next = tie.from();
         while (next < tie.to()) {
             int from = next;
-            view.giveWay();
+            view.guard().giveWay();
             next = view.guard().scan(() -> view.read(need, (database, state) -> {
                 byte[] pivotValue = pivot.entry(database, state).value().array();
                 long bytes = 0;
