@@ -1,9 +1,9 @@
 package io.canvass.kv.service;
 
-import java.util.concurrent.atomic.AtomicLong;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.config.KvProperties;

@@ -1,10 +1,10 @@
 package io.canvass.kv.etcd.call;
 
-import io.canvass.kv.service.Writes;
 import java.util.concurrent.atomic.AtomicLong;
 
 import io.canvass.kv.service.GuardedQueries;
 import io.canvass.kv.service.ReadBarrier;
+import io.canvass.kv.service.Writes;
 import io.canvass.proto.etcd.ResponseHeader;
 import org.springframework.stereotype.Component;
 
