@@ -43,7 +43,6 @@ public final class KeyWait implements Waiting {
     private @Nullable KeyQueue queue;
     private @Nullable CompletableFuture<Void> barrier;
     private @Nullable Held held;
-    private long rewrittenRevision;
     private boolean left;
 
     enum Kind {
@@ -64,7 +63,7 @@ public final class KeyWait implements Waiting {
 
     /**
      * @param queuedRevision the revision at which the call wrote or found its key
-     * @param revision a revision at which the key was the oldest, and at or after every write of the call
+     * @param revision a revision at which the key was the oldest
      */
     public record Held(Bytes key, long createRevision, long lease, long queuedRevision, long revision) {}
 
@@ -156,7 +155,7 @@ public final class KeyWait implements Waiting {
         if (kind == Kind.CAMPAIGN && !place.hasValue()) {
             Result result = locks.rewrite(call.key(), place.createRevision(), call.lease(), asked);
             if (result.getRefused().getReason() == Refused.Reason.LEASE_NOT_FOUND) {
-                // The key has outlived its lease, and would lead for ever.
+                // The key has outlived its lease, and would otherwise stay the leader.
                 locks.resign(ByteString.copyFrom(call.key().array()), place.createRevision());
             }
             RefusedCommand.accepted(result);
@@ -164,7 +163,6 @@ public final class KeyWait implements Waiting {
                 value = Optional.of(asked);
                 return enqueue(call);
             }
-            rewrittenRevision = result.getRevision();
         }
         return place;
     }
@@ -207,7 +205,7 @@ public final class KeyWait implements Waiting {
     }
 
     private Optional<CompletableFuture<?>> hold(Entered call, Queued place, long revision) {
-        held = new Held(call.key(), place.createRevision(), call.lease(), place.revision(), Math.max(revision, rewrittenRevision));
+        held = new Held(call.key(), place.createRevision(), call.lease(), place.revision(), revision);
         return Optional.empty();
     }
 

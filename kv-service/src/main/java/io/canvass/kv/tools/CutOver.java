@@ -57,7 +57,7 @@ final class CutOver {
         Retries.sleep(quiet.minusNanos(System.nanoTime() - startNanos));
 
         MigrationStep.Finish finish = catchUp(listed);
-        // Leases that keep expiring must not delay the end for ever.
+        // Leases that keep expiring must not keep the migration from finishing.
         for (int round = 1; round < MAX_ROUNDS && source.revision() != finish.getRevision(); round++) {
             finish = catchUp(listed);
         }

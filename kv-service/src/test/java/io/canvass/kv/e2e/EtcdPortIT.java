@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What etcd's clients see when nodes stop. */
-@Tag("long")
+@Tag("promise")
 @Timeout(600)
 class EtcdPortIT {
     private static final String HAS_LEADER = "Grpc-Metadata-Hasleader: true";

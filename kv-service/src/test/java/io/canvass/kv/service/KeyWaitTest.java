@@ -100,13 +100,14 @@ class KeyWaitTest extends ServiceTest {
     }
 
     @Test
-    void aCampaignThatChangesItsValueHoldsAtTheRevisionOfThatChange() {
+    void laterReadsWaitForTheValueThatARepeatedCampaignWrote() {
         hold(1);
         Caller again = new Caller(admin(), locks.campaign(bytes("l"), 1, bytes("new")));
         callers.add(again);
         assertThat(again.finish()).contains("l/1");
         KeyWait.Held held = again.waiter().held().orElseThrow();
-        assertThat(held.revision()).isEqualTo(store.revision()).isGreaterThan(held.queuedRevision());
+        assertThat(SERVER.bean(Writes.class).highestRevision()).isGreaterThanOrEqualTo(store.revision());
+        assertThat(store.revision()).isGreaterThan(held.queuedRevision());
     }
 
     @Test
