@@ -15,7 +15,7 @@ x-node: &node
   restart: unless-stopped
   # Time to transfer leadership and finish requests. Killing a node earlier loses no data, but delays clients.
   stop_grace_period: 60s
-  # Shared by the heap, the state and the log. See docs/sizing.md.
+  # Shared by the heap, the state and the log. See docs/operate/sizing.md.
   mem_limit: ${CANVASS_MEMORY:-1g}
   read_only: true
   tmpfs:

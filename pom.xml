@@ -62,7 +62,7 @@
     <picocli.version>4.7.7</picocli.version>
     <springdoc.version>3.2.0</springdoc.version>
 
-    <!-- The tags of the second and third tier (docs/testing.md). -Dexcluded.tags=none runs all three tiers. -->
+    <!-- The tags of the second and third tier (docs/design/testing.md). -Dexcluded.tags=none runs all three tiers. -->
     <excluded.tags>promise,long</excluded.tags>
     <!-- Time limit for one unit test. Raise it for long runs. -->
     <hang.timeout>10m</hang.timeout>

@@ -1,4 +1,4 @@
-# Prometheus alerts. Each has a section in docs/runbooks/alerts.md. docs/monitoring.md explains how to load and test
+# Prometheus alerts. Each has a section in docs/runbooks/alerts.md. docs/operate/monitoring.md explains how to load and test
 # them, and how to link to the runbooks.
 # Use one job per cluster. Cluster-wide alerts group by namespace (if any) and job.
 groups:

@@ -127,7 +127,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Mutation testing of the core (docs/testing.md). Bound to a phase before the tests, so that they do not
+      <!-- Mutation testing of the core (docs/design/testing.md). Bound to a phase before the tests, so that they do not
            run a second time: mvn -Pmutation -pl proto,raft-module process-test-classes -->
       <id>mutation</id>
       <properties>

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# The cluster of docs/secure-cluster.md with the etcd port, on 127.0.0.11 to 127.0.0.13.
+# The cluster of docs/operate/secure-cluster.md with the etcd port, on 127.0.0.11 to 127.0.0.13.
 
-readonly SECURED=docs/secure-cluster.md
+readonly SECURED=docs/operate/secure-cluster.md
 
 admin_curl() { curl -fsS -m 20 --cacert ca.crt -H "Authorization: Bearer $(cat admin-token)" "$@"; }
 is_ready() { curl -fs -m 5 -o /dev/null --cacert ca.crt "https://kv-$1.example.net:8443/readyz"; }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Finds the command blocks of the manual by page, heading and number, and runs them.
 
-readonly GUIDE=docs/helm.md RUNBOOK=docs/runbooks/containers.md
+readonly GUIDE=docs/operate/helm.md RUNBOOK=docs/runbooks/containers.md
 # This block needs the Prometheus operator.
 readonly NOT_RUN="$GUIDE: Monitoring: 1"
 readonly SHORT_PAUSES="--set minReadySeconds=1 --set probes.startup.periodSeconds=1 --set probes.startup.failureThreshold=600"

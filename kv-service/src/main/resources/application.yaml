@@ -1,13 +1,13 @@
 # Tomcat options that have no Spring property are set in io.canvass.kv.server.TomcatSettings.
 server:
-  # Listening on other addresses requires authentication or kv.security.insecure (docs/security.md).
+  # Listening on other addresses requires authentication or kv.security.insecure (docs/operate/security.md).
   address: 127.0.0.1
   # On Kubernetes, Boot would trust X-Forwarded-For from any private address. Rate limits and audits need the real one.
   forward-headers-strategy: none
   # A key of 1024 bytes may be 3072 characters of percent-encoding, and If-Match may list revisions.
   max-http-request-header-size: 16KB
   tomcat:
-    # An idle connection costs a file descriptor and no thread or buffer. The node lowers this limit to fit (docs/sizing.md).
+    # An idle connection costs a file descriptor and no thread or buffer. The node lowers this limit to fit (docs/operate/sizing.md).
     max-connections: 10000
     # Linux's default maximum. A client whose connection does not fit waits a second or more before it tries again.
     accept-count: 4096
@@ -49,9 +49,9 @@ spring:
       # No static files: an unknown path is 404 at once.
       add-mappings: false
 
-# Health, probes and metrics (docs/monitoring.md). Only the cluster group always shows its details.
+# Health, probes and metrics (docs/operate/monitoring.md). Only the cluster group always shows its details.
 management:
-  # OTLP trace export is off by default (docs/monitoring.md).
+  # OTLP trace export is off by default (docs/operate/monitoring.md).
   tracing:
     export:
       enabled: false
@@ -98,7 +98,7 @@ springdoc:
 
 # Canvass logs at info level, and libraries at warn level.
 logging:
-  # Used for JSON logs: logging.structured.format.console=ecs (docs/monitoring.md).
+  # Used for JSON logs: logging.structured.format.console=ecs (docs/operate/monitoring.md).
   structured:
     ecs:
       service:
@@ -118,7 +118,7 @@ logging:
   level:
     root: warn
     io.canvass: info
-    # The audit log of changes and denied requests (docs/security.md).
+    # The audit log of changes and denied requests (docs/operate/security.md).
     canvass.audit: info
     # Its warning duplicates the startup failure report.
     org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext: error

@@ -1171,7 +1171,7 @@ metadata:
     app.kubernetes.io/managed-by: Helm
     helm.sh/chart: canvass-0.1.0-SNAPSHOT
 spec:
-  # Prometheus alerts. Each has a section in docs/runbooks/alerts.md. docs/monitoring.md explains how to load and test
+  # Prometheus alerts. Each has a section in docs/runbooks/alerts.md. docs/operate/monitoring.md explains how to load and test
   # them, and how to link to the runbooks.
   # Use one job per cluster. Cluster-wide alerts group by namespace (if any) and job.
   groups:

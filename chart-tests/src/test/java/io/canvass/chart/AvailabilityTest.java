@@ -12,7 +12,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** Tests token removal, reads without a majority, enabling TLS in one step, and spreading nodes across hosts. */
 class AvailabilityTest {
-    /** docs/security.md advises removing the initial admin token once the cluster has an admin token of its own. */
+    /** docs/operate/security.md advises removing the initial admin token once the cluster has an admin token of its own. */
     @Test
     void theInitialAdminTokenCanBeRemoved() {
         Manifests both = Manifests.of("three-nodes", Map.of("auth.kvctlToken.existingSecret", "canvass-kvctl"));

@@ -23,7 +23,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 class DocumentsTest {
     private static final Pattern ROW = Pattern.compile("(?m)^\\| `([^`]+)` \\| .+ \\| `([^`]*)` \\|$");
     private static final Pattern SET = Pattern.compile("--set ([A-Za-z.\\\\-]+)=(\"[^\"]*\"|[^ \\\\\\n)`]+)");
-    private static final Path GUIDE = Path.of("docs", "helm.md");
+    private static final Path GUIDE = Path.of("docs", "operate", "helm.md");
 
     @Test
     void theReadmeListsExactlyTheValuesAndTheirDefaults() throws JsonProcessingException {
@@ -70,7 +70,7 @@ class DocumentsTest {
 
     /** Helm reuses values, and a rollback without a revision may return to one that failed. */
     @ParameterizedTest
-    @ValueSource(strings = {"docs/helm.md", "helm/canvass/templates/NOTES.txt", "helm/canvass/files/preflight.sh"})
+    @ValueSource(strings = {"docs/operate/helm.md", "helm/canvass/templates/NOTES.txt", "helm/canvass/files/preflight.sh"})
     void noCommandLeavesACheckOffOrRollsBackBlindly(String page) {
         assertThat(Chart.text(Chart.repository().resolve(page)))
                 .doesNotContain("--set preflight.enabled=false", "--set preflight.url", "--set preflight.version", "--set updateStrategy")

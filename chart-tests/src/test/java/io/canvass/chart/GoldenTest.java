@@ -9,7 +9,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Golden files show reviewers the effect of a chart change. docs/testing.md explains how to regenerate them. */
+/** Golden files show reviewers the effect of a chart change. docs/design/testing.md explains how to regenerate them. */
 class GoldenTest {
     @ParameterizedTest
     @ValueSource(strings = {"three-nodes", "everything"})

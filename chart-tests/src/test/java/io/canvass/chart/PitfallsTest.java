@@ -35,7 +35,7 @@ class PitfallsTest {
             assertThat(lifecycle.getPreStop().getExec()).isNull();
             assertThat(lifecycle.getPreStop().getHttpGet()).isNull();
         }
-        assertThat(Chart.text(Chart.source().resolve("README.md")) + Chart.text(Chart.repository().resolve("docs/helm.md")))
+        assertThat(Chart.text(Chart.source().resolve("README.md")) + Chart.text(Chart.repository().resolve("docs/operate/helm.md")))
                 .as("the docs describe only existing hooks").doesNotContain("leave_on", "pre-delete", "removes the member");
     }
 
@@ -74,7 +74,8 @@ class PitfallsTest {
     @Test
     void anOldVolumeOfARemovedNodeIsNotAMember() {
         assertThat(Manifests.of("three-nodes").environmentOf("kv-canvass-4")).containsEntry("KV_NODE_ID", "kv-canvass-4");
-        assertThat(Chart.text(Chart.repository().resolve("docs/helm.md"))).contains("kubectl delete pvc data-", "was removed from its cluster");
+        assertThat(Chart.text(Chart.repository().resolve("docs/operate/helm.md")))
+                .contains("kubectl delete pvc data-", "was removed from its cluster");
     }
 
     @Test

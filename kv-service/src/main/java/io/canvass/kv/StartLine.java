@@ -60,7 +60,8 @@ class StartLine {
                 memory.cacheBytes() >> MIB_SHIFT,
                 memory.writeBufferBytes() >> MIB_SHIFT);
         if (!hasAotCache()) {
-            LOG.info("This node runs without an AOT cache, so it starts and warms up more slowly. To create one, see docs/performance.md");
+            LOG.info("This node runs without an AOT cache, so it starts and warms up more slowly."
+                    + " To create one, see docs/operate/performance.md");
         }
     }
 

@@ -28,7 +28,7 @@ final class TrainingCluster implements AutoCloseable {
     private static final int MAX_NODES = 3;
     private static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Pattern UP = Pattern.compile(" is up: .* HTTP on port (\\d+),");
-    /** The compiler flags that nodes should run with; see docs/performance.md. */
+    /** The compiler flags that nodes should run with; see docs/operate/performance.md. */
     private static final List<String> LESS_INLINING = List.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8");
     /** Machine code in a cache crashes a processor that has fewer features than this one (JDK-8388703). */
     private static final List<String> NO_MACHINE_CODE = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching");

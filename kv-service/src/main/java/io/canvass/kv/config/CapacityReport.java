@@ -28,7 +28,7 @@ record CapacityReport(KvProperties settings, Capacity.Port port, Resources resou
             return Optional.empty();
         }
         return Optional.of("These limits are lowered to fit: " + String.join(", ", lowered) + ". To raise them, " + remedy()
-                + " (docs/sizing.md)");
+                + " (docs/operate/sizing.md)");
     }
 
     /** Names each resource that would still lower a limit if the others were plentiful. */

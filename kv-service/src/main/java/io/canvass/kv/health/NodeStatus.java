@@ -12,7 +12,7 @@ import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.service.DurationText;
 import io.canvass.raft.runtime.RaftStatus;
 
-/** Interprets the replica's status for the health probes. See the probe table in docs/monitoring.md. */
+/** Interprets the replica's status for the health probes. See the probe table in docs/operate/monitoring.md. */
 record NodeStatus(RaftStatus status, NodeGate.State gate, MemberState membership, KvProperties properties) {
     /** Election timeouts without a leader before readiness fails, so that a normal election does not affect it. */
     private static final int GRACE_TIMEOUTS = 3;

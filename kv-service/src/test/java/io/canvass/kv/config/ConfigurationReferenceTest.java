@@ -30,7 +30,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Generates {@code docs/configuration.md} from the metadata and ranges of the settings. */
+/** Generates {@code docs/reference/configuration.md} from the metadata and ranges of the settings. */
 class ConfigurationReferenceTest {
     private static final Pattern NAMED = Pattern.compile("`(kv\\.[a-z0-9.-]+)`");
 
@@ -211,7 +211,7 @@ class ConfigurationReferenceTest {
                 # Settings
 
                 Set a property on the command line (`--kv.raft.election-timeout=2s`), in the environment (`KV_RAFT_ELECTIONTIMEOUT=2s`) or
-                in a file. Most clusters need only `kv.node.id`, `kv.data-dir`, `kv.cluster.voters` and the [security settings](security.md).
+                in a file. Most clusters need only `kv.node.id`, `kv.data-dir`, `kv.cluster.voters` and the [security settings](../operate/security.md).
 
                 - Files are read in this order of precedence: `--spring.config.additional-location`, then `config/application.yaml` and
                   `application.yaml` in the working directory (`/` under systemd), then `application.yaml` next to the jar. The node logs which files it read.

@@ -5,7 +5,7 @@ import java.io.IOException;
 import io.canvass.kv.http.problem.ProblemType;
 import org.junit.jupiter.api.Test;
 
-/** Generates {@code docs/errors.md} from {@link ProblemType}. */
+/** Generates {@code docs/reference/errors.md} from {@link ProblemType}. */
 class ErrorReferenceTest {
     @Test
     void thePageIsCurrent() throws IOException {
@@ -13,7 +13,7 @@ class ErrorReferenceTest {
                 # Errors
 
                 Each node also explains these types at `/problems/{type}`. To decide on a retry, use the response's
-                [`outcome` and `retryable` fields](api.md#errors).
+                [`outcome` and `retryable` fields](../api/README.md#errors).
 
                 | Status | Type | Meaning | What to do |
                 |---|---|---|---|

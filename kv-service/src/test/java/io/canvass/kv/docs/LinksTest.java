@@ -32,6 +32,7 @@ class LinksTest {
     private static final Pattern SOURCE =
             Pattern.compile("[a-z-]+|Dockerfile|.+\\.(java|proto|xml|ya?ml|json|properties|tpl|txt|sh|py|c|tla|cfg|fault|flags|options)");
     private static final Set<String> HIDDEN_SOURCES = Set.of(".ci", ".github");
+    private static final Set<String> BUILD_OUTPUT = Set.of("target", "node_modules");
 
     @Test
     void everyRelativeLinkHasATarget() throws IOException {
@@ -87,7 +88,7 @@ class LinksTest {
         try (Stream<Path> entries = Files.list(folder)) {
             for (Path entry : entries.toList()) {
                 String name = String.valueOf(entry.getFileName());
-                boolean skipped = name.equals("target") || (name.startsWith(".") && !HIDDEN_SOURCES.contains(name));
+                boolean skipped = BUILD_OUTPUT.contains(name) || (name.startsWith(".") && !HIDDEN_SOURCES.contains(name));
                 if (Files.isRegularFile(entry)) {
                     files.add(entry);
                 } else if (Files.isDirectory(entry) && !skipped) {

@@ -9,18 +9,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** A page of the manual that is generated from the code. */
 public final class ReferencePage {
     private static final String WRITE = "canvass.reference.write";
-    private static final String NOTICE = "<!-- Generated from the code. To update this page, see testing.md. -->\n\n";
+    private static final String NOTICE = "<!-- Generated from the code. To update this page, see docs/design/testing.md. -->\n\n";
 
     private ReferencePage() {}
 
     /** Fails if the page is stale. With {@code -Dcanvass.reference.write=true}, updates it instead. */
     public static void check(String name, CharSequence generated) throws IOException {
-        Path page = Path.of("..", "docs", name);
+        Path page = Path.of("..", "docs", "reference", name);
         if (Boolean.getBoolean(WRITE)) {
             Files.writeString(page, NOTICE + generated);
         }
         assertThat(Files.readAllLines(page))
-                .as("docs/%s is stale; run this test with -D%s=true", name, WRITE)
+                .as("docs/reference/%s is stale; run this test with -D%s=true", name, WRITE)
                 .containsExactlyElementsOf((NOTICE + generated).lines().toList());
     }
 

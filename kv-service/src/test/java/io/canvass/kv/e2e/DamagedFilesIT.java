@@ -20,7 +20,7 @@ import org.rocksdb.RocksDBException;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Real nodes detect damaged files, never serve from them, and can be repaired with kvctl (docs/disks.md). */
+/** Real nodes detect damaged files, never serve from them, and can be repaired with kvctl (docs/operate/disks.md). */
 @Timeout(400)
 @Tag("long")
 class DamagedFilesIT {

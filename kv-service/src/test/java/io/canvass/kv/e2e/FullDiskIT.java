@@ -17,7 +17,7 @@ import tools.jackson.databind.JsonNode;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Real disks that are nearly full, full or read-only (docs/disks.md). */
+/** Real disks that are nearly full, full or read-only (docs/operate/disks.md). */
 @Timeout(400)
 @EnabledIf(value = "canMount", disabledReason = "only root can mount the small disks that these tests fill")
 @Tag("long")

@@ -25,7 +25,7 @@ class Guide {
 
     /** In reading order: each page continues with the data of the previous one. */
     private static final List<String> PAGES =
-            List.of("api.md", "api/keys.md", "api/writes.md", "api/leases-and-locks.md", "api/watch.md", "api/recipes.md");
+            List.of("README.md", "keys.md", "writes.md", "leases-and-locks.md", "watch.md", "recipes.md");
 
     private final LocalCluster cluster;
 
@@ -40,7 +40,7 @@ class Guide {
     void everyCommandOfTheGuidePrintsWhatTheGuideShows() throws IOException {
         StringBuilder guide = new StringBuilder();
         for (String page : PAGES) {
-            guide.append(Files.readString(Repository.root().resolve("docs").resolve(page)));
+            guide.append(Files.readString(Repository.root().resolve("docs/api").resolve(page)));
         }
         ConsoleSession session = ConsoleSession.parse(cluster.withOurPorts(guide.toString()));
         assertThat(session.steps()).as("commands in the guide").hasSizeGreaterThan(80);

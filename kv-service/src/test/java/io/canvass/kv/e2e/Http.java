@@ -149,7 +149,7 @@ final class Http implements AutoCloseable {
             return JSON.readTree(body);
         }
 
-        /** What a client may conclude about a write (docs/errors.md). */
+        /** What a client may conclude about a write (docs/reference/errors.md). */
         Outcome outcome() {
             if (isSuccess()) {
                 return Outcome.ACKNOWLEDGED;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 @Order(Integer.MAX_VALUE)
 @ExtendWith(SharedCluster.class)
 class KillLoop {
-    /** Override with {@code -Dcanvass.kill.rounds} (docs/testing.md). */
+    /** Override with {@code -Dcanvass.kill.rounds} (docs/design/testing.md). */
     private static final int ROUNDS = Integer.getInteger("canvass.kill.rounds", 3);
 
     private final LocalCluster cluster;

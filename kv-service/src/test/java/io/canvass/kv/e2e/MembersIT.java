@@ -19,7 +19,7 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Bootstrap, joining and removal of real nodes (docs/members.md). */
+/** Bootstrap, joining and removal of real nodes (docs/operate/members.md). */
 @Timeout(600)
 @Tag("promise")
 class MembersIT {

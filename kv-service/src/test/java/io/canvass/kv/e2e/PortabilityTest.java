@@ -26,7 +26,7 @@ class PortabilityTest {
         users.values().removeIf(text -> !text.contains("-XX:AOTCache"));
         users.computeIfPresent("Dockerfile", (_, text) -> text.contains("\"@/app/jvm.options\", \"-XX:AOTCache") ? null : text);
         users.putAll(files("docker/jvm.options"));
-        assertThat(users).containsKeys("bin/cluster", "docs/performance.md");
+        assertThat(users).containsKeys("bin/cluster", "docs/operate/performance.md");
         assertThat(users.keySet()).allMatch(name -> users.getOrDefault(name, "").contains("-XX:-AOTAdapterCaching"));
     }
 

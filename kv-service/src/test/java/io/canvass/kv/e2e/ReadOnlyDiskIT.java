@@ -12,7 +12,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** A real disk becomes read-only under a running node (docs/disks.md). */
+/** A real disk becomes read-only under a running node (docs/operate/disks.md). */
 @Timeout(400)
 @EnabledIf(value = "canMount", disabledReason = "only root can mount the disks that turn read-only")
 @Tag("long")

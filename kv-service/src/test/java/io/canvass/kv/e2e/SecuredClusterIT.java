@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Follows docs/secure-cluster.md, with local names, ports and folders. */
+/** Follows docs/operate/secure-cluster.md, with local names, ports and folders. */
 @Timeout(600)
 @Tag("promise")
 class SecuredClusterIT {
@@ -45,7 +45,7 @@ class SecuredClusterIT {
 
     @Test
     void theExampleClusterRequiresAuthenticationAndExitsAsSystemdExpects() throws Exception {
-        String page = Files.readString(Repository.root().resolve("docs/secure-cluster.md"));
+        String page = Files.readString(Repository.root().resolve("docs/operate/secure-cluster.md"));
         for (int n = 0; n < NODES; n++) {
             httpPorts.add(Ports.next());
             peerPorts.add(Ports.next());

@@ -62,7 +62,7 @@ class TlsIT {
         Pace pace = Pace.inBursts();
         try (Balancer balancer = new Balancer(cluster.urls());
                 Workload workload = Workload.through(balancer, pace)) {
-            // The order in docs/tls.md: trust the new CA, replace the certificates, then remove the old CA.
+            // The order in docs/operate/tls.md: trust the new CA, replace the certificates, then remove the old CA.
             pace.hurry(() -> {
                 rotate(1, id -> certificates.trust(id, first, second));
                 rotate(2, id -> certificates.issue(id, second.issue(id)));

@@ -5,7 +5,7 @@ import java.util.stream.Stream;
 
 import io.canvass.kv.docs.ReferencePage;
 
-/** Generates {@code docs/metrics.md} from a scrape of running nodes. */
+/** Generates {@code docs/reference/metrics.md} from a scrape of running nodes. */
 final class MetricsPage {
     /** This metric is registered on first use, so whether a scrape contains it depends on the earlier requests. */
     private static final String LIMIT_REFUSALS = "kv_limit_refusals_total";
@@ -16,7 +16,7 @@ final class MetricsPage {
         StringBuilder page = new StringBuilder("""
                 # Metrics
 
-                See [monitoring](monitoring.md#scrape) for scraping. Histograms have buckets from 0.1 ms to 10 s. Histograms and summaries
+                See [monitoring](../operate/monitoring.md#scrape) for scraping. Histograms have buckets from 0.1 ms to 10 s. Histograms and summaries
                 also have `_count`, `_sum` and `_max` (the recent maximum). Proposals or reads that are handled together count as one sample. A gauge is NaN
                 where it does not apply, such as `kv_peer_lag` on a follower.
 
@@ -36,7 +36,7 @@ final class MetricsPage {
 
                 Two more metrics appear only when needed:
 
-                - `kv_limit_refusals_total{limit}` counts requests that exceeded a [limit](api.md#limits).
+                - `kv_limit_refusals_total{limit}` counts requests that exceeded a [limit](../api/README.md#limits).
                 - `kv_tls_certificate_expiry_days{bundle}` is the time until the first certificate in the chain expires.
 
                 The `kv_etcd_*` metrics exist only if the etcd port is on.

@@ -28,7 +28,7 @@ import tools.jackson.databind.json.JsonMapper;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Checks docs/metrics.md, the alerts and the dashboard against the metrics of real nodes. */
+/** Checks docs/reference/metrics.md, the alerts and the dashboard against the metrics of real nodes. */
 @Timeout(300)
 @Tag("promise")
 class MonitoringTest {

@@ -15,7 +15,7 @@ import picocli.CommandLine.Model.OptionSpec;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Generates {@code docs/kvctl.md} from the commands' help texts. */
+/** Generates {@code docs/reference/kvctl.md} from the commands' help texts. */
 class KvctlReferenceTest {
     private static final Pattern DEFAULT_FROM_ENVIRONMENT = Pattern.compile("\\$\\{env:\\w+:-([^}]*)}");
 

@@ -3,7 +3,7 @@ package io.canvass.raft.exploration;
 /**
  * Merges states that differ only in the replicas' names, by taking the smallest hash over all rotations. A follower's
  * turn depends on its distance from the leader in the list of voters, which only a rotation preserves. One inexact case is
- * described in {@code docs/exploration.md}.
+ * described in {@code docs/design/exploration.md}.
  */
 final class Symmetry {
     private static final int[][] ROTATIONS = {{0, 1, 2}, {1, 2, 0}, {2, 0, 1}};

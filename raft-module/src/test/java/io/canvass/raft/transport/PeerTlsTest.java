@@ -153,7 +153,7 @@ class PeerTlsTest {
         assertThat(plain.refusals(RefusalReason.NOT_HTTP2)).isZero();
     }
 
-    /** {@code docs/tls.md} enables TLS with rolling restarts, so nodes in adjacent modes must be able to connect. */
+    /** {@code docs/operate/tls.md} enables TLS with rolling restarts, so nodes in adjacent modes must be able to connect. */
     @Test
     void adjacentModesOfATlsRolloutCanConnect() {
         List<PeerSecurity> kinds = List.of(
