@@ -1,0 +1,19 @@
+import * as cluster from './cluster/page.js';
+import { startSession } from './core/session.js';
+import * as elections from './elections/page.js';
+import * as keys from './keys/page.js';
+import * as locks from './locks/page.js';
+import { startRouter } from './core/router.js';
+import { startFrame } from './shell/frame.js';
+
+// All pages load at the start, because a module cannot be fetched once this node is gone.
+const pages = [
+    { name: 'cluster', title: 'Cluster', mount: cluster.mount },
+    { name: 'elections', title: 'Elections', mount: elections.mount },
+    { name: 'keys', title: 'Keys', mount: keys.mount },
+    { name: 'locks', title: 'Locks', mount: locks.mount },
+];
+
+startFrame(pages);
+await startSession();
+startRouter(pages);
