@@ -21,14 +21,14 @@
     <module>proto/etcd</module>
     <module>raft-module</module>
     <module>client</module>
-    <module>embedding-tests</module>
+    <module>tests/embedding</module>
     <module>kv-service</module>
     <module>test-support</module>
     <module>spring-boot-starter</module>
     <module>examples</module>
-    <module>client-tests</module>
+    <module>tests/generated-client</module>
     <module>tests/etcd-clients</module>
-    <module>chart-tests</module>
+    <module>tests/chart</module>
     <module>benchmarks</module>
   </modules>
 
@@ -45,7 +45,7 @@
     <bouncycastle.version>1.87</bouncycastle.version>
     <grpc.version>1.85.1</grpc.version>
     <!-- Generated code rejects a runtime older than its generator, and in an application Spring Boot chooses the
-         runtime. So use the generator versions of Spring Boot 4.1.1, the oldest version that embedding-tests
+         runtime. So use the generator versions of Spring Boot 4.1.1, the oldest version that tests/embedding
          covers. -->
     <protoc.version>4.35.1</protoc.version>
     <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>

@@ -30,7 +30,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The service accepts the settings in the Helm chart's golden files. */
 class ChartSettingsTest {
-    private static final Path RENDERED = Path.of("..", "chart-tests", "src", "test", "resources", "golden");
+    private static final Path RENDERED = Path.of("..", "tests/chart", "src", "test", "resources", "golden");
     /** Environment variables that configure kvctl and the JVM or label the pod, and are not settings of the service. */
     private static final Set<String> NO_SETTINGS = Set.of("INFO_POD_REVISION", "KVCTL_URL", "KVCTL_CA", "KVCTL_TOKEN_FILE", "JAVA_TOOL_OPTIONS");
 

@@ -38,7 +38,7 @@ class ChartCommandsTest {
     @ParameterizedTest
     @ValueSource(strings = {"three-nodes", "everything"})
     void theJobAndTestPodRunValidCommands(String rendering) throws IOException {
-        String text = Files.readString(REPOSITORY.resolve("chart-tests/src/test/resources/golden/" + rendering + ".yaml"));
+        String text = Files.readString(REPOSITORY.resolve("tests/chart/src/test/resources/golden/" + rendering + ".yaml"));
         List<List<String>> commands = ARGUMENTS.matcher(text).results().map(match -> words(match.group(2))).toList();
         assertThat(commands).extracting(List::getFirst).containsExactlyInAnyOrder("preflight", "status");
         for (List<String> command : commands) {
