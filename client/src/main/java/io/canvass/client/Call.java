@@ -55,6 +55,8 @@ final class Call {
     private Runnable leaveLane = () -> {};
     private Optional<String> cluster = Optional.empty();
     private boolean clusterReplaced;
+    /** Another cluster's refusal, while an earlier attempt has not answered. */
+    private @Nullable CanvassException refusedByAnother;
     /** The cluster's time before the first attempt that could be applied. Raising it would allow a second application. */
     private long sinceMillis;
     private int failures;
@@ -236,14 +238,25 @@ final class Call {
             sinceMillis = replaces(time.get(), sinceMillis) ? time.get() : sinceMillis;
             repeat(attempt);
         } else if (refusal.type().equals(CanvassException.CLUSTER_CHANGED) && suitsAnyCluster() && reply.cluster().isPresent()) {
-            cluster = reply.cluster();
-            clusterReplaced = true;
-            sinceMillis = ClusterTime.UNKNOWN;
-            repeat(attempt);
+            moveToAnotherCluster(attempt, reply, refusal);
         } else {
             refused(attempt, reply, refusal);
         }
         return false;
+    }
+
+    /** An attempt in flight may have reached the earlier cluster, or may only be slow. Its answer decides. */
+    private void moveToAnotherCluster(Attempts.Attempt attempt, Reply reply, CanvassException refusal) {
+        if (outcome() == CanvassException.Outcome.UNKNOWN) {
+            refusedByAnother = refusal;
+            next.cancel(false);
+        } else {
+            refusedByAnother = null;
+            cluster = reply.cluster();
+            clusterReplaced = true;
+            sinceMillis = ClusterTime.UNKNOWN;
+            repeat(attempt);
+        }
     }
 
     /** Whether the cluster applies no attempt with this time: it is unknown, or from before the cluster was restored. */
@@ -251,9 +264,9 @@ final class Call {
         return clusterMillis > ClusterTime.UNKNOWN && (since == ClusterTime.UNKNOWN || since > clusterMillis);
     }
 
-    /** Whether nothing in the request comes from the earlier cluster, and that cluster cannot have applied it. */
+    /** Whether nothing in the request comes from the earlier cluster, and no attempt that has ended can have been applied. */
     private boolean suitsAnyCluster() {
-        return !clusterReplaced && request.expected().isEmpty() && !request.hasRevision() && outcome() == CanvassException.Outcome.NOT_APPLIED;
+        return !clusterReplaced && request.expected().isEmpty() && !request.hasRevision() && (request.isRead() || !mayBeApplied);
     }
 
     /** The node has not failed, so it gets the next attempt at once. */
@@ -346,6 +359,10 @@ final class Call {
     }
 
     private synchronized void timedOut() {
+        if (refusedByAnother != null) {
+            giveUp(withOutcome(refusedByAnother));
+            return;
+        }
         String message;
         if (attempts.isUnused()) {
             message = "The request was not sent in time, because the client's earlier calls were still in flight at " + calls.nodes() + ".";

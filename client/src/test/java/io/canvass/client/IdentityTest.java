@@ -8,6 +8,8 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.LockSupport;
 
 import com.sun.net.httpserver.HttpExchange;
 import org.junit.jupiter.api.AfterEach;
@@ -25,6 +27,7 @@ class IdentityTest {
     private static final String NONE = "";
 
     private volatile String cluster = "a";
+    private final AtomicReference<Runnable> beforeNext = new AtomicReference<>(() -> {});
     private volatile Runnable afterWrite = () -> {};
     private volatile long revision = 4;
     private final List<String> applied = new CopyOnWriteArrayList<>();
@@ -58,6 +61,7 @@ class IdentityTest {
     }
 
     private void answer(HttpExchange exchange) throws IOException {
+        beforeNext.getAndSet(() -> {}).run();
         String expected = exchange.getRequestHeaders().getFirst(HEADER);
         String identity = cluster;
         if (!identity.equals(NONE)) {
@@ -137,6 +141,22 @@ class IdentityTest {
         client.put("k", "2");
         assertThat(applied).containsExactly("a", "b");
         assertThat(client.clusterId()).contains("b");
+    }
+
+    @Test
+    void aPlainWriteMovesAlthoughItsFirstAttemptIsSlow() {
+        try (CanvassClient hasty = CanvassClient.builder().nodes(node.url()).timeout(Duration.ofSeconds(50)).build()) {
+            hasty.put("k", "1");
+            cluster = "b";
+            beforeNext.set(() -> {
+                while (hasty.clusterId().equals(Optional.of("a"))) {
+                    LockSupport.parkNanos(1_000_000);
+                }
+            });
+            applied.clear();
+            hasty.put("k", "2");
+            assertThat(applied).containsOnly("b");
+        }
     }
 
     @Test

@@ -115,6 +115,7 @@ class JavaCacheTest extends ApiTest {
         RegisteredKey key = client.register("p/me", "here", HOUR);
         cable.unplug();
         replaceCluster();
+        assertThat(operator.get("p/color")).isEmpty();
         List.of("p/color", "q").forEach(name -> operator.put(name, "new"));
         RegisteredKey stranger = operator.register("stranger", "x", HOUR);
         cable.plug();
