@@ -444,8 +444,8 @@
       </modules>
     </profile>
     <profile>
-      <!-- Error Prone and NullAway as errors, for every module with hand-written Java. -->
-      <id>checked-java</id>
+      <!-- Warnings as errors, for every module with hand-written Java. -->
+      <id>hand-written-java</id>
       <activation>
         <file>
           <exists>${basedir}/src/test/java</exists>
@@ -463,6 +463,49 @@
                 <arg>-Xmaxwarns</arg>
                 <arg>500</arg>
                 <arg>-Werror</arg>
+                <!-- A compiler process is too short-lived to gain from the optimizing JIT. -->
+                <arg>-J-XX:TieredStopAtLevel=1</arg>
+                <arg>-J-XX:+UseParallelGC</arg>
+                <!-- Avoids full collections while the compiler loads and warms up. -->
+                <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
+                <arg>-J-XX:MetaspaceSize=256m</arg>
+              </compilerArgs>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- `mvn -Dlint test-compile` builds apart from the usual build. So it can run beside the tests, and takes no
+           class for current that was compiled without the checks. -->
+      <id>lint-directory</id>
+      <activation>
+        <property>
+          <name>lint</name>
+        </property>
+      </activation>
+      <build>
+        <directory>${project.basedir}/target/lint</directory>
+      </build>
+    </profile>
+    <profile>
+      <!-- Error Prone and NullAway as errors. They make the compiler four times slower, so only -Dlint runs them. -->
+      <id>lint</id>
+      <activation>
+        <property>
+          <name>lint</name>
+        </property>
+        <file>
+          <exists>${basedir}/src/test/java</exists>
+        </file>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-compiler-plugin</artifactId>
+            <configuration>
+              <compilerArgs combine.children="append">
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
                 <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
@@ -477,12 +520,6 @@
                 <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
                 <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                <!-- A compiler process is too short-lived to gain from the optimizing JIT. -->
-                <arg>-J-XX:TieredStopAtLevel=1</arg>
-                <arg>-J-XX:+UseParallelGC</arg>
-                <!-- Avoids full collections while the compiler loads and warms up. -->
-                <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
-                <arg>-J-XX:MetaspaceSize=256m</arg>
                 <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
               </compilerArgs>
               <annotationProcessorPaths>

@@ -366,7 +366,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Generates the settings metadata, with a second annotation processor next to Error Prone. -->
+      <!-- Generates the settings metadata. -->
       <id>configuration-metadata</id>
       <activation>
         <file>
