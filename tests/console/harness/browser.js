@@ -1,0 +1,48 @@
+import { existsSync } from 'node:fs';
+import { delimiter, join } from 'node:path';
+import { chromium } from 'playwright-core';
+import { ROOT } from './cluster.js';
+
+const SOURCES = join(ROOT, 'kv-service/src/main/resources/io/canvass/kv/console/ui');
+const PACKAGES = join(ROOT, 'tests/console/node_modules');
+
+/** Starts the Chromium that CHROMIUM names, or else the one on the PATH. */
+export function launchBrowser() {
+    const executablePath = process.env.CHROMIUM || (process.env.PATH ?? '').split(delimiter)
+        .flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)))
+        .find(existsSync);
+    if (!executablePath) throw new Error('Chromium is not on the PATH. Install it, or set CHROMIUM to its path.');
+    return chromium.launch({
+        executablePath,
+        args: [
+            '--disable-gpu',
+            '--disable-quic',
+            '--no-first-run',
+            '--disable-background-networking',
+            '--disable-component-update',
+            '--disable-sync',
+            '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+        ],
+        handleSIGINT: false,
+        handleSIGTERM: false,
+        handleSIGHUP: false,
+    });
+}
+
+/**
+ * Serves the console from the checkout instead of the jar, so that a change needs no build. The content security policy
+ * is still the node's.
+ * @param {import('playwright-core').BrowserContext} context
+ * @param {import('./cluster.js').Cluster} cluster
+ */
+export async function serveSources(context, cluster) {
+    const policy = (await cluster.fetch('HEAD', '/ui/')).headers.get('Content-Security-Policy');
+    await context.route((url) => url.pathname.startsWith('/ui/'), (route) => {
+        const name = new URL(route.request().url()).pathname.slice('/ui/'.length) || 'index.html';
+        const path = name === 'lib/diff.js' ? join(PACKAGES, 'diff/lib/index.mjs')
+            : name.startsWith('lib/') ? join(PACKAGES, name.slice('lib/'.length))
+            : join(SOURCES, name);
+        const headers = policy ? { 'Content-Security-Policy': policy } : undefined;
+        return route.fulfill(existsSync(path) ? { path, headers } : { status: 404 });
+    });
+}
