@@ -16,6 +16,7 @@ import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.equivalentTo;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
@@ -23,6 +24,7 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 class ArchitectureTest {
     private static final String SERVER = "io.canvass.kv.server..";
     private static final String HTTP = "io.canvass.kv.http..";
+    private static final String CONSOLE = "io.canvass.kv.console..";
     private static final String ETCD = "io.canvass.kv.etcd..";
     private static final String SERVICE = "io.canvass.kv.service..";
 
@@ -45,8 +47,15 @@ class ArchitectureTest {
 
     @ArchTest
     static final ArchRule ONLY_THE_HTTP_API_USES_SERVLETS = noClasses()
-            .that().resideOutsideOfPackages(SERVER, HTTP)
+            .that().resideOutsideOfPackages(SERVER, HTTP, CONSOLE)
             .should().dependOnClassesThat().resideInAnyPackage("jakarta.servlet..", HTTP);
+
+    /** The console's pages call the public API, so its Java code needs nothing that holds data or rights. */
+    @ArchTest
+    static final ArchRule THE_CONSOLE_ONLY_SERVES_FILES = noClasses()
+            .that().resideInAPackage(CONSOLE)
+            .should().dependOnClassesThat(resideInAPackage("io.canvass..")
+                    .and(not(resideInAnyPackage(CONSOLE, HTTP, "io.canvass.kv.config.."))));
 
     @ArchTest
     static final ArchRule THE_SERVICE_LAYER_USES_NO_API = noClasses()

@@ -49,6 +49,7 @@ import org.springframework.validation.annotation.Validated;
  * @param memory memory budget
  * @param security authentication and auditing
  * @param etcd the port for etcd's clients
+ * @param console the web console
  */
 @Validated
 @ConfigurationProperties(prefix = KvProperties.PREFIX, ignoreUnknownFields = false)
@@ -77,6 +78,7 @@ public record KvProperties(
         @DefaultValue Memory memory,
         @Valid @DefaultValue Security security,
         @Valid @DefaultValue Etcd etcd,
+        @DefaultValue Console console,
         @DefaultValue List<@NotEmpty(message = "must not contain an empty prefix") String>
                 requirePreconditionPrefixes) {
     public static final String PREFIX = "kv";
@@ -562,6 +564,9 @@ public record KvProperties(
             @DataSizeBetween(min = "1KB", max = "16TB") @DefaultValue("16GB") DataSize maxVerifySize) {
         private static final String BACKUP_RANGE = "must be from 1s to 168h";
     }
+
+    /** @param enabled Whether this node serves the web console at /ui/ */
+    public record Console(@DefaultValue("true") boolean enabled) {}
 
     /**
      * @param authentication Whether requests need a token or a client certificate. Use the same value on all nodes. If

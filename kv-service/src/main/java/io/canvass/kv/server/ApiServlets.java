@@ -1,13 +1,13 @@
 package io.canvass.kv.server;
 
-import java.util.Set;
-
+import io.canvass.kv.console.ConsoleRequests;
 import io.micrometer.observation.ObservationRegistry;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.http.HttpServlet;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.util.Set;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.boot.web.servlet.ServletRegistrationBean;
@@ -26,7 +26,7 @@ import org.springframework.web.filter.ServerHttpObservationFilter;
 @Configuration(proxyBeanMethods = false)
 class ApiServlets {
     /** The empty pattern matches only the root path. */
-    private static final String[] PATHS = {"/v1/*", "/problems/*", ""};
+    private static final String[] PATHS = {"/v1/*", "/problems/*", ConsoleRequests.ROOT + "/*", ""};
 
     @Bean
     ServletRegistrationBean<KvServlet> kvServlet(ObjectProvider<KvRoutes> routes) {

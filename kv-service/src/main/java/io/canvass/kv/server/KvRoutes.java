@@ -1,13 +1,6 @@
 package io.canvass.kv.server;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Locale;
-import java.util.Objects;
-import java.util.Optional;
-import java.util.function.Consumer;
-
+import io.canvass.kv.console.ConsoleRequests;
 import io.canvass.kv.http.auth.Gate;
 import io.canvass.kv.http.error.ProblemResolver;
 import io.canvass.kv.http.problem.ContainerProblems;
@@ -32,6 +25,13 @@ import io.micrometer.tracing.Tracer;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
@@ -271,8 +271,11 @@ final class KvRoutes implements PendingReply.Handler {
     }
 
     private Optional<Endpoint> find(String path, HttpServletRequest request) {
-        // The root exists only for health checks, so methods other than OPTIONS get 404 instead of 405.
-        return path.equals("/") && !request.getMethod().equals("OPTIONS") ? Optional.empty() : table.find(path);
+        if (!path.equals("/") || request.getMethod().equals("OPTIONS")) {
+            return table.find(path);
+        }
+        // The root exists only for health checks and for people in search of the console, so others get 404 instead of 405.
+        return ConsoleRequests.isVisit(request) ? table.find(ConsoleRequests.ROOT) : Optional.empty();
     }
 
     /** Whether the request is for a data endpoint, or for an unknown path under the prefix of a data endpoint. */

@@ -145,6 +145,7 @@ class EveryEndpointTest {
             rule("GET /actuator/health/**", "/actuator/health/ping", "", false, Right.MONITOR),
             rule("GET /actuator/info", "/actuator/info", "", false, Right.MONITOR),
             open("OPTIONS /"),
+            rule("GET /ui/{*file}", "/ui/lib/diff.js", ANYWHERE, false),
             open("GET /livez"),
             open("GET /readyz"),
             open("GET /problems"),

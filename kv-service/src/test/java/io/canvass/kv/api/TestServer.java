@@ -198,7 +198,7 @@ public final class TestServer {
     /** Has no stereotype annotation, so that other tests' component scans skip it. */
     @EnableAutoConfiguration
     @ComponentScan(
-            basePackages = {"io.canvass.kv.server", "io.canvass.kv.http", "io.canvass.kv.service"},
+            basePackages = {"io.canvass.kv.server", "io.canvass.kv.http", "io.canvass.kv.console", "io.canvass.kv.service"},
             excludeFilters = @ComponentScan.Filter(type = FilterType.REGEX, pattern = ".*\\.ApiConfiguration"))
     @Import(HttpTlsConfiguration.class)
     static class App {

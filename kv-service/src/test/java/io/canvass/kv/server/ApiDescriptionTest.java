@@ -60,6 +60,8 @@ class ApiDescriptionTest extends ApiTest {
         for (Endpoint endpoint : server.bean(KvRoutes.class).endpoints()) {
             served.put(endpoint.template(), new TreeSet<>(endpoint.handlers().keySet()));
         }
+        // The console's files are not part of the API.
+        served.remove("/ui/{*file}");
         return served;
     }
 
