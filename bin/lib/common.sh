@@ -110,58 +110,7 @@ state_of() {
     fi
 }
 
-# Prints each value of a JSON document on its own line, such as details.leader.id=kv-1. It handles only what nodes
-# return, and avoids a dependency on jq.
-flatten_json() {
-    awk '
-        { text = text $0 "\n" }
-        END { at = 1; value("") }
-        function skip() { while (substr(text, at, 1) ~ /[ \t\r\n]/) at++ }
-        function string(    from, c, out) {
-            at++; out = ""
-            while (at <= length(text)) {
-                c = substr(text, at, 1)
-                if (c == "\\") { out = out substr(text, at, 2); at += 2; continue }
-                if (c == "\"") { at++; return out }
-                out = out c; at++
-            }
-            return out
-        }
-        function value(path,    c, n, name, from) {
-            skip(); c = substr(text, at, 1)
-            if (c == "{") {
-                at++; skip()
-                while (substr(text, at, 1) == "\"") {
-                    name = string(); skip(); at++
-                    value(path == "" ? name : path "." name)
-                    skip(); if (substr(text, at, 1) == ",") { at++; skip() }
-                }
-                at++
-            } else if (c == "[") {
-                at++; skip(); n = 0
-                while (at <= length(text) && substr(text, at, 1) != "]") {
-                    value(path "[" n++ "]")
-                    skip(); if (substr(text, at, 1) == ",") { at++; skip() }
-                }
-                at++
-            } else if (c == "\"") {
-                print path "=" string()
-            } else {
-                from = at
-                while (at <= length(text) && substr(text, at, 1) !~ /[],} \t\r\n]/) at++
-                if (at == from) at++
-                print path "=" substr(text, from, at - from)
-            }
-        }'
-}
-
-# Prints one value from the output of flatten_json, if it is present.
+# Prints the value at a path such as details.leader.id. Prints nothing if it is missing, or if the text is not JSON.
 json_value() {
-    local flat=$1 path=$2 line
-    while IFS= read -r line; do
-        if [ "${line%%=*}" = "$path" ]; then
-            printf '%s' "${line#*=}"
-            return 0
-        fi
-    done <<<"$flat"
+    jq -r ".$2 | values" <<<"$1" 2>/dev/null || true
 }
