@@ -2,6 +2,7 @@ package io.canvass.kv.tools;
 
 import java.net.URI;
 import java.time.Duration;
+import java.util.List;
 
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -15,9 +16,11 @@ final class ClusterOptions {
     @Option(
             names = "--url",
             paramLabel = "URL",
+            split = ",",
             defaultValue = "${env:KVCTL_URL:-http://127.0.0.1:8080}",
-            description = "Any node of the cluster. Default: KVCTL_URL, or ${DEFAULT-VALUE}.")
-    private URI url = URI.create("");
+            description = "One or more nodes, separated by commas. The first ready one is asked. Default: KVCTL_URL, or"
+                    + " ${DEFAULT-VALUE}.")
+    private List<URI> urls = List.of();
 
     @Option(names = "--json", description = "Print the node's raw JSON response.")
     private boolean json;
@@ -38,10 +41,11 @@ final class ClusterOptions {
 
     /** @throws ToolException if an option is invalid */
     ClusterClient client() {
-        NodeUrls.require(url);
+        NodeUrls.require(urls);
         if (timeoutSeconds < 1) {
             throw new ToolException(ExitStatus.USAGE, "--timeout must be at least 1, not " + timeoutSeconds + ".");
         }
-        return new ClusterClient(url, Duration.ofSeconds(timeoutSeconds), access.access());
+        Credentials credentials = access.access();
+        return new ClusterClient(NodeUrls.choose(urls, credentials), Duration.ofSeconds(timeoutSeconds), credentials);
     }
 }

@@ -66,7 +66,7 @@ final class MigrateCommand {
             if (urls.isEmpty()) {
                 throw new ToolException(ExitStatus.USAGE, "--url needs the URL of a node.");
             }
-            urls.forEach(NodeUrls::require);
+            NodeUrls.require(urls);
             return new MigrationTarget(urls, access.access(), new Retries(urls.size(), timeout(), text::report));
         }
     }

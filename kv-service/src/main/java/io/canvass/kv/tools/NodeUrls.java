@@ -3,17 +3,57 @@ package io.canvass.kv.tools;
 import java.net.InetAddress;
 import java.net.URI;
 import java.net.UnknownHostException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Validates node URLs. Java's HTTP client rejects host names with underscores, so those are replaced with their IP
- * address.
+ * Validates node URLs and chooses among them. Java's HTTP client rejects host names with underscores, so those are
+ * replaced with their IP address.
  */
 final class NodeUrls {
     private static final Pattern UNUSUAL = Pattern.compile("(?<host>[A-Za-z0-9._-]+)(?<port>:[0-9]{1,5})?");
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(5);
 
     private NodeUrls() {}
+
+    /**
+     * Returns the first ready node, or else the first that answers. A single node is not probed. Choosing before the
+     * request means that a change is sent only once.
+     *
+     * @throws ToolException if none of several nodes answers
+     */
+    static URI choose(List<URI> urls, Credentials access) {
+        if (urls.size() == 1) {
+            return urls.getFirst();
+        }
+        List<URI> unready = new ArrayList<>();
+        StringBuilder failures = new StringBuilder("None of the " + urls.size() + " nodes answers.");
+        for (URI url : urls) {
+            try (ClusterClient node = new ClusterClient(url, PROBE_TIMEOUT, access)) {
+                if (node.getAnyStatus("/readyz").status() == 200) {
+                    return url;
+                }
+                unready.add(url);
+            } catch (ToolException e) {
+                if (e.exitStatus() != ExitStatus.UNAVAILABLE) {
+                    throw e;
+                }
+                failures.append("\n  ").append(e.getMessage());
+            }
+        }
+        return unready.stream().findFirst().orElseThrow(() -> new ToolException(ExitStatus.UNAVAILABLE, failures.toString()));
+    }
+
+    /** @throws ToolException if the list is empty or has an invalid URL */
+    static void require(List<URI> urls) {
+        if (urls.isEmpty()) {
+            throw new ToolException(ExitStatus.USAGE, "--url or KVCTL_URL names no node.");
+        }
+        urls.forEach(NodeUrls::require);
+    }
 
     /** @throws ToolException if the URL is not a valid HTTP or HTTPS URL */
     static void require(URI url) {

@@ -42,9 +42,11 @@ final class PreflightCommand implements Callable<Integer> {
     @Option(
             names = "--url",
             paramLabel = "URL",
+            split = ",",
             defaultValue = "${env:KVCTL_URL:-http://127.0.0.1:8080}",
-            description = "Any node. Default: KVCTL_URL, or ${DEFAULT-VALUE}.")
-    private URI url = URI.create("");
+            description = "One or more nodes, separated by commas. The first ready one is asked. Default: KVCTL_URL, or"
+                    + " ${DEFAULT-VALUE}.")
+    private List<URI> urls = List.of();
 
     @Option(
             names = "--url-before-tls",
@@ -127,16 +129,18 @@ final class PreflightCommand implements Callable<Integer> {
     @Override
     public Integer call() throws Exception {
         boolean beforeTls = !urlBeforeTls.toString().isEmpty() && access.isCaAbsent();
-        URI node = beforeTls ? urlBeforeTls : url;
-        NodeUrls.require(node);
+        List<URI> candidates = beforeTls ? List.of(urlBeforeTls) : urls;
+        NodeUrls.require(candidates);
         if (replicas < 1 || maxLag < 0 || maxSnapshotAgeHours < 1 || maxSnapshotAgeHours > MAX_SNAPSHOT_AGE_HOURS) {
             throw new ToolException(ExitStatus.USAGE, "--replicas must be positive, --max-lag must not be negative,"
                     + " and --max-snapshot-age must be from 1 to " + MAX_SNAPSHOT_AGE_HOURS + ".");
         }
         Preflight.Limits limits = new Preflight.Limits(
                 replicas, pods, targetVersion(), maxLag, snapshot, Duration.ofHours(maxSnapshotAgeHours));
-        try (NodeStates nodes = new NodeStates(beforeTls ? access.withoutTls() : access.access())) {
+        Credentials credentials = beforeTls ? access.withoutTls() : access.access();
+        try (NodeStates nodes = new NodeStates(credentials)) {
             Preflight preflight = new Preflight(nodes, limits, Clock.systemUTC());
+            URI node = NodeUrls.choose(candidates, credentials);
             List<Preflight.Check> checks =
                     revision.isEmpty() ? preflight.run(node) : new PodRollout(nodes, preflight, limits, plan()).run(node);
             checks.forEach(check -> Kvctl.out(spec)

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.Callable;
 
 import io.canvass.kv.backup.SnapshotCheck;
@@ -45,9 +46,11 @@ final class SnapshotCommand {
         @Option(
                 names = "--url",
                 paramLabel = "URL",
+                split = ",",
                 defaultValue = "${env:KVCTL_URL:-http://127.0.0.1:8080}",
-                description = "The node whose state to save. Default: KVCTL_URL, or ${DEFAULT-VALUE}.")
-        private URI url = URI.create("");
+                description = "One or more nodes, separated by commas. The first ready one is asked. Default: KVCTL_URL, or"
+                        + " ${DEFAULT-VALUE}.")
+        private List<URI> urls = List.of();
 
         @Option(
                 names = "--consistency",
@@ -68,8 +71,9 @@ final class SnapshotCommand {
 
         @Override
         public Integer call() throws Exception {
-            NodeUrls.require(url);
+            NodeUrls.require(urls);
             Credentials with = access.access();
+            URI url = NodeUrls.choose(urls, with);
             SnapshotDownload.Saved saved = Offline.call(() ->
                     new SnapshotDownload(url, consistency, Duration.ofSeconds(timeoutSeconds), with).to(file));
             Kvctl.out(spec).printf("%s: revision %s, %d bytes, sha-256 %s, by %s%n",

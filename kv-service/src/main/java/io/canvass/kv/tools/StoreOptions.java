@@ -37,7 +37,7 @@ final class StoreOptions {
         if (timeoutSeconds < 1) {
             throw new ToolException(ExitStatus.USAGE, "--timeout must be at least 1, not " + timeoutSeconds + ".");
         }
-        urls.forEach(NodeUrls::require);
+        NodeUrls.require(urls);
         Credentials shown = access.access();
         CanvassClient.Builder builder = CanvassClient.builder()
                 .nodes(urls.stream().map(url -> NodeUrls.forClient(url).toString()).toArray(String[]::new))
