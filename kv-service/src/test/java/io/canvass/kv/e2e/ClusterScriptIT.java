@@ -59,7 +59,7 @@ class ClusterScriptIT {
         assertThat(cluster("pause", "2").exitValue()).isZero();
         assertThat(states()).containsExactly("down", "paused", "up");
         assertThat(cluster("resume", "2").exitValue()).isZero();
-        assertThat(cluster("start", "1").exitValue()).isZero();
+        assertThat(cluster("start").out()).as("every node that is down").contains("kv-1 is ready.", "kv-2 is running.");
         assertThat(cluster("stop", "3").exitValue()).isZero();
         assertThat(states()).containsExactly("up", "up", "down");
         assertThat(cluster("logs", "1").out()).isNotEmpty();
