@@ -43,7 +43,7 @@ import org.springframework.validation.annotation.Validated;
  * @param lease lease expiry
  * @param lock limits on waiting for locks and elections
  * @param txn limits on transactions
- * @param requirePreconditionPrefixes Key prefixes under which overwrites and deletes require a precondition
+ * @param requirePreconditionPrefixes Key prefixes under which puts and deletes require a precondition. Adding to a counter does not
  * @param watch watch streams and long polls
  * @param read read consistency
  * @param memory memory budget
