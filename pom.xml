@@ -60,7 +60,6 @@
     <pitest-junit5.version>1.2.3</pitest-junit5.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
     <picocli.version>4.7.7</picocli.version>
-    <springdoc.version>3.2.0</springdoc.version>
 
     <!-- The tags of the second and third tier (docs/design/testing.md). -Dexcluded.tags=none runs all three tiers. -->
     <excluded.tags>promise,long</excluded.tags>
@@ -157,11 +156,6 @@
         <groupId>info.picocli</groupId>
         <artifactId>picocli</artifactId>
         <version>${picocli.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.springdoc</groupId>
-        <artifactId>springdoc-openapi-starter-webmvc-api</artifactId>
-        <version>${springdoc.version}</version>
       </dependency>
     </dependencies>
   </dependencyManagement>

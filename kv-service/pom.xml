@@ -19,10 +19,9 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <tomcat.version>11.0.29</tomcat.version>
     <logback.version>1.6.8</logback.version>
-    <swagger.version>2.2.56</swagger.version>
   </properties>
 
-  <!-- Newer patch releases than Spring Boot, gRPC and springdoc choose. Delete an entry when they catch up. -->
+  <!-- Newer patch releases than Spring Boot and gRPC choose. Delete an entry when they catch up. -->
   <dependencyManagement>
     <dependencies>
       <dependency>
@@ -51,31 +50,9 @@
         <version>${logback.version}</version>
       </dependency>
       <dependency>
-        <groupId>io.swagger.core.v3</groupId>
-        <artifactId>swagger-annotations-jakarta</artifactId>
-        <version>${swagger.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.swagger.core.v3</groupId>
-        <artifactId>swagger-core-jakarta</artifactId>
-        <version>${swagger.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>io.swagger.core.v3</groupId>
-        <artifactId>swagger-models-jakarta</artifactId>
-        <version>${swagger.version}</version>
-      </dependency>
-      <dependency>
         <groupId>com.google.guava</groupId>
         <artifactId>guava</artifactId>
         <version>33.7.2-jre</version>
-      </dependency>
-      <dependency>
-        <groupId>com.fasterxml.jackson</groupId>
-        <artifactId>jackson-bom</artifactId>
-        <version>2.21.9</version>
-        <type>pom</type>
-        <scope>import</scope>
       </dependency>
     </dependencies>
   </dependencyManagement>
@@ -136,11 +113,6 @@
       <!-- Argument parsing, help texts and exit codes for kvctl. -->
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
-      <!-- Serves the OpenAPI description at /v3/api-docs, without Swagger UI. -->
-      <groupId>org.springdoc</groupId>
-      <artifactId>springdoc-openapi-starter-webmvc-api</artifactId>
     </dependency>
     <dependency>
       <!-- For kv.request.max-rate: thread-safe token buckets, and a bounded cache of them by client address. -->

@@ -86,16 +86,6 @@ management:
           include: readinessState,raftReady
           additional-path: "server:/readyz"
 
-# /v3/api-docs serves openapi.yaml unchanged. Nothing is derived from Java signatures.
-springdoc:
-  api-docs:
-    version: openapi_3_1
-  paths-to-match: /none
-  override-with-generic-response: false
-  # Otherwise springdoc removes schemas that only a description mentions.
-  remove-broken-reference-definitions: false
-  enable-default-api-docs: true
-
 # Canvass logs at info level, and libraries at warn level.
 logging:
   # Used for JSON logs: logging.structured.format.console=ecs (docs/operate/monitoring.md).
@@ -122,8 +112,6 @@ logging:
     canvass.audit: info
     # Its warning duplicates the startup failure report.
     org.springframework.boot.web.server.servlet.context.AnnotationConfigServletWebServerApplicationContext: error
-    # It warns that /v3/api-docs is enabled, which is intended.
-    org.springdoc.core.events.SpringDocAppInitializer: error
     # Any client could flood the log by requesting unknown paths.
     org.springframework.web.servlet.PageNotFound: error
     # Any client could flood the log with malformed Accept headers.

@@ -1314,7 +1314,6 @@ paths:
                 description: Contains the Canvass version in `version` and the JVM version in `java`
                 type: object
                 # A map, because a property named java would hide the java package in generated code.
-                # The values are strings, but springdoc cannot copy a document that has a schema here.
                 additionalProperties: true
                 examples: [{version: 0.1.0, java: 25.0.3+9-LTS}]
         default: {$ref: '#/components/responses/Problem'}

@@ -30,7 +30,6 @@ final class NodeProcess implements AutoCloseable {
             "kv.peer.port=0",
             "kv.data-dir=data",
             "kv.shutdown.lame-duck=0s",
-            "springdoc.api-docs.enabled=false",
             // These take a while to set up, and say nothing about the store.
             "spring.autoconfigure.exclude=" + String.join(",",
                     METRICS + "jvm.JvmMetricsAutoConfiguration",

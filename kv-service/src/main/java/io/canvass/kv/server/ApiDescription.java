@@ -1,47 +1,60 @@
 package io.canvass.kv.server;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.util.Arrays;
+import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import java.util.function.Supplier;
 
-import io.swagger.v3.core.util.Yaml31;
-import io.swagger.v3.oas.models.OpenAPI;
-import org.springframework.beans.factory.config.BeanFactoryPostProcessor;
-import org.springframework.context.annotation.Bean;
-import org.springframework.context.annotation.Configuration;
-import org.springframework.context.annotation.Lazy;
+import io.canvass.kv.http.calls.Replies;
+import io.canvass.kv.http.request.Access;
+import io.canvass.kv.http.request.Endpoint;
+import io.canvass.kv.http.request.Endpoints;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
+import org.springframework.core.io.ClassPathResource;
+import org.springframework.stereotype.Component;
+import org.springframework.util.function.SingletonSupplier;
+import org.yaml.snakeyaml.Yaml;
+import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Loads {@code openapi.yaml}, which springdoc serves at {@code /v3/api-docs}. The file is handwritten, because handlers parse
- * raw requests and their signatures reveal nothing. Tests compare it with the real endpoints.
+ * Serves {@code openapi.yaml}, as it is and as JSON. The file is handwritten, because handlers parse raw requests and their
+ * signatures reveal nothing. Tests compare it with the real endpoints.
+ *
+ * <p>Earlier releases served it with springdoc, whose setting still turns it off.
  */
-@Configuration(proxyBeanMethods = false)
-class ApiDescription {
-    static final String FILE = "/openapi.yaml";
+@Component
+@ConditionalOnBooleanProperty(name = "springdoc.api-docs.enabled", matchIfMissing = true)
+final class ApiDescription implements Endpoints {
+    static final String JSON_PATH = "/v3/api-docs";
+    static final String YAML_PATH = JSON_PATH + ".yaml";
 
-    @Bean
-    @Lazy
-    OpenAPI openApi() {
-        return read();
+    @Override
+    public List<Endpoint> endpoints() {
+        return List.of(
+                serve(JSON_PATH, "application/json", ApiDescription::json),
+                serve(YAML_PATH, "application/vnd.oai.openapi", ApiDescription::yaml));
     }
 
-    /** Without this, springdoc's eager beans would parse the file at every start. */
-    @Bean
-    static BeanFactoryPostProcessor lazySpringdoc() {
-        return beans -> Arrays.stream(beans.getBeanDefinitionNames())
-                .map(beans::getBeanDefinition)
-                .filter(bean -> String.valueOf(bean.getFactoryBeanName()).startsWith("org.springdoc."))
-                .forEach(bean -> bean.setLazyInit(true));
+    /** The content is made at the first request, so that it does not slow down the start. */
+    private static Endpoint serve(String path, String mediaType, Supplier<byte[]> content) {
+        SingletonSupplier<byte[]> once = SingletonSupplier.of(content);
+        return Endpoint.control(path, "GET", Access.OPEN, (request, response) -> {
+            Replies.stamp(request, response);
+            Replies.send(response, mediaType, once.obtain());
+        });
     }
 
-    static OpenAPI read() {
-        try (InputStream file = ApiDescription.class.getResourceAsStream(FILE)) {
-            if (file == null) {
-                throw new IllegalStateException(FILE + " is missing in this build");
-            }
-            return Yaml31.mapper().readValue(file, OpenAPI.class);
+    private static byte[] json() {
+        Object document = new Yaml().load(new String(yaml(), StandardCharsets.UTF_8));
+        return JsonMapper.shared().writeValueAsBytes(document);
+    }
+
+    private static byte[] yaml() {
+        try {
+            return new ClassPathResource("/openapi.yaml", ApiDescription.class).getContentAsByteArray();
         } catch (IOException e) {
-            throw new IllegalStateException(FILE + " cannot be read", e);
+            throw new UncheckedIOException(e);
         }
     }
 }

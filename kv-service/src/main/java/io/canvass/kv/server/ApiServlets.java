@@ -21,12 +21,14 @@ import org.springframework.web.filter.ServerHttpObservationFilter;
 
 /**
  * Registers the API's servlet. Spring MVC's overhead per request exceeds the whole cost of reading a key, so Spring MVC's
- * servlet and filters serve only the actuator and the OpenAPI document.
+ * servlet and filters serve only the actuator.
  */
 @Configuration(proxyBeanMethods = false)
 class ApiServlets {
     /** The empty pattern matches only the root path. */
-    private static final String[] PATHS = {"/v1/*", "/problems/*", ConsoleRequests.ROOT + "/*", ""};
+    private static final String[] PATHS = {
+        "/v1/*", "/problems/*", ConsoleRequests.ROOT + "/*", ApiDescription.JSON_PATH, ApiDescription.YAML_PATH, ""
+    };
 
     @Bean
     ServletRegistrationBean<KvServlet> kvServlet(ObjectProvider<KvRoutes> routes) {

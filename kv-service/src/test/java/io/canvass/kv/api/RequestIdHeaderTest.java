@@ -36,7 +36,7 @@ class RequestIdHeaderTest extends ApiTest {
 
     @Test
     void springEndpointsReturnTheIdToo() {
-        assertThat(http.get("/v3/api-docs", "X-Request-Id: shop-44").header("X-Request-Id")).contains("shop-44");
+        assertThat(http.get("/error", "X-Request-Id: shop-44").header("X-Request-Id")).contains("shop-44");
     }
 
     @Test

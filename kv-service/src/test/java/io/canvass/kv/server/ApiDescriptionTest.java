@@ -1,19 +1,19 @@
 package io.canvass.kv.server;
 
-import java.util.Arrays;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.http.request.Endpoint;
-import io.swagger.v3.core.util.Json31;
-import io.swagger.v3.oas.models.OpenAPI;
-import io.swagger.v3.oas.models.PathItem;
 import org.junit.jupiter.api.Test;
-import org.springdoc.core.service.OpenAPIService;
+import org.yaml.snakeyaml.Yaml;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
 
@@ -21,28 +21,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** A node serves {@code openapi.yaml}, which describes exactly the endpoints that exist. */
 class ApiDescriptionTest extends ApiTest {
-    private static final JsonMapper JSON = JsonMapper.shared();
+    private static final Set<String> METHODS = Set.of("get", "head", "put", "post", "patch", "delete", "options", "trace");
 
     @Test
-    void aNodeServesTheFileAsItIs() throws Exception {
-        JsonNode served = http.get("/v3/api-docs").json();
-        JsonNode file = JSON.readTree(Json31.mapper().writeValueAsString(ApiDescription.read()));
-        assertThat(served).isEqualTo(file);
-        assertThat(http.get("/v3/api-docs.yaml").status()).isEqualTo(200);
-    }
-
-    /** If springdoc cannot copy the document, it logs a warning and returns the original. */
-    @Test
-    void springdocCanCopyTheDocument() {
-        assertThat(server.bean(OpenAPIService.class).build(Locale.ROOT))
-                .withFailMessage("springdoc could not copy openapi.yaml")
-                .isNotSameAs(server.bean(OpenAPI.class));
+    void aNodeServesTheFileAsItIs() throws IOException {
+        String file = Files.readString(Path.of("src/main/resources/openapi.yaml"));
+        assertThat(http.get("/v3/api-docs.yaml").text()).isEqualTo(file);
+        // This fails for a value that JSON cannot hold, such as a date or a status code without quotes.
+        Object document = new Yaml().load(file);
+        assertThat(JsonMapper.shared().treeToValue(description(), Object.class)).isEqualTo(document);
     }
 
     /** Client generators produce a void method for a body without a schema, and invalid code for a schema with several types. */
     @Test
-    void eachBodyHasASchemaAndEachSchemaOneType() throws Exception {
-        JsonNode file = JSON.readTree(Json31.mapper().writeValueAsString(ApiDescription.read()));
+    void eachBodyHasASchemaAndEachSchemaOneType() {
+        JsonNode file = description();
         assertThat(file.findValues("content")).isNotEmpty().allSatisfy(content -> assertThat(content.values())
                 .allSatisfy(body -> assertThat(body.path("schema").isObject()).as("%s", content).isTrue()));
         assertThat(file.findValues("type")).isNotEmpty().noneMatch(JsonNode::isArray);
@@ -51,8 +44,12 @@ class ApiDescriptionTest extends ApiTest {
     @Test
     void everyEndpointIsDescribedAndNoOther() {
         Map<String, Set<String>> described = new TreeMap<>();
-        ApiDescription.read().getPaths().forEach((path, item) -> described.put(path, methods(item)));
+        description().path("paths").forEachEntry((path, item) -> described.put(path, methods(item)));
         assertThat(described).isEqualTo(served());
+    }
+
+    private JsonNode description() {
+        return http.get("/v3/api-docs").json();
     }
 
     private Map<String, Set<String>> served() {
@@ -60,16 +57,15 @@ class ApiDescriptionTest extends ApiTest {
         for (Endpoint endpoint : server.bean(KvRoutes.class).endpoints()) {
             served.put(endpoint.template(), new TreeSet<>(endpoint.handlers().keySet()));
         }
-        // The console's files are not part of the API.
-        served.remove("/ui/{*file}");
+        // The console's files and the description itself are not part of the API.
+        served.keySet().removeAll(Set.of("/ui/{*file}", ApiDescription.JSON_PATH, ApiDescription.YAML_PATH));
         return served;
     }
 
-    private static Set<String> methods(PathItem item) {
-        Set<String> methods = new TreeSet<>();
-        Arrays.stream(PathItem.HttpMethod.values())
-                .filter(method -> item.readOperationsMap().containsKey(method))
-                .forEach(method -> methods.add(method.name().toUpperCase(Locale.ROOT)));
-        return methods;
+    private static Set<String> methods(JsonNode item) {
+        return item.propertyNames().stream()
+                .filter(METHODS::contains)
+                .map(method -> method.toUpperCase(Locale.ROOT))
+                .collect(Collectors.toSet());
     }
 }

@@ -14,14 +14,13 @@ import org.springframework.web.servlet.HandlerInterceptor;
 import org.springframework.web.servlet.HandlerMapping;
 
 /**
- * Applies the {@link Gate} to the handlers that Spring provides: the actuator on either port, the OpenAPI document and the
+ * Applies the {@link Gate} to the handlers that Spring provides: the actuator on either port and the
  * error page. It checks the matched handler, so a different spelling of the path cannot bypass it. Any other handler is
  * denied.
  */
 final class SpringGate implements HandlerInterceptor {
     private static final String ACCESS = SpringGate.class.getName();
     private static final String ACTUATOR = "org.springframework.boot.webmvc.actuate.";
-    private static final String API_DESCRIPTION = "org.springdoc.";
 
     private final Gate gate;
 
@@ -60,9 +59,6 @@ final class SpringGate implements HandlerInterceptor {
             String type = method.getBeanType().getName();
             if (type.startsWith(ACTUATOR)) {
                 return Optional.of(isProbe(request) ? Access.OPEN : Access.to(Right.MONITOR));
-            }
-            if (type.startsWith(API_DESCRIPTION)) {
-                return Optional.of(Access.OPEN);
             }
             if (request.getMethod().equals("OPTIONS")) {
                 // Spring's built-in handler, which lists the methods of a path.
