@@ -71,8 +71,8 @@ export class Session {
 
 /** @param {string} token */
 function storeTokenOnce(token) {
-    if (location.protocol !== 'http:' || sessionStorage.getItem('test.signed-in')) return;
-    sessionStorage.setItem('test.signed-in', 'yes');
+    if (location.protocol !== 'http:' || localStorage.getItem('test.signed-in')) return;
+    localStorage.setItem('test.signed-in', 'yes');
     sessionStorage.setItem('canvass.token', token);
 }
 

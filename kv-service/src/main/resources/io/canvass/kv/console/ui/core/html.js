@@ -1,5 +1,7 @@
 // The parts of lit-html that the console uses. None of them turns a string into markup.
 export { html, nothing, render, svg } from '../lib/lit-html/lit-html.js';
+export { guard } from '../lib/lit-html/directives/guard.js';
+export { keyed } from '../lib/lit-html/directives/keyed.js';
 export { live } from '../lib/lit-html/directives/live.js';
 export { repeat } from '../lib/lit-html/directives/repeat.js';
 

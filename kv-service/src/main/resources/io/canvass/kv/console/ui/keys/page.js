@@ -1,8 +1,204 @@
-import { render } from '../core/html.js';
-import { loading } from '../parts/states.js';
+// The page Keys: a list on one side, and a key, a new key or the recent changes on the other.
+import { fromText, toArray } from '../core/bytes.js';
+import { find, html, keyed, nothing, render } from '../core/html.js';
+import { leaderless, Slot } from '../core/remote.js';
+import { connection, identity, may } from '../core/session.js';
+import { icon } from '../parts/icons.js';
+import { banner, errorBanner } from '../parts/states.js';
+import { leaderlessBanner, name } from '../parts/store.js';
+import { link, linkToKey, parse } from './address.js';
+import { recentChanges } from './changes.js';
+import { closeLink, Detail } from './detail.js';
+import { drafts } from './drafts.js';
+import { Editor, newDraft } from './editor.js';
+import { Listing } from './listing.js';
+import { Watch } from './watch.js';
 
-/** @param {HTMLElement} root */
-export function mount(root) {
-    render(loading(), root);
-    return {};
+/** @typedef {import('./address.js').Address} Address */
+
+/**
+ * @param {HTMLElement} root
+ * @param {import('../core/router.js').PageContext} context
+ */
+export function mount(root, { route, signal }) {
+    const page = new KeysPage(root, parse(route), signal);
+    return { update: (/** @type {import('../core/router.js').Route} */ next) => page.go(parse(next)) };
+}
+
+class KeysPage {
+    #paused = false;
+    /** @type {Slot<Listing>} */
+    #listing;
+    /** @type {Slot<Detail>} */
+    #detail;
+    /** @type {Slot<Editor>} */
+    #newKey;
+    /** @type {Slot<Watch>} */
+    #watch;
+    #root;
+    #address;
+
+    /**
+     * @param {HTMLElement} root
+     * @param {Address} address
+     * @param {AbortSignal} signal
+     */
+    constructor(root, address, signal) {
+        const scope = { signal, draw: () => signal.aborted || this.#draw() };
+        this.#root = root;
+        this.#address = address;
+        this.#listing = new Slot(scope);
+        this.#detail = new Slot(scope);
+        this.#newKey = new Slot(scope);
+        this.#watch = new Slot(scope);
+        connection.onChange(scope.draw, signal);
+        leaderless.onChange(scope.draw, signal);
+        identity.onChange(() => this.#refresh(), signal);
+        this.#draw();
+        this.#searchField().value = address.search ?? '';
+    }
+
+    /**
+     * Moves the focus to what has opened, because the link that had it may be gone or far away.
+     *
+     * @param {Address} address
+     */
+    go(address) {
+        const from = this.#address;
+        const wasCurrent = this.#root.querySelector('.rows [aria-current]');
+        this.#address = address;
+        this.#draw();
+        if (address.folder !== from.folder || document.activeElement !== this.#searchField()) {
+            this.#searchField().value = address.search ?? '';
+        }
+        if (this.#newKey.content) {
+            this.#focus('.editor [name=key]');
+        } else if (address.key && (address.key !== from.key || address.revision !== from.revision)) {
+            this.#focus('.detail h2');
+        } else if (!address.key && wasCurrent instanceof HTMLElement && wasCurrent.isConnected) {
+            wasCurrent.focus();
+        } else if (!this.#root.contains(document.activeElement)) {
+            this.#focus('.listing');
+        }
+    }
+
+    #refresh() {
+        this.#listing.content?.refresh();
+        this.#detail.content?.refresh();
+        this.#draw();
+    }
+
+    /** @param {string} selector */
+    #focus(selector) {
+        this.#draw();
+        find(this.#root, selector, HTMLElement).focus();
+    }
+
+    #searchField() {
+        return find(this.#root, '[type=search]', HTMLInputElement);
+    }
+
+    /** Keeps the parts that still fit the address and the token, and replaces the others. */
+    #updateParts() {
+        const { folder, search, key, view } = this.#address;
+        const range = search ? { prefix: folder + fromText(search) } : { prefix: folder, separator: '/' };
+        const creating = view === 'new' && !key;
+        const watched = this.#paused ? undefined : [folder, range.prefix, key].find((prefix) => prefix !== undefined && may('read', toArray(prefix)));
+        const host = { changed: () => this.#refresh(), focus: (/** @type {string} */ selector) => this.#focus(selector) };
+        this.#listing.show([range, identity.value], (scope) => new Listing(range, scope));
+        this.#detail.show(key, (scope) => key ? new Detail(key, scope, host) : undefined);
+        this.#watch.show([watched, identity.value], ({ signal }) => watched === undefined ? undefined : new Watch(watched, host.changed, signal));
+        this.#newKey.show(creating, (scope) => !creating ? undefined : new Editor(drafts.get('') ?? newDraft(folder), scope, {
+            refused: host.changed,
+            closed: (saved) => {
+                this.#refresh();
+                if (!scope.signal.aborted) {
+                    location.replace(link({ folder, search, key: saved }));
+                }
+            },
+        }));
+    }
+
+    #draw() {
+        this.#updateParts();
+        const address = this.#address;
+        const { folder, search } = address;
+        const refusal = this.#watch.content?.refusal;
+        render(html`
+            <div class="page-header">
+                <h1>Keys</h1>
+                <div class="row">
+                    ${may('read') ? this.#liveControl() : nothing}
+                    ${may('write') ? html`<a class="button primary" href=${link({ folder, search, view: 'new' })}>${icon('plus')}New key</a>` : nothing}
+                </div>
+            </div>
+            ${leaderlessBanner()}
+            ${refusal ? errorBanner('Changes cannot be followed live', refusal) : nothing}
+            ${this.#otherDrafts()}
+            ${breadcrumbs(folder)}
+            <div class="panes ${this.#detail.content ?? this.#newKey.content ? 'open' : ''}">
+                <section class="card listing" aria-label="Keys" tabindex="-1">
+                    <div class="search">
+                        ${icon('search')}
+                        <input class="input" type="search" aria-label="Search by prefix" autocomplete="off" autocapitalize="off" spellcheck="false"
+                            placeholder=${folder ? 'Search this folder by prefix' : 'Search by prefix'}
+                            @input=${() => location.replace(link({ ...address, search: this.#searchField().value }))}>
+                    </div>
+                    <div class="live">${this.#listing.content?.view(address)}</div>
+                </section>
+                <section class="card detail" aria-label="Details" @keydown=${closeOnEscape}>${this.#side()}</section>
+            </div>`, this.#root);
+    }
+
+    #side() {
+        const editor = this.#newKey.content;
+        if (!editor) {
+            return this.#detail.content?.view(this.#address) ?? recentChanges(this.#watch.content, this.#address);
+        }
+        return html`
+            <div class="card-header"><h2>New key</h2>${closeLink(this.#address)}</div>
+            ${keyed(editor, editor.view(undefined))}`;
+    }
+
+    #liveControl() {
+        const live = this.#watch.content?.connected && connection.value === 'ready';
+        const toggle = () => {
+            this.#paused = !this.#paused;
+            this.#draw();
+        };
+        return html`
+            ${live ? html`<span class="badge ok pulse">Live</span>` : this.#paused ? html`<span class="badge">Paused</span>` : nothing}
+            <button class="button" @click=${toggle}>${this.#paused ? 'Resume' : 'Pause'}</button>`;
+    }
+
+    #otherDrafts() {
+        const { folder, key } = this.#address;
+        const others = drafts.all().filter((draft) => draft.key !== (this.#newKey.content ? '' : key));
+        return others.length === 0 ? nothing : banner('info', 'Your unsaved changes are kept', html`
+            <div class="row">${others.map((draft) => draft.key
+                ? html`<a class="mono" href=${linkToKey(draft.key)}>${name(draft.key)}</a>`
+                : html`<a href=${link({ folder, view: 'new' })}>A new key</a>`)}
+            </div>`);
+    }
+}
+
+/** @param {import('../core/bytes.js').Bytes} folder */
+function breadcrumbs(folder) {
+    const parts = [...folder.matchAll(/[^/]*\/|[^/]+/g)];
+    return html`
+        <nav class="breadcrumbs" aria-label="Folders">
+            <a href="#/keys/" aria-current=${folder ? nothing : 'location'}>All keys</a>
+            ${parts.map(({ 0: part, index }, position) => html`
+                ${icon('chevron')}
+                <a class="mono" href=${link({ folder: folder.slice(0, index + part.length) })}
+                    aria-current=${position === parts.length - 1 ? 'location' : nothing}>${name(part)}</a>`)}
+        </nav>`;
+}
+
+/** @param {KeyboardEvent} event */
+function closeOnEscape(event) {
+    const close = /** @type {HTMLElement} */ (event.currentTarget).querySelector('.close');
+    if (event.key === 'Escape' && !event.isComposing && close instanceof HTMLElement) {
+        close.click();
+    }
 }

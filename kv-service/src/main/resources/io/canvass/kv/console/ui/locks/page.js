@@ -1,8 +1,124 @@
-import { render } from '../core/html.js';
-import { loading } from '../parts/states.js';
+// The page Locks and leases: #/locks, #/locks/elections and #/locks/leases?lease=ID.
+import { fromArray, fromText, toPieces } from '../core/bytes.js';
+import { find, html, live, nothing, render } from '../core/html.js';
+import { leaderless, Slot } from '../core/remote.js';
+import { connection, grantedPrefixes, identity, may } from '../core/session.js';
+import { icon } from '../parts/icons.js';
+import { missingRight } from '../parts/states.js';
+import { leaderlessBanner } from '../parts/store.js';
+import { plainText } from '../parts/text.js';
+import { Leases, OneLease } from './leases.js';
+import { Queues } from './queues.js';
 
-/** @param {HTMLElement} root */
-export function mount(root) {
-    render(loading(), root);
-    return {};
+const READ_EVERY_MS = 1000;
+const DRAW_EVERY_MS = 250;
+const TABS = /** @type {const} */ ([['locks', 'Locks'], ['elections', 'Client elections'], ['leases', 'Leases']]);
+
+/** @typedef {import('../core/router.js').Route} Route */
+
+/**
+ * @param {HTMLElement} root
+ * @param {import('../core/router.js').PageContext} context
+ */
+export function mount(root, { route, signal }) {
+    const page = new LocksPage(root, route, signal);
+    return { update: (/** @type {Route} */ next) => page.go(next) };
+}
+
+class LocksPage {
+    #search = '';
+    /** The position of the chosen prefix among those of the token. */
+    #chosen = 0;
+    /** @type {Slot<Queues | Leases>} */
+    #list;
+    /** @type {Slot<OneLease>} */
+    #lease;
+    #root;
+    #route;
+
+    /**
+     * @param {HTMLElement} root
+     * @param {Route} route
+     * @param {AbortSignal} signal
+     */
+    constructor(root, route, signal) {
+        const scope = { signal, draw: () => signal.aborted || this.#draw() };
+        this.#root = root;
+        this.#route = route;
+        this.#list = new Slot(scope);
+        this.#lease = new Slot(scope);
+        leaderless.onChange(scope.draw, signal);
+        identity.onChange(scope.draw, signal);
+        whileShown(() => [this.#list, this.#lease].forEach(({ content }) => content?.refresh()), READ_EVERY_MS, signal);
+        whileShown(scope.draw, DRAW_EVERY_MS, signal);
+        this.#draw();
+    }
+
+    /** @param {Route} route */
+    go(route) {
+        this.#route = route;
+        this.#draw();
+        if (this.#lease.content) {
+            find(this.#root, '.lease h2', HTMLElement).focus();
+        }
+    }
+
+    #draw() {
+        const [tab] = TABS.find(([path]) => path === this.#route.path) ?? TABS[0];
+        const granted = [...new Set(grantedPrefixes('lock').map(fromArray))].sort();
+        const base = granted.includes('') ? '' : granted[this.#chosen] ?? granted[0];
+        const prefix = (base ?? '') + fromText(this.#search);
+        const id = this.#route.query.get('lease');
+        const lease = this.#lease.show([id, identity.value], (scope) => id ? new OneLease(id, scope) : undefined);
+        const list = this.#list.show([tab, prefix, identity.value], (scope) => tab === 'leases'
+            ? may('admin') ? new Leases(scope) : undefined
+            : base === undefined ? undefined : new Queues(tab, prefix, scope));
+        render(html`
+            <div class="page-header">
+                <h1>Locks and leases</h1>
+                <nav class="segmented" aria-label="Lists">${TABS.map(([path, title]) => html`
+                    <a href="#/locks/${path}" aria-current=${path === tab ? 'true' : nothing}>${title}</a>`)}
+                </nav>
+            </div>
+            ${leaderlessBanner()}
+            ${lease ? html`<section class="card live lease" aria-label="Lease">${lease.view()}</section>` : nothing}
+            <section class="card">
+                ${list instanceof Queues ? this.#filter(base ? granted : []) : nothing}
+                <div class="live">${list?.view() ?? missingRight(tab === 'leases' ? 'admin' : 'lock', `list ${tab}`)}</div>
+            </section>`, this.#root);
+    }
+
+    /** @param {import('../core/bytes.js').Bytes[]} granted empty if the token may see all names */
+    #filter(granted) {
+        const choose = (/** @type {Event} */ event) => {
+            this.#chosen = /** @type {HTMLSelectElement} */ (event.target).selectedIndex;
+            this.#draw();
+        };
+        const search = (/** @type {Event} */ event) => {
+            this.#search = /** @type {HTMLInputElement} */ (event.target).value;
+            this.#draw();
+        };
+        return html`
+            <div class="card-header filter">
+                ${granted.length === 0 ? nothing : html`
+                    <select class="input mono" aria-label="Prefix that your token may see" @change=${choose}>${granted.map((prefix, index) => html`
+                        <option ?selected=${index === this.#chosen}>${plainText(toPieces(prefix).map((piece) => typeof piece === 'string' ? piece : '\ufffd').join(''))}</option>`)}
+                    </select>`}
+                <div class="search">
+                    ${icon('search')}
+                    <input class="input" type="search" aria-label="Search by prefix" placeholder="Search by prefix" autocomplete="off"
+                        autocapitalize="off" spellcheck="false" .value=${live(this.#search)} @input=${search}>
+                </div>
+            </div>`;
+    }
+}
+
+/**
+ * @param {() => void} action
+ * @param {number} everyMs
+ * @param {AbortSignal} signal
+ */
+function whileShown(action, everyMs, signal) {
+    const timer = setInterval(() => document.hidden || connection.value !== 'ready' || action(), everyMs);
+    signal.addEventListener('abort', () => clearInterval(timer));
 }

@@ -1,0 +1,205 @@
+// One key: its value, its history, and the actions on it.
+import { toArray } from '../core/bytes.js';
+import { number } from '../core/format.js';
+import { html, keyed, nothing } from '../core/html.js';
+import { Remote, Slot } from '../core/remote.js';
+import { may } from '../core/session.js';
+import { confirm } from '../parts/confirm.js';
+import { icon } from '../parts/icons.js';
+import { banner, empty, errorBanner, missingRight } from '../parts/states.js';
+import { name, whenRead } from '../parts/store.js';
+import { toast } from '../parts/toast.js';
+import { link } from './address.js';
+import { drafts } from './drafts.js';
+import { draftOf, Editor } from './editor.js';
+import { History } from './history.js';
+import * as store from './store.js';
+import { ValueView } from './value.js';
+
+/** @typedef {import('./address.js').Address} Address */
+/** @typedef {import('../core/remote.js').Scope} Scope */
+/** @typedef {{changed: () => void, focus: (selector: string) => void}} Host the page around the key */
+
+export class Detail {
+    /** @type {Editor | undefined} */
+    #editor;
+    /** @type {{error: unknown, condition: store.Condition} | undefined} */
+    #failedDelete;
+    /** @type {Slot<History>} */
+    #history;
+    /** @type {Slot<Remote<store.Entry>>} */
+    #past;
+    /** @type {Remote<store.Entry | null>} null without the right to read it */
+    #entry;
+    #value;
+    #key;
+    #scope;
+    #host;
+
+    /**
+     * @param {import('../core/bytes.js').Bytes} key
+     * @param {Scope} scope
+     * @param {Host} host
+     */
+    constructor(key, scope, host) {
+        this.#key = key;
+        this.#scope = scope;
+        this.#host = host;
+        this.#history = new Slot(scope);
+        this.#past = new Slot(scope);
+        this.#value = new ValueView(key, scope.draw);
+        this.#entry = new Remote(async (last) => {
+            const entry = this.#may('read') ? await store.get(key, last ?? undefined, scope.signal) : null;
+            if (last && entry !== last) {
+                this.#history.content?.refresh();
+            }
+            return entry;
+        }, scope);
+        const draft = drafts.get(key);
+        this.#editor = draft && this.#editorOf(draft);
+    }
+
+    refresh() {
+        this.#entry.refresh();
+    }
+
+    /** @param {Address} address */
+    view(address) {
+        const entry = this.#entry.value ?? undefined;
+        const editable = entry?.revision && !this.#editor && this.#may('write') && !address.revision;
+        return html`
+            <div class="card-header">
+                <h2 class="mono" tabindex="-1">${name(this.#key)}</h2>
+                <div class="row">
+                    ${this.#may('read') && !this.#may('write') ? html`<span class="badge">Read only</span>` : nothing}
+                    ${editable ? html`
+                        <button class="button small edit" @click=${() => this.#edit(entry)}>${icon('edit')}Edit</button>
+                        <button class="button small" @click=${() => this.#askToDelete(entry)}>${icon('trash')}Delete</button>` : nothing}
+                    ${closeLink(address)}
+                </div>
+            </div>
+            ${this.#editor ? keyed(this.#editor, this.#editor.view(entry))
+                : !this.#may('read') ? missingRight('read', 'see this key')
+                : html`<div class="live">${whenRead(this.#entry, 'The key could not be read', (found) => found && this.#body(found, address))}</div>`}`;
+    }
+
+    /**
+     * @param {store.Entry} entry
+     * @param {Address} address
+     */
+    #body(entry, address) {
+        const here = { ...address, view: undefined, revision: undefined };
+        const history = this.#history.show(address.view, (scope) => address.view === 'history' ? new History(this.#key, scope) : undefined);
+        const { revision } = address;
+        const past = this.#past.show(revision, (scope) => revision ? new Remote(() => store.getVersion(this.#key, revision, scope.signal), scope) : undefined);
+        return html`
+            <nav class="tabs" aria-label="Views of the key">
+                <a href=${link(here)} aria-current=${history ? nothing : 'true'}>Value</a>
+                <a href=${link({ ...here, view: 'history' })} aria-current=${history ? 'true' : nothing}>History</a>
+            </nav>
+            ${this.#failedDelete ? html`<div class="card-body">${this.#deleteNotice(this.#failedDelete)}</div>` : nothing}
+            ${history ? history.view((old) => link({ ...here, revision: old }))
+                : past ? whenRead(past, 'This version could not be read', (old) => this.#version(old, html`
+                    ${banner('info', `This is the version of revision ${number(old.revision)}`, html`<a href=${link(here)}>Show the current value</a>`)}`))
+                : entry.revision ? this.#version(entry, nothing) : this.#missing(entry)}`;
+    }
+
+    /**
+     * @param {store.Entry} entry
+     * @param {unknown} notice
+     */
+    #version({ value, revision, createRevision = 0, version = 0, lease }, notice) {
+        return html`
+            <div class="card-body stack">
+                ${notice}
+                ${version ? this.#value.view(value) : html`<p class="value-text muted">The key was deleted.</p>`}
+                <dl class="facts" ?hidden=${!version}>
+                    <div><dt>Revision</dt><dd>${number(revision)}</dd></div>
+                    <div><dt>Version</dt><dd>${number(version)}</dd></div>
+                    <div><dt>Created at revision</dt><dd>${number(createRevision)}</dd></div>
+                    <div><dt>Lease</dt><dd>${lease ? html`<a class="mono" href="#/locks/leases?lease=${lease}">${lease}</a>` : 'None'}</dd></div>
+                </dl>
+            </div>`;
+    }
+
+    /** @param {store.Entry} entry */
+    #missing(entry) {
+        return empty('file', 'This key does not exist', html`
+            <p>If it was deleted recently, its history has the last value.</p>
+            ${this.#may('write') ? html`<button class="button edit" @click=${() => this.#edit(entry)}>${icon('plus')}Create it</button>` : nothing}`);
+    }
+
+    /** @param {'read' | 'write'} right */
+    #may(right) {
+        return may(right, toArray(this.#key));
+    }
+
+    /** @param {store.Entry} entry */
+    #edit(entry) {
+        this.#failedDelete = undefined;
+        this.#editor = this.#editorOf(draftOf(this.#key, entry));
+        this.#host.focus('.editor :is(textarea, [type=file])');
+    }
+
+    /** @param {import('./drafts.js').Draft} draft */
+    #editorOf(draft) {
+        return new Editor(draft, this.#scope, {
+            refused: () => this.refresh(),
+            closed: (saved) => {
+                this.#editor = undefined;
+                if (saved !== undefined) {
+                    // The old value must not be shown, or edited, as if the save had not happened.
+                    this.#entry.value = undefined;
+                    this.#history.content?.refresh();
+                    this.#host.changed();
+                }
+                if (!this.#scope.signal.aborted) {
+                    this.#host.focus('.detail h2');
+                }
+            },
+        });
+    }
+
+    /** @param {store.Entry} entry */
+    async #askToDelete({ revision, clusterId }) {
+        const body = html`
+            <p class="mono">${name(this.#key)}</p>
+            <p>This deletes revision ${number(revision)}. If the key changes first, nothing is deleted. The value stays in the history
+                until that is compacted.</p>`;
+        if (await confirm({ title: 'Delete this key?', body, action: 'Delete', tone: 'danger' })) {
+            await this.#delete({ revision, clusterId, attempt: store.newAttempt() });
+        }
+    }
+
+    /** @param {store.Condition} condition */
+    async #delete(condition) {
+        try {
+            await store.remove(this.#key, condition);
+            this.#failedDelete = undefined;
+            toast(html`Deleted ${name(this.#key)}`);
+        } catch (error) {
+            this.#failedDelete = { error, condition };
+        }
+        this.#host.changed();
+        if (!this.#scope.signal.aborted) {
+            this.#host.focus('.detail h2');
+        }
+    }
+
+    /** @param {{error: unknown, condition: store.Condition}} failure */
+    #deleteNotice({ error, condition }) {
+        if (store.isOutcomeUnknown(error)) {
+            return banner('warn', 'It is not known whether the key was deleted', html`
+                No confirmation arrived. Trying again is safe: it deletes only revision ${number(condition.revision)}.
+                <div class="row"><button class="button small" @click=${() => this.#delete(condition)}>Delete again</button></div>`);
+        }
+        return store.isConflict(error)
+            ? banner('warn', 'Nothing was deleted', `The key has changed since revision ${number(condition.revision)}.`)
+            : errorBanner('Nothing was deleted', error);
+    }
+}
+
+/** @param {Address} address */
+export function closeLink({ folder, search }) {
+    return html`<a class="button small quiet close" href=${link({ folder, search })} aria-label="Close" title="Close">${icon('cross')}</a>`;
+}

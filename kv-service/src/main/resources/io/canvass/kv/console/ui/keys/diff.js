@@ -1,0 +1,167 @@
+// The difference between two values. The search for it and the part that is shown both have limits.
+import { toText } from '../core/bytes.js';
+import { count } from '../core/format.js';
+import { guard, html, nothing } from '../core/html.js';
+import { diffArrays } from '../lib/diff.js';
+import { multilineText } from '../parts/text.js';
+import { hexRow, indentJson, offsetOf, rowsOf } from './formats.js';
+
+const CONTEXT_LINES = 3;
+const MAX_EDITS = 400;
+const MAX_SEARCHED_LINES = 50_000;
+const MAX_BLOCK_LINES = 100;
+const MAX_ROWS = 400;
+const CONTEXT_CHARS = 120;
+const MAX_CHANGED_CHARS = 400;
+
+/** @typedef {import('../core/bytes.js').Bytes} Bytes */
+/** @typedef {{value: string[], added?: boolean, removed?: boolean}} Block */
+/** @typedef {{kind: 'same' | 'added' | 'removed', index: number, line: string, other?: string} | {kind: 'gap', note: string}} Row */
+
+/**
+ * @param {Bytes} before
+ * @param {Bytes} after
+ */
+export function difference(before, after) {
+    return guard([before, after], () => {
+        if (before === after) {
+            return html`<p class="value-text muted">The values are equal.</p>`;
+        }
+        const { lines: [old, now], binary, note } = split(before, after);
+        const rows = layOut(compare(old, now));
+        return html`
+            <div class="diff" tabindex="0" role="region" aria-label="Difference">
+                <table>${rows.map((row) => row.kind === 'gap' ? html`<tr class="gap"><td colspan="3">${row.note}</td></tr>` : html`
+                    <tr class=${row.kind}>
+                        <td>${binary ? offsetOf(row.index) : row.index + 1}</td>
+                        <td>${{ same: '', added: '+', removed: '−' }[row.kind]}</td>
+                        <td>${binary ? html`<span class="bytes">${hexRow(row.line)}</span>` : marked(row.line, row.other)}</td>
+                    </tr>`)}
+                </table>
+            </div>
+            ${note ? html`<p class="hint">${note}</p>` : nothing}`;
+    });
+}
+
+/**
+ * @param {Bytes} before
+ * @param {Bytes} after
+ * @returns {{lines: [string[], string[]], binary?: boolean, note?: string}}
+ */
+function split(before, after) {
+    const [old, now] = [toText(before), toText(after)];
+    if (old === undefined || now === undefined || old.includes('\0') || now.includes('\0')) {
+        return { lines: [rowsOf(before), rowsOf(after)], binary: true };
+    }
+    const [oldJson, newJson] = [indentJson(old), indentJson(now)];
+    if (oldJson && newJson && oldJson !== newJson) {
+        return { lines: [oldJson.split('\n'), newJson.split('\n')], note: 'Compared as indented JSON.' };
+    }
+    return { lines: [old ? old.split('\n') : [], now ? now.split('\n') : []] };
+}
+
+/**
+ * If the values differ too much, everything between the first and the last difference counts as replaced.
+ *
+ * @param {string[]} old
+ * @param {string[]} now
+ * @returns {Block[]}
+ */
+function compare(old, now) {
+    const [head, tail] = commonEnds(old, now);
+    const [removed, added] = [old.slice(head, old.length - tail), now.slice(head, now.length - tail)];
+    // The library's types lack this option, and that it then returns nothing.
+    const options = /** @type {{}} */ ({ maxEditLength: MAX_EDITS });
+    const searched = removed.length > 0 && added.length > 0 && removed.length + added.length <= MAX_SEARCHED_LINES;
+    const middle = (searched && diffArrays(removed, added, options)) || [{ value: removed, removed: true }, { value: added, added: true }];
+    return [{ value: old.slice(0, head) }, ...middle, { value: old.slice(old.length - tail) }];
+}
+
+/**
+ * @param {ArrayLike<string>} a
+ * @param {ArrayLike<string>} b
+ * @returns {[number, number]} how many elements are equal at the start, and at the end
+ */
+function commonEnds(a, b) {
+    const shorter = Math.min(a.length, b.length);
+    let head = 0;
+    let tail = 0;
+    while (head < shorter && a[head] === b[head]) {
+        head++;
+    }
+    while (head + tail < shorter && a[a.length - 1 - tail] === b[b.length - 1 - tail]) {
+        tail++;
+    }
+    return [head, tail];
+}
+
+/** @param {Block[]} blocks */
+function layOut(blocks) {
+    /** @type {Row[]} */
+    const rows = [];
+    let oldIndex = 0;
+    let newIndex = 0;
+    for (const [position, { value: lines, added, removed }] of blocks.entries()) {
+        if (rows.length >= MAX_ROWS && position < blocks.length - 1) {
+            return [...rows, /** @type {Row} */ ({ kind: 'gap', note: 'Further differences are not shown' })];
+        }
+        const kind = added ? 'added' : removed ? 'removed' : 'same';
+        const neighbour = blocks[position + (added ? -1 : 1)];
+        const replaced = (added && neighbour?.removed) || (removed && neighbour?.added) ? neighbour?.value : undefined;
+        const first = kind !== 'same' ? MAX_BLOCK_LINES : position === 0 ? 0 : CONTEXT_LINES;
+        const last = kind !== 'same' || position === blocks.length - 1 ? 0 : CONTEXT_LINES;
+        for (let at = 0; at < lines.length; at++) {
+            const skipped = lines.length - last - first;
+            if (at === first && skipped > 1) {
+                rows.push({ kind: 'gap', note: count(skipped, kind === 'same' ? 'equal line' : `more ${kind} line`) });
+                at += skipped - 1;
+            } else {
+                rows.push({ kind, index: (removed ? oldIndex : newIndex) + at, line: lines[at] ?? '', other: replaced?.[at] });
+            }
+        }
+        oldIndex += added ? 0 : lines.length;
+        newIndex += removed ? 0 : lines.length;
+    }
+    return rows;
+}
+
+/**
+ * Marks the part of a line that differs from the line on the other side, and shortens a long line around it.
+ *
+ * @param {string} line
+ * @param {string | undefined} other
+ */
+function marked(line, other) {
+    if (other === undefined) {
+        return multilineText(clip(line, MAX_CHANGED_CHARS));
+    }
+    const [head, tail] = commonEnds(line, other);
+    const start = wordBoundary(line, head, -1);
+    const end = wordBoundary(line, line.length - tail, 1);
+    const before = start > CONTEXT_CHARS ? `…${line.slice(start - CONTEXT_CHARS, start).replace(/^[\udc00-\udfff]/, '')}` : line.slice(0, start);
+    const changed = multilineText(clip(line.slice(start, end), MAX_CHANGED_CHARS));
+    return [multilineText(before), html`<mark>${changed}</mark>`, multilineText(clip(line.slice(end), CONTEXT_CHARS))];
+}
+
+/**
+ * Moves a position to the edge of a short word, and out of a surrogate pair.
+ *
+ * @param {string} line
+ * @param {number} from
+ * @param {1 | -1} step
+ */
+function wordBoundary(line, from, step) {
+    let at = from;
+    while (Math.abs(at - from) < 16 && /\w/.test(line.charAt(step < 0 ? at - 1 : at))) {
+        at += step;
+    }
+    return /[\udc00-\udfff]/.test(line.charAt(at)) ? at + step : at;
+}
+
+/**
+ * @param {string} text
+ * @param {number} length
+ */
+function clip(text, length) {
+    return text.length > length ? `${text.slice(0, length).replace(/[\ud800-\udbff]$/, '')}…` : text;
+}

@@ -1,0 +1,304 @@
+// Creates or edits one key. Every save has a condition, so it cannot overwrite a change that the user has not seen.
+import { fromArray } from '../core/bytes.js';
+import { bytes, number } from '../core/format.js';
+import { guard, html, nothing } from '../core/html.js';
+import { connection } from '../core/session.js';
+import { confirm } from '../parts/confirm.js';
+import { icon } from '../parts/icons.js';
+import { banner, errorBanner } from '../parts/states.js';
+import { name } from '../parts/store.js';
+import { text } from '../parts/text.js';
+import { toast } from '../parts/toast.js';
+import { difference } from './diff.js';
+import { drafts } from './drafts.js';
+import { isJson } from './formats.js';
+import * as store from './store.js';
+import { asEscapedText, asLine, asPlainText, toBytes } from './typing.js';
+import { ValueView } from './value.js';
+
+const MAX_KEY_BYTES = 1024;
+// The highest setting of kv.value.max-size. The node checks its own.
+const MAX_FILE_BYTES = 8 * 1024 * 1024;
+const MAX_ESCAPED_BYTES = 64 * 1024;
+const ESCAPES = html`Write a byte as <code>\\xFF</code>, a carriage return as <code>\\r</code> and a backslash as <code>\\\\</code>.`;
+
+/** @typedef {import('../core/bytes.js').Bytes} Bytes */
+/** @typedef {import('./drafts.js').Draft} Draft */
+
+/**
+ * @param {Bytes} key
+ * @param {store.Entry} entry
+ * @returns {Draft}
+ */
+export function draftOf(key, { value, revision, clusterId, lease }) {
+    const typed = asPlainText(value) ?? (value.length <= MAX_ESCAPED_BYTES ? asEscapedText(value) : undefined);
+    return { key, typed, revision, clusterId, lease };
+}
+
+/**
+ * @param {Bytes} folder
+ * @returns {Draft}
+ */
+export function newDraft(folder) {
+    return { key: '', name: asLine(folder), typed: { text: '' }, revision: 0, clusterId: '' };
+}
+
+export class Editor {
+    /** @type {unknown} */
+    #error;
+    #saving = false;
+    /** @type {store.Entry | undefined} the key that a new key's name turned out to belong to */
+    #taken;
+    #theirs;
+    #draft;
+    #scope;
+    #events;
+
+    /**
+     * @param {Draft} draft
+     * @param {import('../core/remote.js').Scope} scope
+     * @param {{closed: (saved?: Bytes) => void, refused: () => void}} events
+     */
+    constructor(draft, scope, events) {
+        this.#draft = draft;
+        this.#scope = scope;
+        this.#events = events;
+        this.#theirs = new ValueView(draft.key, scope.draw);
+    }
+
+    /** @param {store.Entry | undefined} latest the key as it is now */
+    view(latest = this.#taken) {
+        const draft = this.#draft;
+        const conflict = this.#conflictWith(latest);
+        const submit = (/** @type {Event} */ event) => {
+            event.preventDefault();
+            void this.#submit(conflict);
+        };
+        const action = conflict ? conflict.revision ? `Replace revision ${number(conflict.revision)}…` : 'Create it again…'
+            : draft.unsure ? 'Save again' : draft.name ? 'Create' : 'Save';
+        return html`
+            <form class="editor card-body stack" @submit=${submit}
+                @keydown=${(/** @type {KeyboardEvent} */ event) => event.key === 'Enter' && (event.ctrlKey || event.metaKey) && submit(event)}>
+                ${this.#notices(conflict)}
+                ${draft.name ? this.#nameField(draft.name) : nothing}
+                <div class="sides">
+                    <div class="stack">${this.#valueField(conflict)}</div>
+                    ${conflict?.revision ? html`
+                        <section class="theirs" aria-label="Current value">
+                            <h3>Current value, revision ${number(conflict.revision)}</h3>
+                            ${this.#theirs.view(conflict.value)}
+                        </section>` : nothing}
+                </div>
+                ${conflict?.revision ? this.#wouldChange(conflict) : nothing}
+                ${this.#leaseField((conflict ?? draft).lease)}
+                <div class="row spread">
+                    <div class="row">
+                        <button class="button ${conflict ? '' : 'primary'}" aria-disabled=${!this.#canSave()}>
+                            ${this.#saving ? html`<span class="spinner"></span>Saving…` : action}</button>
+                        <button type="button" class="button" ?disabled=${this.#saving} @click=${() => this.#cancel()}>Cancel</button>
+                    </div>
+                    <label class="button quiet upload">${icon('file')}Upload a file
+                        <input type="file" class="visually-hidden" ?disabled=${this.#saving} @change=${(/** @type {Event} */ event) => this.#upload(event)}>
+                    </label>
+                </div>
+            </form>`;
+    }
+
+    #canSave() {
+        return !this.#saving && connection.value === 'ready' && Boolean(this.#draft.typed ?? this.#draft.file);
+    }
+
+    /** @param {store.Entry | undefined} latest */
+    #conflictWith(latest) {
+        const draft = this.#draft;
+        // After a lost response, the change may be the user's own. Repeating the save finds that out.
+        const mayBeOwn = draft.unsure && draft.attempt !== undefined && latest?.value === this.#valueIfValid();
+        return latest && !store.isSameVersion(latest, draft) && !mayBeOwn ? latest : undefined;
+    }
+
+    /** @param {store.Entry | undefined} conflict */
+    #notices(conflict) {
+        const title = !conflict?.revision ? 'This key was deleted while you were editing'
+            : this.#draft.revision === 0 ? 'This key already exists' : 'This key was changed while you were editing';
+        const unsure = this.#draft.unsure && !this.#saving;
+        return [
+            conflict ? banner('warn', title, unsure ? 'Your text is kept.' : 'Nothing was overwritten, and your text is kept.') : nothing,
+            unsure ? banner('warn', 'It is not known whether the key was saved', html`
+                No confirmation arrived. Saving again is safe: the change is applied at most once.`) : nothing,
+            this.#error ? errorBanner(this.#draft.unsure ? 'The last try failed' : 'The key was not saved', this.#error) : nothing,
+            drafts.stored ? nothing : banner('warn', 'This change is too large to survive a reload', 'Save it before you reload.'),
+        ];
+    }
+
+    /** @param {import('./typing.js').Typed} typed */
+    #nameField(typed) {
+        return html`
+            <label class="field">
+                <span>Key</span>
+                <input class="input mono" name="key" autocomplete="off" autocapitalize="off" spellcheck="false" ?readonly=${this.#saving}
+                    .value=${guard([this], () => typed.text)} @input=${(/** @type {Event} */ event) => {
+                        this.#taken = undefined;
+                        this.#change({ name: { ...typed, text: valueOf(event) }, revision: 0, clusterId: '', lease: undefined });
+                    }}>
+            </label>
+            ${typed.escaped ? html`<p class="hint">${ESCAPES}</p>` : nothing}`;
+    }
+
+    /** @param {store.Entry | undefined} conflict */
+    #valueField(conflict) {
+        const { typed, file } = this.#draft;
+        if (file) {
+            return html`
+                <div class="value-text row spread">
+                    <span>${icon('file')} ${text(file.name)} <span class="muted">${bytes(file.value.length)}</span></span>
+                    <button type="button" class="button small" ?disabled=${this.#saving} @click=${() => this.#change({ file: undefined })}>Remove file</button>
+                </div>`;
+        }
+        return !typed ? html`<p class="value-text muted">This value is too large to edit as bytes. Upload a file to replace it.</p>` : html`
+            <label class="field">
+                <span>${conflict ? 'Your text' : 'Value'}</span>
+                <textarea class="input mono" name="value" rows="14" autocapitalize="off" spellcheck="false" ?readonly=${this.#saving}
+                    .value=${guard([this], () => typed.text)}
+                    @input=${(/** @type {Event} */ event) => this.#change({ typed: { ...typed, text: valueOf(event) } })}></textarea>
+            </label>
+            <p class="hint">
+                ${typed.escaped ? html`The value is not plain text. ${ESCAPES}` : nothing}
+                ${typed.crlf ? 'Lines are saved with CRLF.' : nothing}
+                ${typed.bom ? 'The byte order mark is kept.' : nothing}
+                ${/^\s*(\{|\[\s*["{[])/.test(typed.text) && !isJson(typed.text) ? html`<span class="warn toned">This is not valid JSON.</span>` : nothing}
+            </p>`;
+    }
+
+    /** @param {string | undefined} lease */
+    #leaseField(lease) {
+        return lease === undefined ? nothing : html`
+            <label class="row">
+                <input type="checkbox" .checked=${!this.#draft.detach} ?disabled=${this.#saving}
+                    @change=${() => this.#change({ detach: !this.#draft.detach })}>
+                <span>Keep lease <code>${lease}</code>, so that the key still expires</span>
+            </label>`;
+    }
+
+    /** @param {store.Entry} conflict */
+    #wouldChange(conflict) {
+        const mine = this.#valueIfValid();
+        return mine === undefined ? nothing : html`<h3>What your text would change</h3>${difference(conflict.value, mine)}`;
+    }
+
+    #value() {
+        return this.#draft.file?.value ?? toBytes(this.#draft.typed ?? { text: '' });
+    }
+
+    #valueIfValid() {
+        try {
+            return this.#value();
+        } catch {
+            return undefined;
+        }
+    }
+
+    #key() {
+        const key = this.#draft.name ? toBytes(this.#draft.name) : this.#draft.key;
+        if (key.length === 0 || key.length > MAX_KEY_BYTES) {
+            throw new RangeError(`A key has 1 to ${number(MAX_KEY_BYTES)} bytes. This one has ${number(key.length)}.`);
+        }
+        return key;
+    }
+
+    /** @param {Partial<Draft>} change */
+    #change(change) {
+        drafts.keep(Object.assign(this.#draft, { attempt: undefined }, change));
+        this.#scope.draw();
+    }
+
+    /** @param {Event} event */
+    async #upload(event) {
+        const input = /** @type {HTMLInputElement} */ (event.target);
+        const file = input.files?.[0];
+        try {
+            if (file && file.size > MAX_FILE_BYTES) {
+                throw new RangeError(`${file.name} has ${bytes(file.size)}. No cluster accepts a value above ${bytes(MAX_FILE_BYTES)}.`);
+            }
+            this.#error = undefined;
+            this.#change({ file: file && { name: file.name, value: fromArray(new Uint8Array(await file.arrayBuffer())) } });
+        } catch (error) {
+            this.#error = error;
+            this.#scope.draw();
+        }
+        input.value = '';
+    }
+
+    async #cancel() {
+        const body = 'What you typed has not been saved.';
+        if (!drafts.get(this.#draft.key) || await confirm({ title: 'Discard your changes?', body, action: 'Discard', tone: 'danger' })) {
+            drafts.drop(this.#draft);
+            this.#events.closed();
+        }
+    }
+
+    /** @param {store.Entry | undefined} conflict */
+    async #submit(conflict) {
+        if (!this.#canSave() || (conflict && !await this.#confirmOver(conflict))) {
+            return;
+        }
+        this.#error = undefined;
+        this.#saving = true;
+        try {
+            await this.#save(this.#key(), this.#value());
+        } catch (error) {
+            this.#error = error;
+        }
+        this.#saving = false;
+        this.#scope.draw();
+    }
+
+    /** @param {store.Entry} conflict */
+    async #confirmOver({ revision, clusterId, lease }) {
+        const agreed = await confirm(revision === 0
+            ? { title: 'Create the key again?', body: 'It was deleted. It will be created with your text.', action: 'Create' }
+            : { title: `Replace revision ${number(revision)}?`, action: 'Replace', tone: 'danger', body: html`<p>
+                Your text replaces the current value, which stays in the history. If the key changes again first, nothing is saved.</p>` });
+        if (agreed) {
+            this.#change({ revision, clusterId, lease, unsure: false });
+        }
+        return agreed;
+    }
+
+    /**
+     * @param {Bytes} key
+     * @param {Bytes} value
+     */
+    async #save(key, value) {
+        const draft = this.#draft;
+        const { unsure, attempt = store.newAttempt() } = draft;
+        // Stored before sending, so that a reload during the request repeats the same write.
+        this.#change({ attempt, unsure: true });
+        try {
+            const { revision } = await store.put(key, value, { ...draft, attempt, lease: draft.detach ? undefined : draft.lease });
+            // The user may have left, come back and typed more.
+            if (draft.attempt === attempt) {
+                drafts.drop(draft);
+            }
+            toast(html`Saved ${name(key)} at revision ${number(revision)}`);
+            this.#events.closed(key);
+        } catch (error) {
+            if (store.isOutcomeUnknown(error)) {
+                return;
+            }
+            // The cluster stores refusals too, so only a write that may have been applied keeps its idempotency key.
+            this.#change({ unsure, attempt: unsure && !store.isConflict(error) ? attempt : undefined });
+            if (!store.isConflict(error)) {
+                throw error;
+            }
+            if (draft.name) {
+                this.#taken = await store.get(key, undefined, this.#scope.signal).catch(() => Promise.reject(error));
+            }
+            this.#events.refused();
+        }
+    }
+}
+
+/** @param {Event} event of a text field */
+function valueOf(event) {
+    return /** @type {HTMLInputElement} */ (event.target).value;
+}

@@ -1,0 +1,172 @@
+// The requests of the page. Keys travel in base64url, because browsers rewrite paths with dots and slashes.
+import { ApiError, requestJson } from '../core/api.js';
+import { fromJson, hex, toArray, toBase64Url } from '../core/bytes.js';
+import { read } from '../core/remote.js';
+
+const ROWS_PER_PAGE = 100;
+const VERSIONS_PER_PAGE = 10;
+
+/** @typedef {import('../core/bytes.js').Bytes} Bytes */
+/** @typedef {{key: Bytes, folder?: boolean, size?: number, lease?: string, revision?: number}} Row */
+/** @typedef {{revision: number, version?: number, size: number}} Version a deletion has no version number */
+
+/**
+ * @typedef {object} Entry
+ * @property {number} revision 0 if the key does not exist
+ * @property {Bytes} value
+ * @property {string} clusterId
+ * @property {number} [createRevision]
+ * @property {number} [version]
+ * @property {string} [lease]
+ */
+
+/**
+ * @typedef {{key?: string, key64?: string, value?: string, value64?: string, size?: number, revision: number,
+ *     createRevision?: number, version?: number, lease?: string}} Item
+ * @typedef {{items: Item[], folders?: string[], folders64?: string[], more: boolean}} Items
+ */
+
+/**
+ * @param {{prefix: Bytes, separator?: string, after?: Bytes}} range
+ * @param {AbortSignal} signal
+ * @returns {Promise<{rows: Row[], more: boolean}>} in byte order
+ */
+export async function list({ prefix, separator, after }, signal) {
+    /** @type {Items} */
+    const page = await read('v1/kv', {
+        prefix64: prefix ? toBase64Url(prefix) : undefined,
+        after64: after && toBase64Url(after),
+        separator,
+        'keys-only': true,
+        sizes: true,
+        limit: ROWS_PER_PAGE,
+    }, signal);
+    const rows = [
+        ...page.items.map((item) => ({ ...item, key: fromJson(item.key, item.key64) })),
+        ...(page.folders ?? []).map((folder) => ({ key: fromJson(folder, undefined), folder: true })),
+        ...(page.folders64 ?? []).map((folder) => ({ key: fromJson(undefined, folder), folder: true })),
+    ];
+    return { rows: rows.sort((a, b) => a.key < b.key ? -1 : 1), more: page.more };
+}
+
+/**
+ * Reads a range of one key, because browsers log the 404 of a missing key as an error.
+ *
+ * @param {Bytes} key
+ * @param {Entry | undefined} known is returned if it is current, which saves reading the value
+ * @param {AbortSignal} signal
+ * @returns {Promise<Entry>}
+ */
+export async function get(key, known, signal) {
+    const range = { start64: toBase64Url(key), end64: toBase64Url(`${key}\0`), 'keys-only': known !== undefined };
+    /** @type {Items & {clusterId: string}} */
+    const { items: [item], clusterId } = await read('v1/kv', range, signal);
+    const entry = { ...item, revision: item?.revision ?? 0, value: fromJson(item?.value, item?.value64), clusterId };
+    if (known === undefined) {
+        return entry;
+    }
+    return isSameVersion(known, entry) ? known : get(key, undefined, signal);
+}
+
+/**
+ * Reads from the history, because the oldest retained version can be older than the oldest revision that is readable.
+ *
+ * @param {Bytes} key
+ * @param {number} revision of a change of this key
+ * @param {AbortSignal} signal
+ * @returns {Promise<Entry>} without a version number if the change was a deletion
+ */
+export async function getVersion(key, revision, signal) {
+    /** @type {Items & {clusterId: string}} */
+    const { items: [item], clusterId } = await read(pathOf(key), { history: true, before: revision + 1, limit: 1 }, signal);
+    if (item?.revision !== revision) {
+        throw new RangeError(`The key has no version of revision ${revision}. It may have been compacted.`);
+    }
+    return { ...item, value: fromJson(item.value, item.value64), clusterId };
+}
+
+/**
+ * @param {{revision: number, clusterId: string}} a
+ * @param {{revision: number, clusterId: string}} b
+ */
+export function isSameVersion(a, b) {
+    return a.revision === b.revision && (a.revision === 0 || a.clusterId === b.clusterId);
+}
+
+/**
+ * @param {Bytes} key
+ * @param {string | undefined} before a revision
+ * @param {AbortSignal} signal
+ * @returns {Promise<{versions: Version[], more: boolean}>} newest first
+ */
+export async function history(key, before, signal) {
+    try {
+        /** @type {Items} */
+        const { items, more } = await read(pathOf(key), { history: true, before, limit: VERSIONS_PER_PAGE }, signal);
+        const versions = items.map(({ revision, version, value, value64 }) => ({ revision, version, size: fromJson(value, value64).length }));
+        return { versions, more };
+    } catch (error) {
+        if (error instanceof ApiError && error.status === 404) {
+            return { versions: [], more: false };
+        }
+        throw error;
+    }
+}
+
+/**
+ * @typedef {object} Condition
+ * @property {number} revision the one that the key must have, or 0 if it must not exist
+ * @property {string} clusterId the cluster that the revision belongs to, if any
+ * @property {string} attempt an idempotency key
+ */
+
+/**
+ * @param {Bytes} key
+ * @param {Bytes} value
+ * @param {Condition & {lease?: string}} condition
+ * @returns {Promise<{revision: number}>}
+ */
+export function put(key, value, condition) {
+    const headers = { ...headersOf(condition), 'Content-Type': 'application/octet-stream' };
+    return requestJson(pathOf(key), { method: 'PUT', query: { lease: condition.lease }, headers, body: toArray(value) });
+}
+
+/**
+ * @param {Bytes} key
+ * @param {Condition} condition
+ */
+export function remove(key, condition) {
+    return requestJson(pathOf(key), { method: 'DELETE', headers: headersOf(condition) });
+}
+
+/** A new idempotency key. `crypto.randomUUID` would need HTTPS. */
+export function newAttempt() {
+    return Array.from(crypto.getRandomValues(new Uint8Array(16)), hex).join('');
+}
+
+/** @param {unknown} error whether it says that the key is no longer at the revision of the condition */
+export function isConflict(error) {
+    return error instanceof ApiError && error.status === 412;
+}
+
+/** @param {unknown} error */
+export function isOutcomeUnknown(error) {
+    return error instanceof ApiError && error.outcome === 'unknown';
+}
+
+/** @param {Bytes} key */
+function pathOf(key) {
+    return `v1/kv64/${toBase64Url(key)}`;
+}
+
+/**
+ * @param {Condition} condition
+ * @returns {Record<string, string>}
+ */
+function headersOf({ revision, clusterId, attempt }) {
+    return {
+        'Idempotency-Key': attempt,
+        ...(revision === 0 ? { 'If-None-Match': '*' } : { 'If-Match': `"${revision}"` }),
+        ...(clusterId ? { 'Kv-Cluster-Id': clusterId } : {}),
+    };
+}

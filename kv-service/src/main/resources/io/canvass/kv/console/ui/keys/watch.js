@@ -1,0 +1,125 @@
+// One watch for the whole page. It only says when to read again, so a gap in it, or a compaction, loses nothing but lines
+// in the list of recent changes.
+import { ApiError, stream } from '../core/api.js';
+import { fromJson, toBase64Url } from '../core/bytes.js';
+import { poll } from '../core/poll.js';
+
+const KEPT_CHANGES = 20;
+const NOTIFY_EVERY_MS = 400;
+const RECONNECT_MS = 1000;
+const PROGRESS_SECONDS = 5;
+// A watch carries every value. Above this rate, the page disconnects for a moment instead of reading them all.
+const WINDOW_MS = 2000;
+const MAX_WINDOW_CHARS = 2 * 1024 * 1024;
+
+/** @typedef {{key: import('../core/bytes.js').Bytes, revision: number, kind: string, seenAt: number}} Change */
+/** @typedef {{event?: string, revision: number, changes?: {type: string, key?: string, key64?: string, version?: number}[]}} Line */
+
+export class Watch {
+    /** @type {Change[]} newest first */
+    changes = [];
+    /** Whether changes may be missing from the list. */
+    interrupted = false;
+    connected = false;
+    /** @type {ApiError | undefined} why the node refuses the watch */
+    refusal;
+    #notify;
+
+    /**
+     * @param {import('../core/bytes.js').Bytes} prefix
+     * @param {() => void} changed called soon after a change or a new connection, and every few seconds
+     * @param {AbortSignal} signal
+     */
+    constructor(prefix, changed, signal) {
+        this.#notify = throttled(() => signal.aborted || changed());
+        poll(() => this.#follow(prefix, signal), {
+            everyMs: RECONNECT_MS,
+            signal,
+            onError: (error) => {
+                this.connected = false;
+                this.refusal = error instanceof ApiError && error.type !== 'unreachable' && error.status !== 401 ? error : undefined;
+                this.#notify();
+            },
+        });
+    }
+
+    /**
+     * @param {import('../core/bytes.js').Bytes} prefix
+     * @param {AbortSignal} signal
+     */
+    async #follow(prefix, signal) {
+        const end = new AbortController();
+        // A browser has six connections to a node for all its tabs.
+        document.addEventListener('visibilitychange', () => end.abort(), { signal: end.signal });
+        try {
+            const response = await stream('v1/watch', {
+                query: { ...(prefix ? { prefix64: toBase64Url(prefix) } : { prefix }), progress: `${PROGRESS_SECONDS}s` },
+                headers: { Accept: 'application/x-ndjson' },
+                signal: AbortSignal.any([signal, end.signal]),
+            });
+            this.connected = true;
+            this.refusal = undefined;
+            for await (const line of linesOf(response, end)) {
+                this.#record(JSON.parse(line));
+                this.#notify();
+            }
+        } finally {
+            this.interrupted ||= this.connected;
+            end.abort();
+        }
+    }
+
+    /** @param {Line} line */
+    #record({ revision, changes = [] }) {
+        const added = changes.slice(-KEPT_CHANGES).map(({ type, key, key64, version }) => ({
+            key: fromJson(key, key64),
+            revision,
+            kind: type === 'delete' ? 'deleted' : version === 1 ? 'created' : 'changed',
+            seenAt: Date.now(),
+        }));
+        this.changes = [...added, ...this.changes].slice(0, KEPT_CHANGES);
+    }
+}
+
+/**
+ * Ends when the lines arrive too fast, and aborts the request when none arrives for too long.
+ *
+ * @param {Response} response
+ * @param {AbortController} request
+ */
+async function* linesOf(response, request) {
+    const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
+    let rest = '';
+    let window = { since: performance.now(), chars: 0 };
+    while (reader && window.chars < MAX_WINDOW_CHARS) {
+        const silence = setTimeout(() => request.abort(), 3 * PROGRESS_SECONDS * 1000);
+        const { value } = await reader.read().finally(() => clearTimeout(silence));
+        if (value === undefined) {
+            return;
+        }
+        if (performance.now() - window.since > WINDOW_MS) {
+            window = { since: performance.now(), chars: 0 };
+        }
+        window.chars += value.length;
+        const lines = value.split('\n');
+        lines[0] = rest + lines[0];
+        rest = lines.pop() ?? '';
+        yield* lines.filter(Boolean);
+    }
+}
+
+/** @param {() => void} action runs after each call, but not more often than the limit */
+function throttled(action) {
+    let last = -Infinity;
+    let pending = false;
+    return () => {
+        if (!pending) {
+            pending = true;
+            setTimeout(() => {
+                pending = false;
+                last = performance.now();
+                action();
+            }, Math.max(0, last + NOTIFY_EVERY_MS - performance.now()));
+        }
+    };
+}

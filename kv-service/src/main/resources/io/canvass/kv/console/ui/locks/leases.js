@@ -1,0 +1,135 @@
+// The list of leases, and one lease with its keys.
+import { ApiError } from '../core/api.js';
+import { fromJson } from '../core/bytes.js';
+import { count, number } from '../core/format.js';
+import { html, nothing, repeat } from '../core/html.js';
+import { read, Remote } from '../core/remote.js';
+import { linkToKey } from '../keys/address.js';
+import { icon } from '../parts/icons.js';
+import { empty } from '../parts/states.js';
+import { name, Pages, whenRead } from '../parts/store.js';
+import { text } from '../parts/text.js';
+import { leaseLink, remaining } from './cells.js';
+
+const PER_PAGE = 50;
+
+/** @typedef {{id: string, ttl: string, expiresInMs: number | null, attached: number, anonymous: boolean, ending: boolean}} Lease */
+/** @typedef {Lease & {keys: {key?: string, key64?: string}[], next?: string, readAt: number}} LeaseWithKeys */
+
+export class Leases {
+    #pages = new Pages(() => this.refresh());
+    /** @type {Remote<{items: Lease[], next?: string, readAt: number}>} */
+    #page;
+
+    /** @param {import('../core/remote.js').Scope} scope */
+    constructor(scope) {
+        this.#page = new Remote(async () => ({
+            readAt: performance.now(),
+            .../** @type {{items: Lease[]}} */ (await read('v1/leases', { limit: PER_PAGE, cursor: this.#pages.start }, scope.signal)),
+        }), scope);
+    }
+
+    refresh() {
+        this.#page.refresh();
+    }
+
+    view() {
+        return whenRead(this.#page, 'The leases could not be listed', ({ items, next, readAt }) => {
+            if (items.length === 0 && this.#pages.start === undefined) {
+                return empty('clock', 'No leases', 'A lease deletes its keys and releases its locks when nobody renews it.');
+            }
+            return html`
+                <div class="table-scroll" tabindex="0" role="region" aria-label="leases">
+                    <table class="table leases">
+                        <thead><tr>
+                            <th>Lease</th><th>Origin</th><th class="numeric">Attached</th><th class="numeric">TTL</th><th class="numeric">Expires in</th>
+                        </tr></thead>
+                        <tbody>${repeat(items, ({ id }) => id, (lease) => html`
+                            <tr>
+                                <td>${leaseLink(lease.id)}</td>
+                                <td class="muted">${originOf(lease)}</td>
+                                <td class="numeric">${number(lease.attached)}</td>
+                                <td class="numeric">${lease.ttl}</td>
+                                <td class="numeric">${expiry(lease, readAt)}</td>
+                            </tr>`)}
+                        </tbody>
+                    </table>
+                </div>
+                ${this.#pages.view(count(items.length, 'lease'), next)}`;
+        });
+    }
+}
+
+export class OneLease {
+    #pages = new Pages(() => this.refresh());
+    /** @type {Remote<LeaseWithKeys | null>} null if there is no such lease */
+    #lease;
+    #id;
+
+    /**
+     * @param {string} id
+     * @param {import('../core/remote.js').Scope} scope
+     */
+    constructor(id, scope) {
+        this.#id = id;
+        this.#lease = new Remote(async (last) => last === null || !/^[\da-f]{1,16}$/.test(id) ? null : this.#read(scope.signal), scope);
+    }
+
+    refresh() {
+        this.#lease.refresh();
+    }
+
+    /** @param {AbortSignal} signal */
+    async #read(signal) {
+        const query = { keys: true, limit: PER_PAGE, cursor: this.#pages.start };
+        try {
+            const readAt = performance.now();
+            return { .../** @type {LeaseWithKeys} */ (await read(`v1/leases/${this.#id}`, query, signal)), readAt };
+        } catch (error) {
+            if (error instanceof ApiError && error.status === 404) {
+                return null;
+            }
+            throw error;
+        }
+    }
+
+    view() {
+        return html`
+            <div class="card-header">
+                <h2 tabindex="-1">Lease <span class="mono">${text(this.#id)}</span></h2>
+                <a class="button small quiet" href="#/locks/leases" aria-label="Close" title="Close">${icon('cross')}</a>
+            </div>
+            ${whenRead(this.#lease, 'The lease could not be read', (lease) => lease ? this.#facts(lease)
+                : empty('clock', 'No such lease', 'It has expired or was revoked, or it belongs to another principal.'))}`;
+    }
+
+    /** @param {LeaseWithKeys} lease */
+    #facts(lease) {
+        const keys = lease.keys.map(({ key, key64 }) => fromJson(key, key64));
+        return html`
+            <dl class="facts card-body">
+                <div><dt>TTL</dt><dd>${lease.ttl}</dd></div>
+                <div><dt>Keys and locks</dt><dd>${number(lease.attached)}</dd></div>
+                <div><dt>Origin</dt><dd>${originOf(lease)}</dd></div>
+                <div><dt>Expires in</dt><dd>${expiry(lease, lease.readAt)}</dd></div>
+            </dl>
+            ${keys.length === 0 ? nothing : html`
+                <ul class="rows">${repeat(keys, String, (key) => html`
+                    <li><a href=${linkToKey(key)}>${icon('file')}<span class="mono">${name(key)}</span></a></li>`)}
+                </ul>`}
+            ${this.#pages.view(count(keys.length, 'key'), lease.next)}`;
+    }
+}
+
+/** @param {Lease} lease */
+function originOf({ anonymous }) {
+    return anonymous ? 'TTL of a key or lock' : 'Granted';
+}
+
+/**
+ * @param {Lease} lease
+ * @param {number} readAt
+ */
+function expiry({ ending, expiresInMs }, readAt) {
+    return ending ? html`<span class="badge warn">ending</span>` : remaining(expiresInMs, readAt);
+}

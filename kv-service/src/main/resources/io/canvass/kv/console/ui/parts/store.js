@@ -1,0 +1,83 @@
+// Parts that the pages for keys and for locks share.
+import { hex, toPieces } from '../core/bytes.js';
+import { html, nothing } from '../core/html.js';
+import { leaderless } from '../core/remote.js';
+import { banner, errorBanner, loading } from './states.js';
+import { text } from './text.js';
+
+/**
+ * Shows a key or name on one line. A byte that is not UTF-8 appears as a marked escape, such as `\xFF`.
+ *
+ * @param {import('../core/bytes.js').Bytes} bytes
+ */
+export function name(bytes) {
+    return toPieces(bytes).map((piece) => typeof piece === 'string' ? text(piece) : html`<span class="escape">\\x${hex(piece)}</span>`);
+}
+
+/**
+ * @template T
+ * @param {import('../core/remote.js').Remote<T>} remote
+ * @param {string} failure the title of an error
+ * @param {(value: T) => unknown} show
+ */
+export function whenRead(remote, failure, show) {
+    return html`
+        ${remote.error ? html`<div class="card-body">${errorBanner(failure, remote.error)}</div>` : nothing}
+        ${remote.value !== undefined ? show(remote.value) : remote.error ? nothing : loading()}`;
+}
+
+export function leaderlessBanner() {
+    return leaderless.value ? banner('warn', 'This node knows no leader', html`
+        You see its own copy of the data, which may be out of date. Changes need a leader.`) : nothing;
+}
+
+/**
+ * Buttons at an end stay focusable, so that the keyboard keeps its place.
+ *
+ * @param {unknown} summary
+ * @param {[label: string, go: (() => void) | undefined][]} buttons
+ */
+export function pager(summary, buttons) {
+    return html`
+        <div class="pager row spread">
+            <span class="hint">${summary}</span>
+            <span class="row" ?hidden=${buttons.every(([, go]) => !go)}>${buttons.map(([label, go]) => html`
+                <button type="button" class="button small" aria-disabled=${!go} @click=${go}>${label}</button>`)}
+            </span>
+        </div>`;
+}
+
+/** The pages of a list that were visited, each named by where it starts. */
+export class Pages {
+    /** @type {string[]} */
+    #starts = [];
+    #turned;
+
+    /** @param {() => void} turned */
+    constructor(turned) {
+        this.#turned = turned;
+    }
+
+    /** Undefined on the first page. */
+    get start() {
+        return this.#starts.at(-1);
+    }
+
+    /**
+     * @param {string} summary
+     * @param {string | undefined} next the start of the next page, if there is one
+     * @param {[string, string]} [labels]
+     */
+    view(summary, next, [back, forward] = ['Previous', 'Next']) {
+        /** @param {string[]} starts */
+        const turn = (starts) => () => {
+            this.#starts = starts;
+            this.#turned();
+        };
+        const paged = this.start !== undefined || next !== undefined;
+        return pager(paged ? `Page ${this.#starts.length + 1} · ${summary}` : summary, [
+            [back, this.start === undefined ? undefined : turn(this.#starts.slice(0, -1))],
+            [forward, next === undefined ? undefined : turn([...this.#starts, next])],
+        ]);
+    }
+}

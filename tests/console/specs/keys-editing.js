@@ -1,0 +1,171 @@
+// Changing keys. Nothing is overwritten unseen, and no typed text is lost.
+import assert from 'node:assert/strict';
+import { signIn, test, until } from '../harness/index.js';
+import { expectTexts, goTo, linkTo, pathOf, press, put, stored, WRITES } from '../harness/keys.js';
+
+const CONTENT = 'pre.value-text';
+
+/** @param {import('playwright-core').Page} page @param {string} text */
+function expectTyped(page, text) {
+    return until(async () => assert.equal(await page.locator('textarea').inputValue(), text));
+}
+
+test('an edit that meets a concurrent change shows both, and overwrites nothing unseen', async ({ cluster, open, prefix, errors }) => {
+    const key = `${prefix}color`;
+    await put(cluster, key, 'green');
+    const page = await open(linkTo(key));
+    await press(page, 'Edit');
+    await page.locator('textarea').fill('mine');
+
+    // While the page is paused, only the condition of the write can notice the change.
+    await press(page, 'Pause');
+    await put(cluster, key, 'theirs');
+    errors.expect(412, WRITES);
+    await press(page, 'Save');
+    await page.getByText('This key was changed while you were editing').waitFor();
+    await expectTexts(page.locator(CONTENT), ['theirs']);
+    await expectTyped(page, 'mine');
+    assert.equal((await stored(cluster, key))?.text, 'theirs');
+
+    // The confirmation covers only the revision that it names.
+    await press(page, 'Resume');
+    await page.getByRole('button', { name: /^Replace revision/ }).click();
+    await put(cluster, key, 'later');
+    await expectTexts(page.locator(CONTENT), ['later']);
+    await Promise.all([page.waitForResponse((response) => response.status() === 412), press(page, 'Replace')]);
+    assert.equal((await stored(cluster, key))?.text, 'later');
+
+    await page.getByRole('button', { name: /^Replace revision/ }).click();
+    await press(page, 'Replace');
+    await page.getByText(/^Saved/).waitFor();
+    assert.equal((await stored(cluster, key))?.text, 'mine');
+
+    await press(page, 'Delete');
+    await put(cluster, key, 'kept');
+    await press(page, 'Delete');
+    await page.getByText('Nothing was deleted').waitFor();
+    assert.equal((await stored(cluster, key))?.text, 'kept');
+});
+
+test('a new key replaces no existing one, and bad input is explained and kept', async ({ cluster, open, prefix, errors }) => {
+    await put(cluster, `${prefix}app/taken`, 'theirs');
+    const token = await cluster.token(['read', 'write'].map((right) => ({ right, prefix: `${prefix}app/` })));
+    const page = await open(`#/keys/${prefix}app/`, { token });
+    await page.getByRole('link', { name: 'New key' }).click();
+    await page.locator('textarea').fill('mine');
+    /** @param {string} key @param {string | RegExp} message */
+    const create = async (key, message) => {
+        await page.getByLabel('Key', { exact: true }).fill(key);
+        await press(page, 'Create');
+        await page.getByText(message).waitFor();
+    };
+    [412, 403, 413].forEach((status) => errors.expect(status, WRITES));
+
+    await create(`${prefix}app/taken`, 'This key already exists');
+    await expectTexts(page.locator(CONTENT), ['theirs']);
+    await create(`${prefix}other`, /write/);
+    await create('é'.repeat(513), 'This one has 1,026');
+    await page.getByLabel('Upload a file').setInputFiles({ name: 'large.bin', mimeType: 'text/plain', buffer: Buffer.alloc(1536 * 1024 + 1, 'x') });
+    await page.getByText('large.bin').waitFor();
+    await create(`${prefix}app/large`, 'kv.value.max-size');
+    await press(page, 'Remove file');
+    await expectTyped(page, 'mine');
+
+    const longest = `${prefix}app/`.padEnd(1024, 'k');
+    await create(longest, /^Saved/);
+    await expectTexts(page.locator(CONTENT), ['mine']);
+    assert.equal((await stored(cluster, `${prefix}app/taken`))?.text, 'theirs');
+});
+
+test('an edit keeps the lease, line ends, a byte order mark and bytes that are not UTF-8', async ({ cluster, open, prefix }) => {
+    const values = ['\ufeffa\r\nb\r\n', 'a\r\nb\nc\rd\\x41\u0085', Buffer.from([0xff, 0xfe, 0x61, 0, 0x5c, 0, 0xed, 0xa0, 0x80]), '{ "a":1.0 }\n'];
+    const page = await open('#/keys');
+    for (const [index, value] of values.entries()) {
+        const key = prefix + index;
+        const { lease } = await put(cluster, key, value, '?ttl=10m');
+        await goTo(page, linkTo(key));
+        await page.locator('.detail h2').getByText(key).waitFor();
+        await press(page, 'Edit');
+        await page.keyboard.press('Control+End');
+        await page.keyboard.type('é');
+        await press(page, 'Save');
+        await page.getByText(`Saved ${key}`).waitFor();
+        const saved = await stored(cluster, key);
+        assert.deepEqual([saved?.bytes, saved?.lease], [Buffer.concat([Buffer.from(value), Buffer.from('é')]), lease]);
+    }
+
+    const file = Buffer.from([0, 0xff, 0x0d]);
+    await press(page, 'Edit');
+    await page.getByLabel('Upload a file').setInputFiles({ name: 'small.bin', mimeType: 'text/plain', buffer: file });
+    await page.getByText('small.bin').waitFor();
+    await page.getByLabel('Keep lease').uncheck();
+    await press(page, 'Save');
+    await page.getByText('not UTF-8').waitFor();
+    const saved = await stored(cluster, `${prefix}3`);
+    assert.deepEqual([saved?.bytes, saved?.lease], [file, null]);
+});
+
+test('typed text outlasts navigation, a reload, a deletion and the token prompt', async ({ cluster, open, prefix, errors }) => {
+    const key = `${prefix}notes`;
+    await put(cluster, key, 'old');
+    const token = await cluster.token(['read', 'write'].map((right) => ({ right, prefix })));
+    const page = await open(linkTo(key), { token });
+    await press(page, 'Edit');
+    await page.locator('textarea').fill('typed');
+
+    await goTo(page, '#/locks');
+    await page.getByRole('heading', { name: 'Locks and leases' }).waitFor();
+    await goTo(page, '#/keys');
+    page.once('dialog', (dialog) => dialog.accept());
+    await page.reload();
+    await page.locator('.banner').getByRole('link', { name: key }).click();
+    await expectTyped(page, 'typed');
+
+    await cluster.call('DELETE', pathOf(key));
+    await page.getByText('This key was deleted while you were editing').waitFor();
+    errors.allow(401, /\/v1\//);
+    const { principal } = await cluster.call('GET', '/v1/auth/whoami', { token });
+    await cluster.call('DELETE', `/v1/auth/tokens/${principal}`);
+    await signIn(page, cluster.adminToken);
+    await expectTyped(page, 'typed');
+
+    await press(page, 'Create it again…');
+    await press(page, 'Create');
+    await expectTexts(page.locator(CONTENT), ['typed']);
+});
+
+test('when the node dies during a save, the outcome is unknown, and saving again writes once', async ({ cluster, open, prefix, errors }) => {
+    const key = `${prefix}color`;
+    await put(cluster, key, 'green');
+    const [node] = await cluster.followers();
+    const page = await open(linkTo(key), { node });
+    await press(page, 'Edit');
+    await page.locator('textarea').fill('blue');
+
+    // The cluster applies the write, and the node dies before the browser has the response.
+    await page.route(WRITES, async (route) => {
+        await route.fetch();
+        await cluster.kill(node);
+        await route.abort('connectionreset');
+    }, { times: 1 });
+    errors.expect(/ERR_CONNECTION_RESET/, WRITES);
+    errors.allow(/net::ERR_/, /\/v1\//);
+    errors.allow(503, /\/v1\//);
+    await press(page, 'Save');
+    await page.getByText('It is not known whether the key was saved').waitFor();
+    await page.locator('body[data-connection=gone]').waitFor();
+    await expectTyped(page, 'blue');
+
+    await put(cluster, `${prefix}meanwhile`, 'x');
+    const { revision } = await put(cluster, `${prefix}meanwhile`, 'y');
+    await cluster.call('POST', '/v1/compact', { json: { revision } });
+    await cluster.restart(node);
+    await page.getByRole('link', { name: 'meanwhile' }).waitFor();
+    await press(page, 'Save again');
+    await page.getByText(/^Saved/).waitFor();
+    const saved = await stored(cluster, key);
+    assert.deepEqual([saved?.text, saved?.version], ['blue', 2]);
+
+    await put(cluster, key, 'followed');
+    await expectTexts(page.locator(CONTENT), ['followed']);
+});

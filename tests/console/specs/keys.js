@@ -1,0 +1,191 @@
+// Browsing and reading keys.
+import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
+import { test, until } from '../harness/index.js';
+import { assertFitsWidth, expectTexts, goTo, importKeys, linkTo, MARKUP, pathOf, press, put, stored } from '../harness/keys.js';
+
+const ROWS = '.rows .mono';
+const CONTENT = 'pre.value-text';
+
+test('folders are browsed, searched and paged, and every page follows changes', async ({ cluster, open, prefix }) => {
+    const many = Array.from({ length: 130 }, (_, index) => `n${String(index).padStart(3, '0')}`);
+    await importKeys(cluster, ['color', 'eu/host', 'eu/port', ...many.map((key) => `many/${key}`)].map((key) => prefix + key));
+    const page = await open(`#/keys/${prefix}`);
+    await expectTexts(page.locator(ROWS), ['color', 'eu/', 'many/']);
+
+    await page.getByText('Live', { exact: true }).waitFor();
+    await put(cluster, `${prefix}added`, 'x');
+    await expectTexts(page.locator(ROWS), ['added', 'color', 'eu/', 'many/']);
+    await expectTexts(page.locator('.changes .badge'), ['created']);
+
+    await page.getByLabel('Search by prefix').pressSequentially('eu/p');
+    await expectTexts(page.locator(ROWS), ['eu/port']);
+    await page.getByLabel('Search by prefix').fill('');
+    await page.getByRole('link', { name: 'many/' }).click();
+    await expectTexts(page.locator(ROWS), many.slice(0, 100));
+    await press(page, 'Next');
+    await expectTexts(page.locator(ROWS), many.slice(100));
+    await cluster.call('DELETE', pathOf(`${prefix}many/n100`));
+    await expectTexts(page.locator(ROWS), many.slice(101));
+
+    await page.getByLabel('Folders').getByRole('link', { name: prefix }).click();
+    await expectTexts(page.locator(ROWS), ['added', 'color', 'eu/', 'many/']);
+});
+
+test('a flood of changes is not read in full, and the page ends up current', async ({ cluster, open, prefix }) => {
+    const page = await open(`#/keys/${prefix}`);
+    await page.getByText('Live', { exact: true }).waitFor();
+    const writing = new AbortController();
+    const flood = (async () => {
+        while (!writing.signal.aborted) {
+            await Promise.all(['a', 'b'].map((key) => put(cluster, prefix + key, Buffer.alloc(400_000, 1))));
+        }
+    })();
+    await page.getByText('Some changes may be missing').waitFor().finally(() => writing.abort());
+    await flood;
+
+    await put(cluster, `${prefix}last`, 'x');
+    await expectTexts(page.locator(ROWS), ['a', 'b', 'last']);
+});
+
+test('odd keys and markup stay text, and each link opens its own key', async ({ cluster, open, prefix }) => {
+    /** @type {[string | Buffer, string][]} a key, and how it is shown */
+    const keys = [
+        ['', ''], ['%2F %', '%2F %'], ['.', '.'], ['../x', '../x'], ['//x/', '//x/'], [MARKUP, MARKUP], ['?a=b&c+#d', '?a=b&c+#d'],
+        ['a\n\0\u202e', 'a\\n\\u0000\\u202E'], [Buffer.from([0xc3, 0xa9, 0xff]), 'é\\xFF'],
+    ];
+    const folder = `${prefix}odd/`;
+    for (const [index, [key]] of keys.entries()) {
+        await put(cluster, Buffer.concat([Buffer.from(folder), Buffer.from(key)]), `${MARKUP}${index}`);
+    }
+    const page = await open(`#/keys/${prefix}?q=odd`);
+    await expectTexts(page.locator(ROWS), keys.map(([, shown]) => `odd/${shown}`));
+
+    for (const [index, [, shown]] of keys.entries()) {
+        await page.locator(ROWS).nth(index).click();
+        await expectTexts(page.locator(`.detail h2, ${CONTENT}`), [folder + shown, `${MARKUP}${index}`]);
+        assert.equal(await page.locator('.injected').count(), 0);
+    }
+    await page.reload();
+    await expectTexts(page.locator(CONTENT), [`${MARKUP}${keys.length - 1}`]);
+
+    await goTo(page, `#/keys/${folder}`);
+    await page.getByRole('link', { name: '../', exact: true }).click();
+    await page.getByRole('link', { name: /^x/ }).click();
+    await press(page, 'Delete');
+    await press(page, 'Delete');
+    await page.getByText('This key does not exist').waitFor();
+    assert.equal(await stored(cluster, `${folder}../x`), undefined);
+});
+
+test('a value is shown as JSON with exact numbers, as text or as bytes, and 1 MiB in parts', async ({ cluster, open, prefix }) => {
+    const json = '{"id":12345678901234567890,"ratio":1.10,"tags":[]}';
+    const binary = Buffer.from(Array.from({ length: 1 << 20 }, (_, index) => 255 - index % 256));
+    await put(cluster, `${prefix}json`, json);
+    await put(cluster, `${prefix}binary`, binary);
+    const page = await open(linkTo(`${prefix}json`));
+    await expectTexts(page.locator(CONTENT), ['{\n  "id": 12345678901234567890,\n  "ratio": 1.10,\n  "tags": []\n}']);
+    await press(page, 'Text');
+    await expectTexts(page.locator(CONTENT), [json]);
+
+    await goTo(page, linkTo(`${prefix}binary`));
+    await page.getByText('1 MiB · not UTF-8').waitFor();
+    await press(page, 'Last');
+    await page.locator(CONTENT).getByText('0FFFF0').waitFor();
+    assert.match(await page.locator(CONTENT).innerText(), /^0FF000 {2}FF FE FD/);
+    const [download] = await Promise.all([page.waitForEvent('download'), press(page, 'Download')]);
+    assert.ok(readFileSync(await download.path()).equals(binary));
+});
+
+test('any two versions are compared, also large ones that have nothing in common', async ({ cluster, open, prefix }) => {
+    const key = `${prefix}config`;
+    const first = await put(cluster, key, 'host=a\nport=1\nmode=x');
+    await put(cluster, key, 'host=a\nport=2\nmode=x');
+    await put(cluster, key, `host=a\nport=2\nmode=${MARKUP}`);
+    const page = await open(`${linkTo(key)}&view=history`);
+    const changed = page.locator('.diff :is(.removed, .added) td:last-child');
+    await expectTexts(changed, ['mode=x', `mode=${MARKUP}`]);
+    await page.getByLabel(`Compare from revision ${first.revision}`, { exact: true }).check();
+    await expectTexts(changed, ['port=1', 'mode=x', 'port=2', `mode=${MARKUP}`]);
+    await page.locator('.versions a').last().click();
+    await expectTexts(page.locator(CONTENT), ['host=a\nport=1\nmode=x']);
+
+    for (const word of ['old', 'new']) {
+        await put(cluster, key, Array.from({ length: 20_000 }, (_, line) => `${word} ${line}`.padEnd(52, '.')).join('\n'));
+    }
+    await page.getByRole('link', { name: 'History' }).click();
+    await expectTexts(page.locator('.diff .gap'), ['19,900 more removed lines', '19,900 more added lines']);
+});
+
+test('a restricted token sees its prefixes, and is offered only what it may do', async ({ cluster, open, prefix }) => {
+    await importKeys(cluster, ['app/color', 'team-a1', 'secret/password'].map((key) => prefix + key));
+    const token = await cluster.token([
+        { right: 'read', prefix: `${prefix}app/` }, { right: 'write', prefix: `${prefix}app/` }, { right: 'read', prefix: `${prefix}team-a` },
+    ]);
+    const page = await open('#/keys', { token });
+    await expectTexts(page.locator(ROWS), [`${prefix}app/`, `${prefix}team-a`]);
+
+    await page.locator(ROWS).last().click();
+    await page.getByRole('link', { name: 'team-a1' }).click();
+    await expectTexts(page.locator(CONTENT), ['x']);
+    await page.getByText('Read only').waitFor();
+    assert.equal(await page.getByRole('button', { name: /Edit|Delete/ }).count(), 0);
+
+    await goTo(page, linkTo(`${prefix}app/color`));
+    await page.getByRole('button', { name: 'Edit' }).waitFor();
+    await goTo(page, linkTo(`${prefix}secret/password`));
+    await page.getByText('You need the read right to see this key').waitFor();
+    await page.getByText('You need the read right to list').waitFor();
+});
+
+test('without a majority the keys are still shown, with a warning', async ({ cluster, open, prefix, errors }) => {
+    await put(cluster, `${prefix}color`, 'green');
+    const node = await cluster.leader();
+    const others = await cluster.followers();
+    const page = await open('#/keys/none/', { node });
+    errors.allow(503, /\/v1\/kv\?/);
+    await cluster.pause(...others);
+    await goTo(page, linkTo(`${prefix}color`));
+    await page.getByText('This node knows no leader').waitFor();
+    await expectTexts(page.locator(CONTENT), ['green']);
+
+    await cluster.resume(...others);
+    await page.getByText('This node knows no leader').waitFor({ state: 'hidden' });
+});
+
+test('keys are opened and edited by keyboard alone, on a narrow screen', async ({ cluster, open, prefix }) => {
+    const key = `${prefix}b/${'long'.repeat(60)}`;
+    await put(cluster, `${prefix}a`, 'x');
+    await put(cluster, key, 'wide'.repeat(100));
+    const page = await open(`#/keys/${prefix}`, { viewport: { width: 360, height: 640 } });
+    /** @param {string} selector */
+    const expectFocus = (selector) => page.locator(selector).and(page.locator(':focus')).waitFor();
+    /** @param {string} selector */
+    const tabTo = async (selector) => {
+        await page.locator(selector).first().waitFor();
+        await until(async () => {
+            await page.keyboard.press('Tab');
+            assert.equal(await page.locator(selector).and(page.locator(':focus')).count(), 1);
+        });
+    };
+
+    await tabTo('.rows a');
+    await page.keyboard.press('ArrowDown');
+    await page.keyboard.press('Enter');
+    await page.locator(ROWS).getByText('longlong').waitFor();
+    await assertFitsWidth(page);
+    await tabTo('.rows a');
+    await page.keyboard.press('Enter');
+    await expectFocus('.detail h2');
+    await tabTo('button.edit');
+    await assertFitsWidth(page);
+    await page.keyboard.press('Enter');
+    await expectFocus('textarea');
+    await assertFitsWidth(page);
+    await page.keyboard.press('ControlOrMeta+A');
+    await page.keyboard.type('typed');
+    await page.keyboard.press('Control+Enter');
+    await expectTexts(page.locator(CONTENT), ['typed']);
+    await page.keyboard.press('Escape');
+    await expectFocus('.rows a');
+});

@@ -1,0 +1,89 @@
+// The page Locks and leases.
+import assert from 'node:assert/strict';
+import { test, until } from '../harness/index.js';
+import { assertFitsWidth, expectTexts, goTo, MARKUP, press, put } from '../harness/keys.js';
+
+const OWNERS = '.owner > :last-child';
+
+/**
+ * @param {import('../harness/cluster.js').Cluster} cluster
+ * @param {string} name
+ * @param {string} owner
+ * @param {string} [query]
+ */
+function take(cluster, name, owner, query = '') {
+    return cluster.call('PUT', `${pathOf(name)}${query}`, { json: { owner, ttl: '10m' } });
+}
+
+/** @param {string} name */
+function pathOf(name) {
+    return `/v1/locks64/${Buffer.from(name).toString('base64url')}`;
+}
+
+test('a lock shows its holder, token and queue in order, follows a release, and its markup stays text', async ({ cluster, open, prefix }) => {
+    const name = prefix + MARKUP;
+    const { token } = await take(cluster, name, `first\n${MARKUP}`);
+    const waiters = Array.from({ length: 12 }, (_, index) => `waiter-${12 - index}`);
+    const waits = [];
+    for (const [index, owner] of waiters.entries()) {
+        // If the test fails, nothing awaits these requests.
+        waits.push(take(cluster, name, owner, '?wait=5m').catch(() => undefined));
+        await until(async () => assert.equal((await cluster.call('GET', pathOf(name))).waiters, index + 1));
+    }
+    const page = await open('#/locks', { viewport: { width: 360, height: 640 } });
+    await page.getByLabel('Search by prefix').fill(prefix);
+    await expectTexts(page.locator('.queues tbody th'), [name]);
+    await expectTexts(page.locator(OWNERS), [`first\\n${MARKUP}`, ...waiters.slice(0, 10)]);
+    await expectTexts(page.locator('[data-label=Token]').first(), [String(token)]);
+    assert.equal(await page.locator('.injected').count(), 0);
+    await assertFitsWidth(page);
+    await press(page, 'Show 2 more');
+    await expectTexts(page.locator(OWNERS), [`first\\n${MARKUP}`, ...waiters]);
+
+    await cluster.call('DELETE', pathOf(name), { headers: { 'If-Match': `"${token}"` } });
+    await expectTexts(page.locator(OWNERS), waiters);
+    for (const wait of waits) {
+        await cluster.call('DELETE', pathOf(name), { headers: { 'If-Match': `"${(await wait).token}"` } });
+    }
+    await page.getByText('No lock is held').waitFor();
+});
+
+test('a lease counts down, lists its keys, and is shown to have ended', async ({ cluster, open, prefix, errors }) => {
+    const { id } = await cluster.call('POST', '/v1/leases', { json: { ttl: '10m' } });
+    await put(cluster, prefix + MARKUP, 'x', `?lease=${id}`);
+    const page = await open('#/locks/leases');
+    await page.getByRole('link', { name: id, exact: true }).click();
+    await expectTexts(page.locator('.lease .rows a'), [prefix + MARKUP]);
+
+    const seconds = async () => {
+        const [, minutes, rest] = /(\d+) min (\d+) s/.exec(await page.locator('.lease dd').last().innerText()) ?? [];
+        return 60 * Number(minutes) + Number(rest);
+    };
+    const first = await seconds();
+    await until(async () => assert.ok(await seconds() < first));
+
+    errors.expect(404, /\/v1\/leases\//);
+    await cluster.call('DELETE', `/v1/leases/${id}`);
+    await page.getByText('No such lease').waitFor();
+});
+
+test('a restricted token sees only the locks and elections of its prefixes, in pages', async ({ cluster, open, prefix }) => {
+    const { id: lease } = await cluster.call('POST', '/v1/leases', { json: { ttl: '10m' } });
+    const many = Array.from({ length: 52 }, (_, index) => `${prefix}b/${100 + index}`);
+    await Promise.all([`${prefix}a/job`, `${prefix}secret`, ...many].map((name) => cluster.call('PUT', pathOf(name), { json: { owner: 'o', lease } })));
+    await cluster.call('PUT', `/v1/elections/${prefix}b/scheduler`, { json: { candidate: 'n1', lease } });
+    const token = await cluster.token(['a/', 'b/'].map((folder) => ({ right: 'lock', prefix: prefix + folder })));
+    const page = await open('#/locks', { token });
+    const names = page.locator('.queues tbody th');
+    await expectTexts(names, [`${prefix}a/job`]);
+
+    await page.getByRole('combobox').selectOption(`${prefix}b/`);
+    await expectTexts(names, many.slice(0, 50));
+    await press(page, 'Next');
+    await expectTexts(names, many.slice(50));
+    await page.getByRole('link', { name: 'Client elections' }).click();
+    await expectTexts(page.locator(OWNERS), ['n1']);
+    await goTo(page, '#/locks/leases');
+    await page.getByText('You need the admin right').waitFor();
+    await cluster.call('DELETE', `/v1/leases/${lease}`);
+});
