@@ -438,6 +438,13 @@
       </modules>
     </profile>
     <profile>
+      <!-- For the row "client" of bin/bench compare. -->
+      <id>client-benchmarks</id>
+      <modules>
+        <module>benchmarks/java-client</module>
+      </modules>
+    </profile>
+    <profile>
       <!-- Warnings as errors, for every module with hand-written Java. -->
       <id>hand-written-java</id>
       <activation>

@@ -1,6 +1,7 @@
 package io.canvass.benchmarks.cluster;
 
 import java.io.IOException;
+import java.net.URI;
 import java.net.http.HttpRequest;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -38,7 +39,11 @@ public final class CanvassCluster extends Cluster {
             environment.put("KV_SECURITY_AUTHENTICATION", "true");
             environment.put("KV_SECURITY_ADMINTOKENFILE", Files.writeString(spec.directory().resolve("admin-token"), adminToken).toString());
         }
-        script(checkout, environment, "up", "--nodes=" + spec.voters(), "--http-port=" + spec.httpPort(), "--peer-port=" + spec.peerPort());
+        List<String> up = new ArrayList<>(List.of("up", "--nodes=" + spec.voters(), "--http-port=" + spec.httpPort(), "--peer-port=" + spec.peerPort()));
+        if (spec.etcdPort() > 0) {
+            up.add("--etcd-port=" + spec.etcdPort());
+        }
+        script(checkout, environment, up.toArray(String[]::new));
         for (int node : nodes()) {
             rememberCommand(node);
         }
@@ -101,6 +106,11 @@ public final class CanvassCluster extends Cluster {
         // The PID of a node that exited may belong to another process by now.
         return ProcessHandle.of(Long.parseLong(Files.readString(file).strip()))
                 .filter(process -> process.info().commandLine().orElse("").contains(directory(node).toString()));
+    }
+
+    @Override
+    URI grpcUrl(int node) {
+        return URI.create("http://127.0.0.1:" + (spec.etcdPort() + node - 1));
     }
 
     @Override

@@ -92,6 +92,11 @@ public abstract class Cluster {
         return URI.create("http://127.0.0.1:" + (spec.httpPort() + node - 1));
     }
 
+    /** The address of etcd's gRPC API. etcd serves it on its HTTP port. */
+    URI grpcUrl(int node) {
+        return url(node);
+    }
+
     public ProcessHandle process(int node) throws IOException {
         return findProcess(node).orElseThrow(() -> new IOException("A node is not running. See " + directory(node).resolve("log")));
     }
@@ -158,14 +163,19 @@ public abstract class Cluster {
 
     /** Returns the load generator's options for this cluster, combined with the given space-separated options. */
     public LoadOptions loadOptions(String more) throws IOException, InterruptedException {
+        return LoadOptions.parse(loadArguments(more));
+    }
+
+    /** Like {@link #loadOptions}, as a command line. */
+    public List<String> loadArguments(String more) throws IOException, InterruptedException {
         List<String> args = new ArrayList<>(clientArguments());
         args.addAll(List.of("--pids", pids().stream().map(String::valueOf).collect(Collectors.joining(","))));
         args.addAll(List.of("--payload", Integer.toString(spec.payload()), "--keys", Integer.toString(keys), "--target"));
         for (int node : spec.spread() ? nodes() : List.of(leader())) {
-            args.add(url(node).toString());
+            args.add((more.contains("--kind grpc") ? grpcUrl(node) : url(node)).toString());
         }
         args.addAll(List.of(more.split(" ", -1)));
-        return LoadOptions.parse(args);
+        return args;
     }
 
     /** Runs the load generator, and appends its report to {@code runs.jsonl} in the cluster's directory. */
@@ -218,8 +228,12 @@ public abstract class Cluster {
     /** @param healthy whether the node has a leader and reports no broken connection */
     public record NodeState(boolean healthy, long epoch, long appliedIndex) {}
 
-    /** @param spread whether load goes to all nodes instead of the leader */
-    public record Spec(String name, Path directory, int voters, int httpPort, int peerPort, int electionMillis, int payload, boolean spread) {
+    /**
+     * @param etcdPort the first port of Canvass's etcd API, or 0 to leave it off
+     * @param spread whether load goes to all nodes instead of the leader
+     */
+    public record Spec(
+            String name, Path directory, int voters, int httpPort, int peerPort, int etcdPort, int electionMillis, int payload, boolean spread) {
         int heartbeatMillis() {
             return electionMillis / 10;
         }

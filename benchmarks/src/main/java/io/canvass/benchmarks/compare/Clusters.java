@@ -51,6 +51,20 @@ final class Clusters {
         return cluster;
     }
 
+    /** Starts a new cluster, destroys it, and returns the seconds until all its nodes were ready. */
+    double timeStart(String name) throws IOException, InterruptedException {
+        destroyAll();
+        Cluster cluster = create(name);
+        running.add(cluster);
+        try {
+            long start = System.nanoTime();
+            cluster.start();
+            return (System.nanoTime() - start) / 1e9;
+        } finally {
+            destroy(cluster);
+        }
+    }
+
     /** Returns a cluster that has been under load for at least the settling time. */
     Cluster hot(String name) throws IOException, InterruptedException {
         Cluster cluster = get(name);
@@ -133,6 +147,7 @@ final class Clusters {
                 voters,
                 options.get(Setting.HTTP_PORT) + portOffset,
                 options.get(Setting.PEER_PORT) + portOffset,
+                name.equals("canvass") && options.rows.stream().anyMatch(Row.ON_ETCD_PORT::contains) ? options.get(Setting.ETCD_PORT) : 0,
                 electionMillis,
                 options.get(Setting.PAYLOAD),
                 options.spread);

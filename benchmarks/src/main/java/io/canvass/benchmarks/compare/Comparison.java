@@ -59,12 +59,22 @@ public final class Comparison {
     private Step step(Row row, ColdRows cold) {
         HotRows hot = new HotRows(options, clusters, results);
         FootprintRows footprint = new FootprintRows(options, clusters, results);
+        GrpcRows grpc = new GrpcRows(options, clusters, results);
         return switch (row) {
             case IDLE -> footprint::idle;
             case SYNC -> () -> new SyncCheck(directory, results).verifyClusters(clusters, options.systems);
             case BASELINE -> hot::baseline;
             case PUT, GET -> () -> hot.gateway(row.id());
             case GRPC -> hot::grpc;
+            case GRPC_PUT -> grpc::put;
+            case GRPC_GET -> grpc::get;
+            case CLIENT -> new ClientRow(options, clusters, results);
+            case TXN -> grpc::txn;
+            case WATCHERS -> grpc::watchers;
+            case LEASES -> grpc::leases;
+            case PAGES -> grpc::pages;
+            case MILLION -> new MillionRow(options, clusters, results);
+            case START -> new StartRow(options, clusters, results);
             case MEMORY -> footprint::memory;
             case SCALE -> hot::scale;
             case COLD -> cold::againstEtcd;

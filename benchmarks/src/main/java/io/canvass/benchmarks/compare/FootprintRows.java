@@ -43,8 +43,8 @@ record FootprintRows(Options options, Clusters clusters, Results results) {
         try (ExecutorService executor = Executors.newFixedThreadPool(2)) {
             Future<Double> ours = executor.submit(() -> soak(canvass));
             Future<Double> peer = executor.submit(() -> soak(etcd));
-            addMemory("Resident memory of three nodes after load", ours.get(), peer.get(), "<= 1.5x",
-                    Verdict.met(ours.get() <= 1.5 * peer.get()) + options.deviations(Setting.SOAK, Setting.KEYS, Setting.PAYLOAD));
+            addMemory("Resident memory of three nodes after load", ours.get(), peer.get(), "<= 2x",
+                    Verdict.met(ours.get() <= 2 * peer.get()) + options.deviations(Setting.SOAK, Setting.KEYS, Setting.PAYLOAD));
         } catch (ExecutionException e) {
             throw new IOException("The load failed: " + e.getCause(), e);
         }

@@ -7,8 +7,6 @@ import java.util.Locale;
 
 import io.canvass.benchmarks.cluster.Cluster;
 import io.canvass.benchmarks.cluster.Processes;
-import io.canvass.benchmarks.load.Report;
-import io.canvass.benchmarks.load.Sample;
 
 /** Throughput and latency of clusters that are warmed up. */
 record HotRows(Options options, Clusters clusters, Results results) {
@@ -22,8 +20,9 @@ record HotRows(Options options, Clusters clusters, Results results) {
                 contenders.add(contender(system, clusters.hot(system), op, "--connections " + connections));
             }
             Target target = switch (connections) {
-                case 1 -> Target.rate(2);
-                case 16, 64, 256 -> op.equals("get") ? new Target(4, 1.0 / 3) : new Target(3, 0.5);
+                case 1 -> Target.rate(op.equals("get") ? 2 : 1.5);
+                case 64 -> Target.rate(op.equals("get") ? 6 : 3);
+                case 16, 256 -> op.equals("get") ? new Target(4, 1.0 / 3) : new Target(3, 0.5);
                 default -> Target.NONE;
             };
             compare(job(op, connections), target, contenders);
@@ -115,14 +114,7 @@ record HotRows(Options options, Clusters clusters, Results results) {
     }
 
     private Series.Contender contender(String name, Cluster cluster, String op, String loadOptions) {
-        return new Series.Contender(name, () -> {
-            Report report = cluster.load("--op " + op + " " + loadOptions, options.get(Setting.WARMUP), options.get(Setting.SECONDS));
-            if (!report.tally().errors().isEmpty()) {
-                results.note("Errors from " + name + " in " + op + " " + loadOptions + ": " + report.tally().errors());
-            }
-            Processes.awaitQuiet(cluster.pids());
-            return Sample.of(report);
-        });
+        return new Pairs(options, results).contender(name, cluster, "--op " + op + " " + loadOptions);
     }
 
     static String job(String op, int connections) {

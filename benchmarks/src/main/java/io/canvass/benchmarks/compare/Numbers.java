@@ -1,5 +1,6 @@
 package io.canvass.benchmarks.compare;
 
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
@@ -23,6 +24,11 @@ final class Numbers {
 
     static String decimal(double value) {
         return Double.isFinite(value) ? String.format(Locale.ROOT, "%.2f", value) : "-";
+    }
+
+    /** The median of some ratios, and their range. */
+    static String timesWithRange(List<Double> ratios) {
+        return times(median(ratios)) + " (" + decimal(Collections.min(ratios)) + " to " + decimal(Collections.max(ratios)) + ")";
     }
 
     static String times(double ratio) {

@@ -24,6 +24,7 @@ final class Options {
     List<String> ops = List.of("put", "get");
     List<String> systems = List.of("canvass", "etcd");
     List<Integer> connections = List.of(1, 16, 64, 256);
+    List<Integer> callers = List.of(64, 1);
     List<Integer> inFlight = List.of(1, 64, 1_024);
     List<Fault> faults = List.of(Fault.values());
     List<Integer> writers = List.of(0, 16);
@@ -54,12 +55,15 @@ final class Options {
             }
         }
         if (rows.isEmpty()) {
-            rows.addAll(ratesOnly ? EnumSet.of(Row.PUT, Row.GET) : EnumSet.complementOf(EnumSet.of(Row.BASELINE, Row.MIXED, Row.BUSY)));
+            rows.addAll(ratesOnly ? EnumSet.of(Row.PUT, Row.GET) : EnumSet.complementOf(EnumSet.of(Row.BASELINE, Row.START, Row.MIXED, Row.BUSY)));
+            if (baseline.isPresent() && !ratesOnly) {
+                rows.addAll(List.of(Row.BASELINE, Row.START));
+            }
         }
-        if (baseline.isPresent() && !rows.contains(Row.MIXED) && !rows.contains(Row.BUSY)) {
+        if (baseline.isPresent() && Stream.of(Row.START, Row.MIXED, Row.BUSY).noneMatch(rows::contains)) {
             rows.add(Row.BASELINE);
         }
-        rows.removeIf(row -> (row == Row.PUT || row == Row.GET) && !ops.contains(row.id()));
+        rows.removeIf(row -> List.of(Row.PUT, Row.GET, Row.GRPC_PUT, Row.GRPC_GET).contains(row) && ops.stream().noneMatch(row.id()::endsWith));
         validate();
     }
 
@@ -68,10 +72,11 @@ final class Options {
                 + Stream.of(Row.values()).map(Row::help).collect(Collectors.joining()) + """
 
                 Options:
-                  --rows LIST          rows to run (all but mixed and busy; only put and get with --only, --connections or --systems)
-                  --baseline DIR       another built checkout; adds the baseline row, unless --rows has mixed or busy
+                  --rows LIST          rows to run (all but mixed and busy; start needs --baseline; only put and get with --only, --connections or --systems)
+                  --baseline DIR       another built checkout; adds the baseline row, unless --rows has start, mixed or busy
                   --only put|get       measure one operation
                   --connections LIST   connection counts for the put and get rows (1,16,64,256)
+                  --callers LIST       concurrent calls in the grpc-put and grpc-get rows (64,1)
                   --systems LIST       systems to measure in the put, get and sync rows (canvass,etcd)
                   --faults LIST        what happens to the leader in the failover row (kill,pause)
                   --writers LIST       numbers of writers in the failover row; 0 is an idle cluster (0,16)
@@ -108,7 +113,12 @@ final class Options {
     }
 
     String hotDeviations() {
-        return deviations(Setting.PAIRS, Setting.SECONDS, Setting.SETTLE, Setting.KEYS, Setting.PAYLOAD);
+        return hotDeviations(Setting.KEYS);
+    }
+
+    /** @param size the setting that sizes the row */
+    String hotDeviations(Setting size) {
+        return deviations(Setting.PAIRS, Setting.SECONDS, Setting.SETTLE, size, Setting.PAYLOAD);
     }
 
     private void set(String flag, String value) {
@@ -116,10 +126,11 @@ final class Options {
         Stream<String> items = Stream.of(value.split("[, ]", -1)).distinct();
         switch (flag) {
             case "--rows" -> items.map(item -> oneOf(flag, item, Stream.of(Row.values()).map(Row::id).toList()))
-                    .forEach(id -> rows.add(Row.valueOf(id.toUpperCase(Locale.ROOT))));
+                    .forEach(id -> rows.add(Row.valueOf(id.toUpperCase(Locale.ROOT).replace('-', '_'))));
             case "--only" -> ops = List.of(oneOf(flag, value, List.of("put", "get")));
             case "--systems" -> systems = items.map(item -> oneOf(flag, item, List.of("canvass", "etcd"))).sorted().toList();
             case "--connections" -> connections = items.map(item -> number(flag, item, 1, 100_000)).toList();
+            case "--callers" -> callers = items.map(item -> number(flag, item, 1, 1_024)).toList();
             case "--faults" -> faults = items.map(item -> Fault.valueOf(oneOf(flag, item, List.of("kill", "pause")).toUpperCase(Locale.ROOT))).toList();
             case "--writers" -> writers = items.map(item -> number(flag, item, 0, 1_000)).toList();
             case "--voters" -> voters = items.map(item -> Integer.valueOf(oneOf(flag, item, List.of("3", "5")))).toList();
@@ -140,7 +151,7 @@ final class Options {
         if (rows.isEmpty()) {
             throw new UsageException("--only excludes every row in --rows");
         }
-        boolean usesBaseline = baseline.isPresent() || rows.contains(Row.BASELINE) || rows.contains(Row.MIXED);
+        boolean usesBaseline = baseline.isPresent() || rows.contains(Row.BASELINE) || rows.contains(Row.START) || rows.contains(Row.MIXED);
         if (usesBaseline && baseline.filter(checkout -> Files.exists(checkout.resolve(SERVICE_JAR))).isEmpty()) {
             throw new UsageException("--baseline must name a checkout that contains " + SERVICE_JAR);
         }

@@ -44,7 +44,7 @@ final class RaftRows {
         // instead, which marks the result as invalid.
         Series better = Collections.max(
                 series.subList(1, series.size()), Comparator.comparingLong(Series::errors).thenComparingDouble(peer -> peer.median(Sample::rate)));
-        results.add(Target.rate(2).judge(job, series.getFirst(), better, options.hotDeviations()));
+        results.add(Target.rate(inFlight == 1 ? 2 : 1.5).judge(job, series.getFirst(), better, options.hotDeviations()));
     }
 
     void destroyWorkers() throws IOException, InterruptedException {

@@ -13,7 +13,7 @@ import io.canvass.benchmarks.load.Sample;
 /** Prints each result as it arrives and rewrites the report file, so that an interrupted run loses no finished row. */
 final class Results {
     private static final List<String> DETAIL_COLUMNS =
-            List.of("Job", "System", "Requests/s", "p50 ms", "p99 ms", "p99.9 ms", "Errors", "CPU us/request", "Resident MB");
+            List.of("Job", "System", "Requests/s", "p50 ms", "p99 ms", "p99.9 ms", "Errors", "CPU us/request", "Switches/request", "Resident MB");
 
     private final Path file;
     private final String header;
@@ -43,7 +43,8 @@ final class Results {
                     Numbers.decimal(series.median(Sample::p99)),
                     Numbers.decimal(series.median(Sample::p999)),
                     Long.toString(series.errors()),
-                    Numbers.whole(series.median(Sample::cpuMicros)),
+                    Numbers.decimal(series.median(Sample::cpuMicros)),
+                    Numbers.decimal(series.median(Sample::switches)),
                     Numbers.whole(series.median(Sample::residentMb))));
             details.add(lines.getLast());
         }

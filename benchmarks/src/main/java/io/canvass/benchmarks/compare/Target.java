@@ -1,8 +1,9 @@
 package io.canvass.benchmarks.compare;
 
-import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.StringJoiner;
+import java.util.function.ToDoubleFunction;
 
 import io.canvass.benchmarks.load.Sample;
 
@@ -32,19 +33,32 @@ record Target(double minRate, double maxP99) {
                 missed.add("p99");
             }
         }
-        String outcome = missed.toString();
-        if (ours.errors() + peer.errors() > 0) {
-            outcome = "INVALID: " + (ours.errors() + peer.errors()) + " requests failed";
-        } else if (rates.stream().anyMatch(ratio -> !Double.isFinite(ratio) || ratio == 0)) {
-            outcome = "INVALID: a run completed no requests";
-        }
-        String range = " (" + Numbers.decimal(Collections.min(rates)) + " to " + Numbers.decimal(Collections.max(rates)) + ")";
         return new Verdict(
                 job,
                 Numbers.whole(ours.median(Sample::rate)) + "/s",
                 peer.name() + ": " + Numbers.whole(peer.median(Sample::rate)) + "/s",
-                Numbers.times(rate) + range + ", p99 " + Numbers.times(p99),
+                Numbers.timesWithRange(rates) + ", p99 " + Numbers.times(p99),
                 limits.toString(),
-                outcome + deviations);
+                invalid(ours, peer).orElse(missed.toString()) + deviations);
+    }
+
+    /** Judges a cost of the servers, which must be at most {@code limit} times the peer's. */
+    static Verdict judgeCost(String job, Series ours, Series peer, ToDoubleFunction<Sample> cost, String unit, double limit, String deviations) {
+        List<Double> ratios = ours.ratios(peer, cost);
+        return new Verdict(
+                job,
+                Numbers.whole(ours.median(cost)) + " " + unit,
+                peer.name() + ": " + Numbers.whole(peer.median(cost)) + " " + unit,
+                Numbers.timesWithRange(ratios),
+                "<= " + Numbers.times(limit),
+                invalid(ours, peer).orElse(Verdict.met(Numbers.median(ratios) <= limit)) + deviations);
+    }
+
+    private static Optional<String> invalid(Series ours, Series peer) {
+        if (ours.errors() + peer.errors() > 0) {
+            return Optional.of("INVALID: " + (ours.errors() + peer.errors()) + " requests failed");
+        }
+        boolean stalled = ours.ratios(peer, Sample::rate).stream().anyMatch(ratio -> !Double.isFinite(ratio) || ratio == 0);
+        return stalled ? Optional.of("INVALID: a run completed no requests") : Optional.empty();
     }
 }

@@ -21,7 +21,7 @@ final class Connection {
     private final URI target;
     private final RequestTemplate template;
     private final ByteBuffer request;
-    private final ResponseParser response = new ResponseParser();
+    private final ResponseParser response;
     private @Nullable SocketChannel channel;
     private @Nullable SelectionKey selection;
     private Phase phase = Phase.CLOSED;
@@ -32,6 +32,7 @@ final class Connection {
         this.target = target;
         this.template = template;
         this.request = template.newBuffer();
+        this.response = new ResponseParser(template.isPage() ? ResponseParser.VALUE : ResponseParser.LINE_DONE);
     }
 
     /** Starts connecting. The selector reports the result. */

@@ -98,25 +98,20 @@ final class EventLoop implements Callable<Tally> {
         int status = response.status();
         boolean success = status >= 200 && status < 300;
         // etcd returns 200 for a missing key, which must not count as a fast read.
-        boolean whole = options.op() != LoadOptions.Op.GET || response.bodyBytes() >= options.payloadBytes();
+        boolean whole = switch (options.op()) {
+            case GET -> response.bodyBytes() >= options.payloadBytes();
+            case PAGE -> response.marks() == LoadOptions.PAGE_KEYS && response.bodyBytes() >= (long) LoadOptions.PAGE_KEYS * options.payloadBytes();
+            default -> true;
+        };
         // A batch returns 200 even if some writes fail, so check the status of each line.
-        boolean allDone = options.batch() == 1 || response.linesDone() == options.batch();
+        boolean allDone = options.batch() == 1 || response.marks() == options.batch();
         connection.finishRequest();
         if (success && whole && allDone) {
-            answered(connection, now);
+            tally.answered(schedule, connection.sinceNanos(), now);
             connection.forgetKey();
             proceed(connection, now);
         } else {
             failed(connection, !success ? "status " + status : whole ? "batch partly failed" : "value missing or short", now);
-        }
-    }
-
-    private void answered(Connection connection, long now) {
-        long nanos = now - connection.sinceNanos();
-        if (schedule.isMeasured(now)) {
-            tally.answered(nanos);
-        } else if (schedule.isMeasured(connection.sinceNanos())) {
-            tally.answeredLate(nanos);
         }
     }
 

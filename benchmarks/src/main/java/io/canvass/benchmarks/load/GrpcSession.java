@@ -2,19 +2,21 @@ package io.canvass.benchmarks.load;
 
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
-import java.util.function.IntSupplier;
-import java.util.stream.Stream;
+import java.util.Map;
+import java.util.Optional;
 
 /**
- * The client side of one HTTP/2 connection (RFC 9113) that repeats one etcd call. It does no I/O.
- * A gRPC library would use more CPU time than the HTTP generator, which would be unfair to etcd on a shared machine.
+ * The client side of gRPC on one HTTP/2 connection (RFC 9113). It does no I/O.
+ * A gRPC library would take much of the CPU time that the servers need on a shared machine.
  *
- * <p>Response headers are not decoded. etcd sends a response message only if a unary call succeeds.
+ * <p>Response headers are not decoded. A server sends a whole response message only if a unary call succeeds.
  */
 final class GrpcSession {
     /** A request must fit in one frame. */
@@ -30,38 +32,31 @@ final class GrpcSession {
     static final int END_STREAM = 1;
     private static final int ACK = 1;
     private static final int END_HEADERS = 4;
+    private static final short INITIAL_WINDOW_SIZE = 4;
+    private static final int SETTING_BYTES = 6;
     private static final int FRAME_HEADER_BYTES = 9;
     private static final int MESSAGE_HEADER_BYTES = 5;
     private static final int DEFAULT_WINDOW = 65_535;
     private static final int RECEIVE_WINDOW = 1 << 30;
-    private static final int KEY_BYTES = RequestTemplate.KEY_PREFIX.length() + RequestTemplate.DIGITS;
-    private static final int KEY_END = MESSAGE_HEADER_BYTES + 2 + KEY_BYTES;
-    /** HPACK indexes: POST, http, and the four fields that the first request added to the dynamic table. */
-    private static final byte[] INDEXED_HEADERS = HexFormat.of().parseHex("8386c1c0bfbe");
+    private static final int FIRST_DYNAMIC_INDEX = 62;
 
-    private final EventLoop.Schedule schedule;
-    private final Tally tally;
-    private final byte[] firstHeaders;
-    private final byte[] message;
-    private final int minResponseBytes;
-    private final Call[] calls;
-    private final ByteBuffer output;
+    private final String authority;
+    private final Map<Integer, Stream> streams = new HashMap<>();
+    /** Messages that wait for a flow-control window. */
+    private final ArrayDeque<Outgoing> waiting = new ArrayDeque<>();
+    /** HPACK's dynamic table, newest first. The few fields never fill it. */
+    private final List<List<String>> headerTable = new ArrayList<>();
+    private final Map<String, byte[]> indexedHeaders = new HashMap<>();
+    private ByteBuffer output = ByteBuffer.allocateDirect(4_096);
     private int nextStream = 1;
-    private int inFlight;
     private long sendWindow = DEFAULT_WINDOW;
+    private int streamWindow = DEFAULT_WINDOW;
     private int receivedBytes;
 
-    GrpcSession(LoadOptions options, URI target, EventLoop.Schedule schedule, Tally tally) {
-        this.schedule = schedule;
-        this.tally = tally;
-        boolean get = options.op() == LoadOptions.Op.GET;
-        firstHeaders = literalHeaders(get ? "/etcdserverpb.KV/Range" : "/etcdserverpb.KV/Put", target);
-        message = message(get ? 0 : options.payloadBytes());
-        minResponseBytes = MESSAGE_HEADER_BYTES + (get ? KEY_BYTES + options.payloadBytes() : 0);
-        calls = Stream.generate(Call::new).limit(options.streams()).toArray(Call[]::new);
-        output = ByteBuffer.allocateDirect(4_096 + calls.length * (2 * FRAME_HEADER_BYTES + firstHeaders.length + message.length));
+    GrpcSession(String authority) {
+        this.authority = authority;
         output.put(ascii("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n"));
-        frame(0, SETTINGS, 0, 0);
+        frame(SETTING_BYTES, SETTINGS, 0, 0).putShort(INITIAL_WINDOW_SIZE).putInt(RECEIVE_WINDOW);
         frame(Integer.BYTES, WINDOW_UPDATE, 0, 0).putInt(RECEIVE_WINDOW);
     }
 
@@ -70,29 +65,32 @@ final class GrpcSession {
         return output;
     }
 
-    int inFlight() {
-        return inFlight;
+    /** Starts a unary call. */
+    void call(String path, byte[] request, Reply reply) {
+        Stream stream = open(path, new Listener() {
+            private Optional<Message> response = Optional.empty();
+
+            @Override
+            public void received(Message message, long now) {
+                response = Optional.of(message);
+            }
+
+            @Override
+            public void closed(boolean reset, long now) {
+                reply.accept(reset ? Optional.empty() : response, now);
+            }
+        });
+        enqueue(new Outgoing(stream, request, END_STREAM));
     }
 
-    /** Starts as many calls as the stream limit and the server's flow-control window allow. */
-    void startCalls(IntSupplier keys, long now) {
-        for (Call call : calls) {
-            if (call.stream == 0 && sendWindow >= message.length) {
-                int key = keys.getAsInt();
-                for (int i = 1; i <= RequestTemplate.DIGITS; i++, key /= 10) {
-                    message[KEY_END - i] = (byte) ('0' + key % 10);
-                }
-                byte[] headers = nextStream == 1 ? firstHeaders : INDEXED_HEADERS;
-                frame(headers.length, HEADERS, END_HEADERS, nextStream).put(headers);
-                frame(message.length, DATA, END_STREAM, nextStream).put(message);
-                call.stream = nextStream;
-                call.startNanos = now;
-                call.responseBytes = 0;
-                nextStream += 2;
-                sendWindow -= message.length;
-                inFlight++;
-            }
-        }
+    /** Starts a streaming call, which lasts as long as the connection. */
+    Stream open(String path, Listener listener) {
+        Stream stream = new Stream(nextStream, listener);
+        nextStream += 2;
+        streams.put(stream.id, stream);
+        byte[] headers = headers(path);
+        frame(headers.length, HEADERS, END_HEADERS, stream.id).put(headers);
+        return stream;
     }
 
     /** Consumes all complete frames. An incomplete frame stays in the buffer. */
@@ -105,103 +103,193 @@ final class GrpcSession {
                 throw new IOException("The server did not send an HTTP/2 frame");
             }
             if (payload + length > input.limit()) {
-                return;
+                break;
             }
             int type = input.get(start + 3);
             int flags = input.get(start + 4);
             int stream = input.getInt(start + 5);
-            if (stream != 0) {
-                streamFrame(type, flags, stream, length, now);
-            } else if (type == WINDOW_UPDATE) {
-                sendWindow += input.getInt(payload);
-            } else if (type == SETTINGS && (flags & ACK) == 0) {
-                frame(0, SETTINGS, ACK, 0);
-            } else if (type == PING && (flags & ACK) == 0) {
-                frame(Long.BYTES, PING, ACK, 0).putLong(input.getLong(payload));
-            } else if (type == GOAWAY) {
-                throw new IOException("The server sent GOAWAY with error " + input.getInt(payload + Integer.BYTES));
+            if (stream == 0) {
+                connectionFrame(type, flags, input.slice(payload, length));
+            } else {
+                streamFrame(type, flags, stream, input.slice(payload, length), now);
             }
             input.position(payload + length);
         }
+        sendWaiting();
     }
 
-    private void streamFrame(int type, int flags, int stream, int length, long now) {
-        int dataBytes = type == DATA ? length : 0;
-        receivedBytes += dataBytes;
-        if (receivedBytes > RECEIVE_WINDOW / 2) {
-            frame(Integer.BYTES, WINDOW_UPDATE, 0, 0).putInt(receivedBytes);
-            receivedBytes = 0;
-        }
-        for (Call call : calls) {
-            if (call.stream == stream) {
-                call.responseBytes += dataBytes;
-                if (type == RST_STREAM || (type == HEADERS && (flags & END_STREAM) != 0)) {
-                    finish(call, type == RST_STREAM, now);
+    private void connectionFrame(int type, int flags, ByteBuffer payload) throws IOException {
+        if (type == WINDOW_UPDATE) {
+            sendWindow += payload.getInt();
+        } else if (type == SETTINGS && (flags & ACK) == 0) {
+            for (int i = 0; i < payload.limit(); i += SETTING_BYTES) {
+                if (payload.getShort(i) == INITIAL_WINDOW_SIZE) {
+                    streamWindow = payload.getInt(i + Short.BYTES);
                 }
-                return;
             }
+            frame(0, SETTINGS, ACK, 0);
+        } else if (type == PING && (flags & ACK) == 0) {
+            frame(Long.BYTES, PING, ACK, 0).putLong(payload.getLong());
+        } else if (type == GOAWAY) {
+            throw new IOException("The server sent GOAWAY with error " + payload.getInt(Integer.BYTES));
         }
     }
 
-    private void finish(Call call, boolean reset, long now) {
-        call.stream = 0;
-        inFlight--;
-        if (!schedule.isMeasured(now) && !schedule.isMeasured(call.startNanos)) {
+    private void streamFrame(int type, int flags, int id, ByteBuffer payload, long now) {
+        if (type == DATA) {
+            receivedBytes = replenish(0, receivedBytes + payload.remaining());
+        }
+        Stream stream = streams.get(id);
+        if (stream == null) {
             return;
         }
-        if (reset || call.responseBytes == 0) {
-            tally.failed("gRPC error");
-        } else if (call.responseBytes < minResponseBytes) {
-            tally.failed("value missing or short");
-        } else if (schedule.isMeasured(now)) {
-            tally.answered(now - call.startNanos);
-        } else {
-            tally.answeredLate(now - call.startNanos);
+        if (type == DATA) {
+            stream.receivedBytes = replenish(id, stream.receivedBytes + payload.remaining());
+            stream.receive(payload, now);
+        } else if (type == WINDOW_UPDATE) {
+            stream.credit += payload.getInt();
+        } else if (type == RST_STREAM || (type == HEADERS && (flags & END_STREAM) != 0)) {
+            streams.remove(id);
+            waiting.removeIf(outgoing -> outgoing.stream.id == id);
+            stream.listener.closed(type == RST_STREAM, now);
+        }
+    }
+
+    /** Restores a receive window that is half used. Returns how much of it is used afterwards. */
+    private int replenish(int stream, int usedBytes) {
+        if (usedBytes <= RECEIVE_WINDOW / 2) {
+            return usedBytes;
+        }
+        frame(Integer.BYTES, WINDOW_UPDATE, 0, stream).putInt(usedBytes);
+        return 0;
+    }
+
+    private void enqueue(Outgoing outgoing) {
+        waiting.add(outgoing);
+        sendWaiting();
+    }
+
+    private void sendWaiting() {
+        for (Outgoing next = waiting.peek(); next != null; next = waiting.peek()) {
+            int length = MESSAGE_HEADER_BYTES + next.message.length;
+            if (length > Math.min(sendWindow, streamWindow + next.stream.credit)) {
+                return;
+            }
+            waiting.remove();
+            sendWindow -= length;
+            next.stream.credit -= length;
+            frame(length, DATA, next.flags, next.stream.id).put((byte) 0).putInt(next.message.length).put(next.message);
         }
     }
 
     private ByteBuffer frame(int length, int type, int flags, int stream) {
+        if (output.remaining() < FRAME_HEADER_BYTES + length) {
+            output = ByteBuffer.allocateDirect(2 * output.capacity() + length).put(output.flip());
+        }
         return output.putInt(length << 8 | type).put((byte) flags).putInt(stream);
     }
 
-    /** Literals with incremental indexing (RFC 7541, section 6.2.1). */
-    private static byte[] literalHeaders(String path, URI target) {
+    /** A field is a literal with incremental indexing at its first use (RFC 7541, section 6.2.1), and an index afterwards. */
+    private byte[] headers(String path) {
+        byte[] known = indexedHeaders.get(path);
+        if (known != null) {
+            return known;
+        }
+        int tableSize = headerTable.size();
         ByteArrayOutputStream block = new ByteArrayOutputStream();
-        block.write(INDEXED_HEADERS, 0, 2);
-        List<String> fields = List.of(":path", path, ":authority", target.getRawAuthority(), "content-type", "application/grpc", "te", "trailers");
-        for (int i = 0; i < fields.size(); i++) {
-            if (i % 2 == 0) {
-                block.write(0x40);
+        // POST and http, from the static table.
+        block.write(0x83);
+        block.write(0x86);
+        for (List<String> field : List.of(
+                List.of(":path", path), List.of(":authority", authority), List.of("content-type", "application/grpc"), List.of("te", "trailers"))) {
+            if (headerTable.contains(field)) {
+                block.write(0x80 | (FIRST_DYNAMIC_INDEX + headerTable.indexOf(field)));
+                continue;
             }
-            block.write(fields.get(i).length());
-            block.writeBytes(ascii(fields.get(i)));
+            headerTable.addFirst(field);
+            block.write(0x40);
+            for (String text : field) {
+                block.write(text.length());
+                block.writeBytes(ascii(text));
+            }
+        }
+        if (headerTable.size() == tableSize) {
+            indexedHeaders.put(path, block.toByteArray());
+        } else {
+            indexedHeaders.clear();
         }
         return block.toByteArray();
-    }
-
-    /** A RangeRequest or PutRequest. Field 1 is the key, and field 2 of a PutRequest is the value. */
-    private static byte[] message(int valueBytes) {
-        ByteBuffer buffer = ByteBuffer.allocate(KEY_END + 3 + valueBytes).position(MESSAGE_HEADER_BYTES);
-        buffer.put((byte) 0x0a).put((byte) KEY_BYTES).put(ascii(RequestTemplate.KEY_PREFIX)).position(KEY_END);
-        if (valueBytes > 0) {
-            // The length is a two-byte varint.
-            buffer.put((byte) 0x12).put((byte) (valueBytes | 0x80)).put((byte) (valueBytes >> 7));
-            buffer.put(ascii(RequestTemplate.value(valueBytes)));
-        }
-        buffer.putInt(1, buffer.position() - MESSAGE_HEADER_BYTES).flip();
-        byte[] bytes = new byte[buffer.remaining()];
-        buffer.get(bytes);
-        return bytes;
     }
 
     private static byte[] ascii(String text) {
         return text.getBytes(StandardCharsets.US_ASCII);
     }
 
-    private static final class Call {
-        /** Zero if this slot is free. */
-        int stream;
-        long startNanos;
-        int responseBytes;
+    /** Receives the end of a unary call. */
+    interface Reply {
+        /** @param response empty if the call failed */
+        void accept(Optional<Message> response, long now);
+    }
+
+    /** Receives the responses of a stream. */
+    interface Listener {
+        /** @param message valid until more data arrives on the stream */
+        void received(Message message, long now);
+
+        void closed(boolean reset, long now);
+    }
+
+    /** One call. */
+    final class Stream {
+        private final int id;
+        private final Listener listener;
+        private byte[] buffer = {};
+        private int buffered;
+        /** The send window, relative to its initial size, which the server may change. */
+        private long credit;
+        private int receivedBytes;
+
+        private Stream(int id, Listener listener) {
+            this.id = id;
+            this.listener = listener;
+        }
+
+        void send(byte[] message) {
+            enqueue(new Outgoing(this, message, 0));
+        }
+
+        private void receive(ByteBuffer data, long now) {
+            int end = buffered + data.remaining();
+            if (end > buffer.length) {
+                buffer = Arrays.copyOf(buffer, Math.max(end, 2 * buffer.length));
+            }
+            data.get(buffer, buffered, data.remaining());
+            int start = 0;
+            while (end - start >= MESSAGE_HEADER_BYTES) {
+                int body = start + MESSAGE_HEADER_BYTES;
+                long length = Integer.toUnsignedLong(ByteBuffer.wrap(buffer).getInt(start + 1));
+                if (length > end - body) {
+                    break;
+                }
+                start = body + (int) length;
+                listener.received(new Message(buffer, body, start), now);
+            }
+            buffered = end - start;
+            if (start > 0) {
+                System.arraycopy(buffer, start, buffer, 0, buffered);
+            }
+        }
+    }
+
+    private static final class Outgoing {
+        final Stream stream;
+        final byte[] message;
+        final int flags;
+
+        Outgoing(Stream stream, byte[] message, int flags) {
+            this.stream = stream;
+            this.message = message;
+            this.flags = flags;
+        }
     }
 }

@@ -21,6 +21,8 @@ import java.util.stream.Stream;
  * @param json whether the report is one line of JSON
  * @param streams concurrent calls per gRPC connection
  * @param token the bearer token for Canvass, or empty
+ * @param watchers the number of watchers, over all connections
+ * @param leases the number of leases, over all connections
  */
 public record LoadOptions(
         List<URI> targets,
@@ -37,15 +39,25 @@ public record LoadOptions(
         List<Long> pids,
         boolean json,
         int streams,
-        String token) {
+        String token,
+        int watchers,
+        int leases) {
+    public static final int PAGE_KEYS = 500;
     public static final String HELP = """
             load: send requests in a closed loop. Each connection sends its next request after the previous response.
 
               --target URL...        base URLs; connections are spread over them
-              --kind KIND            canvass, etcd (its HTTP gateway) or grpc (etcd's gRPC API) (canvass)
+              --kind KIND            canvass, etcd (its HTTP gateway) or grpc (etcd's gRPC API, of either system) (canvass)
               --streams N            concurrent calls per gRPC connection (1)
               --token-file FILE      bearer token for Canvass
-              --op put|get|fill      fill writes each key once and ends; run it before get (put)
+              --op OP                put, get, or one of these (put)
+                                       fill       writes each key once and ends; run it over HTTP before get and page
+                                       page       reads 500 keys; with gRPC, lists all keys at one revision, with counts
+                                       txn        compares mod_revision and puts (gRPC)
+                                       watch      counts the events that one writer causes for --watchers (gRPC)
+                                       keepalive  renews --leases three times in 10 s (gRPC)
+              --watchers N           (5000)
+              --leases N             (10000)
               --connections N        (16)
               --payload BYTES        length of a value (256)
               --keys N               number of distinct keys (10000)
@@ -54,11 +66,13 @@ public record LoadOptions(
               --warmup S             unmeasured time before the run (2)
               --threads N            number of event loops (1)
               --timeout S            request timeout (10)
-              --pids PID,...         servers whose CPU seconds and memory to report (Linux)
+              --pids PID,...         servers whose CPU time, context switches and memory to report (Linux)
               --json                 print one line of JSON
             """;
 
     private static final int MAX_KEYS = 999_999_999;
+    /** One response lists them all. */
+    private static final int MAX_TXN_KEYS = 1_000_000;
     private static final int MAX_BATCH = 1_000;
 
     public LoadOptions {
@@ -71,8 +85,17 @@ public record LoadOptions(
             throw new UsageException("--streams requires --kind grpc");
         }
         if (kind == Kind.GRPC && (op == Op.FILL || payloadBytes > GrpcSession.MAX_PAYLOAD_BYTES)) {
-            throw new UsageException("--kind grpc supports only put and get, with values of up to "
+            throw new UsageException("--kind grpc does not support fill, or values of more than "
                     + GrpcSession.MAX_PAYLOAD_BYTES + " bytes");
+        }
+        if (List.of(Op.TXN, Op.WATCH, Op.KEEPALIVE).contains(op) && (kind != Kind.GRPC || threads > 1)) {
+            throw new UsageException("--op " + op.name().toLowerCase(Locale.ROOT) + " requires --kind grpc and --threads 1");
+        }
+        if (op == Op.PAGE && keys < PAGE_KEYS) {
+            throw new UsageException("--op page requires at least " + PAGE_KEYS + " --keys");
+        }
+        if (op == Op.TXN && keys > MAX_TXN_KEYS) {
+            throw new UsageException("--op txn supports at most " + MAX_TXN_KEYS + " --keys");
         }
         if (batch > 1 && (kind != Kind.CANVASS || op != Op.PUT)) {
             throw new UsageException("--batch requires --kind canvass and --op put");
@@ -93,6 +116,11 @@ public record LoadOptions(
         return builder.build();
     }
 
+    /** A value of the payload's length that differs from call to call. */
+    public byte[] randomValue() {
+        return RequestTemplate.randomValue(payloadBytes);
+    }
+
     /** The server's protocol. */
     public enum Kind {
         CANVASS,
@@ -106,7 +134,11 @@ public record LoadOptions(
         PUT,
         GET,
         /** Writes each key once. */
-        FILL
+        FILL,
+        PAGE,
+        TXN,
+        WATCH,
+        KEEPALIVE
     }
 
     private static final class Builder {
@@ -125,6 +157,8 @@ public record LoadOptions(
         private boolean json;
         private int streams = 1;
         private String token = "";
+        private int watchers = 5_000;
+        private int leases = 10_000;
 
         void set(String flag, List<String> values) {
             switch (flag) {
@@ -140,6 +174,8 @@ public record LoadOptions(
                 case "--threads" -> threads = number(flag, values, 1, 64);
                 case "--timeout" -> timeoutSeconds = number(flag, values, 1, 120);
                 case "--streams" -> streams = number(flag, values, 1, 1_024);
+                case "--watchers" -> watchers = number(flag, values, 1, 1_000_000);
+                case "--leases" -> leases = number(flag, values, 1, 1_000_000);
                 case "--token-file" -> token = readToken(single(flag, values));
                 case "--pids" -> pids.addAll(numbers(flag, single(flag, values)));
                 case "--json" -> {
@@ -168,7 +204,9 @@ public record LoadOptions(
                     pids,
                     json,
                     streams,
-                    token);
+                    token,
+                    watchers,
+                    leases);
         }
 
         private static String readToken(String file) {

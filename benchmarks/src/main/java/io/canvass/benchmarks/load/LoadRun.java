@@ -6,7 +6,6 @@ import java.net.URI;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -35,37 +34,52 @@ public final class LoadRun {
     }
 
     public Report run() throws IOException, InterruptedException {
+        int threads = Math.min(options.threads(), options.connections());
+        List<Loop> loops = new ArrayList<>();
+        try {
+            for (int i = 0; i < threads; i++) {
+                loops.add(loop(targets(i, threads), keys()));
+                loops.getLast().prepare();
+            }
+            Report report = measure(loops);
+            for (Loop loop : loops) {
+                loop.cleanUp();
+            }
+            return report;
+        } finally {
+            for (Loop loop : loops) {
+                loop.close();
+            }
+        }
+    }
+
+    private Report measure(List<Loop> loops) throws IOException, InterruptedException {
         long start = System.nanoTime();
         long from = start + (eachKeyOnce ? 0 : TimeUnit.SECONDS.toNanos(options.warmupSeconds()));
         long to = from + TimeUnit.SECONDS.toNanos(eachKeyOnce ? MAX_FILL_SECONDS : options.seconds());
         EventLoop.Schedule schedule = new EventLoop.Schedule(from, to);
-        int threads = Math.min(options.threads(), options.connections());
-        try (ExecutorService executor = Executors.newFixedThreadPool(threads)) {
-            List<Future<Tally>> loops = new ArrayList<>();
-            for (int i = 0; i < threads; i++) {
-                loops.add(executor.submit(loop(schedule, targets(i, threads), keys())));
-            }
+        try (ExecutorService executor = Executors.newFixedThreadPool(loops.size())) {
+            List<Future<Tally>> running = loops.stream().map(loop -> executor.submit(() -> loop.run(schedule))).toList();
             sleepUntil(from);
-            ServerUsage before = ServerUsage.of(options.pids());
+            ServerMeter meter = new ServerMeter(options.pids());
             long ownBefore = ownCpuNanos();
             if (!eachKeyOnce) {
                 sleepUntil(to);
             }
-            ServerUsage after = ServerUsage.of(options.pids());
             double ownCpuSeconds = (ownCpuNanos() - ownBefore) / 1e9;
-            Tally total = gather(loops);
+            ServerMeter.Cost cost = meter.read();
+            Tally total = gather(running);
             double seconds = eachKeyOnce ? (System.nanoTime() - start) / 1e9 : options.seconds();
-            return new Report(
-                    options, total, seconds, after.cpuSecondsSince(before), after.residentBytes(), ownCpuSeconds);
+            return new Report(options, total, seconds, cost, ownCpuSeconds);
         }
     }
 
-    private Callable<Tally> loop(EventLoop.Schedule schedule, List<URI> targets, IntSupplier keys) throws IOException {
+    private Loop loop(List<URI> targets, IntSupplier keys) throws IOException {
         if (options.kind() == LoadOptions.Kind.GRPC) {
-            return new GrpcLoop(options, schedule, targets, keys);
+            return new GrpcLoop(options, targets, keys);
         }
         List<Connection> connections = targets.stream().map(target -> new Connection(target, RequestTemplate.of(options, target))).toList();
-        return new EventLoop(options, schedule, connections, keys);
+        return schedule -> new EventLoop(options, schedule, connections, keys).call();
     }
 
     /** Returns the server URL for each connection in one event loop. */
@@ -86,7 +100,8 @@ public final class LoadRun {
         }
         // Not seeded: a run that repeated the keys of an earlier run would find them in the server's caches.
         SplittableRandom random = new SplittableRandom();
-        return () -> random.nextInt(options.keys());
+        int choices = options.op() == LoadOptions.Op.PAGE ? options.keys() - LoadOptions.PAGE_KEYS + 1 : options.keys();
+        return () -> random.nextInt(choices);
     }
 
     private static Tally gather(List<Future<Tally>> loops) throws IOException, InterruptedException {
@@ -112,5 +127,17 @@ public final class LoadRun {
         return ManagementFactory.getOperatingSystemMXBean() instanceof com.sun.management.OperatingSystemMXBean system
                 ? system.getProcessCpuTime()
                 : 0;
+    }
+
+    /** The connections of one thread. Only {@link #run} is measured. */
+    interface Loop {
+        default void prepare() throws IOException {}
+
+        Tally run(EventLoop.Schedule schedule) throws IOException;
+
+        /** Removes from the server what {@link #prepare} created. */
+        default void cleanUp() throws IOException {}
+
+        default void close() throws IOException {}
     }
 }

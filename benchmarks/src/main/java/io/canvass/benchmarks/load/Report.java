@@ -18,8 +18,7 @@ public record Report(
         LoadOptions options,
         Tally tally,
         double seconds,
-        double serverCpuSeconds,
-        long serverResidentBytes,
+        ServerMeter.Cost servers,
         double ownCpuSeconds) {
     private static final double NANOS_PER_MICRO = 1e3;
     private static final double NANOS_PER_MILLI = 1e6;
@@ -43,13 +42,16 @@ public record Report(
                 options.payloadBytes(),
                 options.keys(),
                 seconds);
-        String servers = serverCpuSeconds < 0
+        Sample sample = Sample.of(this);
+        String usage = servers.cpuSeconds() < 0
                 ? ""
                 : String.format(
                         ROOT,
-                        "\n  servers     %.2f CPU s, %d MiB resident",
-                        serverCpuSeconds,
-                        serverResidentBytes >> 20);
+                        "\n  servers     %.2f CPU s, %d MiB resident; per request %.1f CPU us, %.2f context switches",
+                        servers.cpuSeconds(),
+                        servers.residentBytes() >> 20,
+                        sample.cpuMicros(),
+                        sample.switches());
         String errors = joined("", error -> String.format(ROOT, "\n  %12d  %s", error.getValue(), error.getKey()));
         return head
                 + String.format(ROOT, "\n  throughput  %.0f/s (%d answers)", throughput(), tally.answered())
@@ -57,7 +59,7 @@ public record Report(
                 + String.format(ROOT, "  max %.2f ms", latency.getMaxValue() / NANOS_PER_MILLI)
                 + "\n  corrected   " + percentiles(corrected)
                 + "\n  errors      " + errorCount() + errors
-                + servers
+                + usage
                 + String.format(ROOT, "\n  generator   %.2f CPU s", ownCpuSeconds);
     }
 
@@ -82,8 +84,9 @@ public record Report(
         fields.put("maxMicros", micros(latency, 100));
         fields.put("correctedP99Micros", micros(corrected, 99));
         fields.put("correctedP999Micros", micros(corrected, 99.9));
-        fields.put("serverCpuSeconds", decimal(serverCpuSeconds));
-        fields.put("serverResidentBytes", serverResidentBytes);
+        fields.put("serverCpuSeconds", decimal(servers.cpuSeconds()));
+        fields.put("serverContextSwitches", servers.contextSwitches());
+        fields.put("serverResidentBytes", servers.residentBytes());
         fields.put("generatorCpuSeconds", decimal(ownCpuSeconds));
         fields.put("errorCount", errorCount());
         fields.put("errors", '{' + joined(",", error -> '"' + error.getKey() + "\":" + error.getValue()) + '}');

@@ -3,6 +3,7 @@ package io.canvass.benchmarks.load;
 import java.net.URI;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.SplittableRandom;
 import java.util.concurrent.ThreadLocalRandom;
@@ -30,6 +31,7 @@ final class RequestTemplate {
     private static final byte[] LETTERS = value(2 << 20).getBytes(StandardCharsets.US_ASCII);
 
     private final LoadOptions.Kind kind;
+    private final boolean page;
     private final byte[] bytes;
     private final int[] keyOffsets;
     private final int[] valueOffsets;
@@ -40,9 +42,10 @@ final class RequestTemplate {
 
     private RequestTemplate(LoadOptions options, String request, String place) {
         this.kind = options.kind();
+        this.page = options.op() == LoadOptions.Op.PAGE;
         this.bytes = request.getBytes(StandardCharsets.US_ASCII);
         this.keyOffsets = offsets(request, KeyPlace.of(kind), place);
-        boolean rawValue = kind == LoadOptions.Kind.CANVASS && options.batch() == 1 && options.op() != LoadOptions.Op.GET;
+        boolean rawValue = kind == LoadOptions.Kind.CANVASS && options.batch() == 1 && options.op() != LoadOptions.Op.GET && !page;
         this.valueOffsets = offsets(request, rawValue ? "\r\n\r\n" : "\"value\":\"", "");
         int chars = kind == LoadOptions.Kind.ETCD ? options.payloadBytes() / 3 * 4 : options.payloadBytes();
         this.variedChars = Math.min(chars, LETTERS.length / 2);
@@ -64,6 +67,11 @@ final class RequestTemplate {
         };
     }
 
+    /** Whether the request reads a range, whose end follows from its first key. */
+    boolean isPage() {
+        return page;
+    }
+
     /** Returns a new buffer that holds the whole request. */
     ByteBuffer newBuffer() {
         ByteBuffer buffer = ByteBuffer.allocateDirect(bytes.length);
@@ -81,7 +89,7 @@ final class RequestTemplate {
         buffer.clear();
         put(buffer, keyOffsets[0], first);
         for (int i = 1; i < keyOffsets.length; i++) {
-            put(buffer, keyOffsets[i], others.getAsInt());
+            put(buffer, keyOffsets[i], page ? first + LoadOptions.PAGE_KEYS : others.getAsInt());
         }
         for (int offset : valueOffsets) {
             buffer.put(offset, LETTERS, ThreadLocalRandom.current().nextInt(LETTERS.length - variedChars), variedChars);
@@ -118,6 +126,11 @@ final class RequestTemplate {
         String path = "/v1/kv/" + KEY_PREFIX + CANVASS_PLACE;
         return switch (options.op()) {
             case GET -> "GET " + path + " HTTP/1.1\r\n" + host(target) + "\r\n";
+            case PAGE -> {
+                String key = KEY_PREFIX + CANVASS_PLACE;
+                yield "GET /v1/kv?start=" + key + "&end=" + key + "&limit=" + LoadOptions.PAGE_KEYS + " HTTP/1.1\r\n" + host(target) + "\r\n";
+            }
+            case TXN, WATCH, KEEPALIVE -> throw new IllegalArgumentException(options.op() + " requires gRPC");
             case PUT, FILL ->
                 "PUT " + path + " HTTP/1.1\r\n"
                         + host(target)
@@ -141,6 +154,9 @@ final class RequestTemplate {
         String key = "\"key\":\"" + KeyPlace.of(LoadOptions.Kind.ETCD) + ETCD_PLACE + "\"";
         return switch (options.op()) {
             case GET -> post("/v3/kv/range", "{" + key + "}", target);
+            case PAGE ->
+                post("/v3/kv/range", "{" + key + "," + key.replace("\"key\"", "\"range_end\"") + ",\"limit\":" + LoadOptions.PAGE_KEYS + "}", target);
+            case TXN, WATCH, KEEPALIVE -> throw new IllegalArgumentException(options.op() + " requires gRPC");
             case PUT, FILL -> {
                 byte[] value = value(options.payloadBytes()).getBytes(StandardCharsets.US_ASCII);
                 String base64 = Base64.getEncoder().encodeToString(value);
@@ -156,6 +172,12 @@ final class RequestTemplate {
 
     private static String host(URI target) {
         return "Host: " + target.getRawAuthority() + "\r\n";
+    }
+
+    /** Letters that differ from call to call. A value above 1 MiB may end in zero bytes. */
+    static byte[] randomValue(int length) {
+        int from = ThreadLocalRandom.current().nextInt(LETTERS.length / 2);
+        return Arrays.copyOfRange(LETTERS, from, from + length);
     }
 
     /** Letters that do not compress well, the same in each run. */

@@ -5,7 +5,7 @@ import java.nio.charset.StandardCharsets;
 
 /**
  * Finds the end of HTTP/1.1 responses (RFC 9112, section 6) even if they arrive in fragments, and counts the bytes of the
- * body and the successful lines of a batch. It discards the body and usually allocates nothing.
+ * body and the occurrences of one JSON field in it. It discards the body and usually allocates nothing.
  * It does not support responses to HEAD, and is not thread-safe.
  */
 final class ResponseParser {
@@ -17,10 +17,13 @@ final class ResponseParser {
     private static final byte[] CLOSE = ascii("close");
     private static final byte[] KEEP_ALIVE = ascii("keep-alive");
     /** Marks a line with a 2xx status in a batch response. */
-    private static final byte[] LINE_DONE = ascii("\"status\":2");
+    static final String LINE_DONE = "\"status\":2";
+    /** Marks a key with its value in a page, from Canvass and from etcd's gateway. */
+    static final String VALUE = "\"value\":";
     private static final long UNKNOWN_LENGTH = -1;
 
     private final byte[] line = new byte[MAX_LINE_BYTES];
+    private final byte[] mark;
     private int lineLength;
     private State state = State.STATUS_LINE;
     private int status;
@@ -30,14 +33,23 @@ final class ResponseParser {
     private long remaining;
     private long bodyBytes;
     private int matched;
-    private int linesDone;
+    private int marks;
+
+    ResponseParser() {
+        this(LINE_DONE);
+    }
+
+    /** @param mark the text to count, which starts with a quote */
+    ResponseParser(String mark) {
+        this.mark = ascii(mark);
+    }
 
     /** Prepares for the next response. */
     void reset() {
         lineLength = 0;
         bodyBytes = 0;
         matched = 0;
-        linesDone = 0;
+        marks = 0;
         state = State.STATUS_LINE;
     }
 
@@ -93,9 +105,9 @@ final class ResponseParser {
         return bodyBytes;
     }
 
-    /** The number of 2xx {@code "status"} fields in the body so far. */
-    int linesDone() {
-        return linesDone;
+    /** The number of marks in the body so far. */
+    int marks() {
+        return marks;
     }
 
     private void skipBody(ByteBuffer bytes) {
@@ -112,15 +124,15 @@ final class ResponseParser {
         }
     }
 
-    /** After a mismatch, only a quote can start a new match of {@code LINE_DONE}. */
+    /** After a mismatch, only a quote can start a new match of the mark. */
     private void match(byte b) {
-        if (b != LINE_DONE[matched]) {
-            matched = b == LINE_DONE[0] ? 1 : 0;
+        if (b != mark[matched]) {
+            matched = b == mark[0] ? 1 : 0;
             return;
         }
         matched++;
-        if (matched == LINE_DONE.length) {
-            linesDone++;
+        if (matched == mark.length) {
+            marks++;
             matched = 0;
         }
     }

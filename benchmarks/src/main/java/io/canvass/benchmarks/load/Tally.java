@@ -24,9 +24,22 @@ public final class Tally {
         latency.recordValue(Math.min(nanos, MAX_NANOS));
     }
 
+    /** Records a success if the request started or ended within the measured interval. */
+    void answered(EventLoop.Schedule schedule, long startNanos, long now) {
+        if (schedule.isMeasured(now)) {
+            answered(now - startNanos);
+        } else if (schedule.isMeasured(startNanos)) {
+            answeredLate(now - startNanos);
+        }
+    }
+
     /** Records a failure without its latency, because fast failures would look like a fast server. */
     public void failed(String why) {
-        errors.merge(why, 1L, Long::sum);
+        failed(why, 1);
+    }
+
+    void failed(String why, long count) {
+        errors.merge(why, count, Long::sum);
     }
 
     void add(Tally other) {

@@ -12,15 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Stream;
 
+import io.canvass.benchmarks.cluster.ChildJvm;
 import io.canvass.benchmarks.cluster.Processes;
 import io.canvass.benchmarks.load.Sample;
-import io.canvass.benchmarks.load.ServerUsage;
+import io.canvass.benchmarks.load.ServerMeter;
 import io.canvass.benchmarks.load.Tally;
 
 /** Drives one library. It reads commands from standard input, and exits when the input ends. */
 public final class Worker {
-    /** Separates replies from anything that a library prints. */
-    static final String REPLY = "reply: ";
     private static final int TIMEOUT_SECONDS = 30;
 
     private final RaftGroup group;
@@ -48,9 +47,9 @@ public final class Worker {
             int[] numbers = Stream.of(line.split(" ", -1)).skip(1).mapToInt(Integer::parseInt).toArray();
             if (line.startsWith("sequential")) {
                 worker.sequential(numbers[0]);
-                IO.println(REPLY + "done");
+                IO.println(ChildJvm.REPLY + "done");
             } else {
-                IO.println(REPLY + worker.load(numbers[0], numbers[1], numbers[2]).encode());
+                IO.println(ChildJvm.REPLY + worker.load(numbers[0], numbers[1], numbers[2]).encode());
             }
         }
         Runtime.getRuntime().halt(0);
@@ -74,13 +73,13 @@ public final class Worker {
     private Sample load(int inFlight, int warmup, int seconds) throws IOException, InterruptedException {
         proposeFor(inFlight, warmup);
         List<Long> self = List.of(ProcessHandle.current().pid());
-        ServerUsage before = ServerUsage.of(self);
+        ServerMeter meter = new ServerMeter(self);
         long start = System.nanoTime();
         Tally tally = proposeFor(inFlight, seconds);
         double elapsed = (System.nanoTime() - start) / 1e9;
-        ServerUsage after = ServerUsage.of(self);
+        ServerMeter.Cost cost = meter.read();
         tally.errors().forEach((error, count) -> System.err.println(count + " proposals failed with " + error));
-        return Sample.of(tally, elapsed, after.cpuSecondsSince(before), after.residentBytes());
+        return Sample.of(tally, elapsed, cost);
     }
 
     /** Keeps a fixed number of proposals in flight, and then waits for the last ones. */

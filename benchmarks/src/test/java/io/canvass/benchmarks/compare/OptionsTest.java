@@ -15,7 +15,7 @@ class OptionsTest {
     @Test
     void defaultsToTheRowsAgainstEtcdAtFullSize() {
         Options options = new Options(List.of());
-        assertThat(EnumSet.complementOf(EnumSet.copyOf(options.rows))).containsExactly(Row.BASELINE, Row.MIXED, Row.BUSY);
+        assertThat(EnumSet.complementOf(EnumSet.copyOf(options.rows))).containsExactly(Row.BASELINE, Row.START, Row.MIXED, Row.BUSY);
         assertThat(options.deviations(Setting.values())).isEmpty();
     }
 
@@ -42,6 +42,8 @@ class OptionsTest {
         "--pairs, missing value",
         "--rows baseline, --baseline must name a checkout",
         "--rows mixed, --baseline must name a checkout",
+        "--rows start, --baseline must name a checkout",
+        "--rows grpc-put --only get, --only excludes every row",
         "--voters 4, --voters takes 3",
         "--faults cut, --faults takes kill",
         "--rows cold --systems etcd, --systems applies only",

@@ -30,7 +30,13 @@ class TargetTest {
                 .isEqualTo(outcome + "; note");
     }
 
+    @ParameterizedTest
+    @CsvSource({"10, 0, met", "9, 0, MISSED", "20, 1, INVALID: 1 requests failed"})
+    void checksACostAgainstThePeers(double rate, long errors, String outcome) {
+        assertThat(Target.judgeCost("job", series(1, errors, rate), series(1, 0, 10), Sample::cpuMicros, "us", 1, "").outcome()).isEqualTo(outcome);
+    }
+
     private static Series series(double p99, long errors, double... rates) {
-        return new Series("system", DoubleStream.of(rates).mapToObj(rate -> new Sample(rate, 0, p99, 0, 0, 0, errors)).toList());
+        return new Series("system", DoubleStream.of(rates).mapToObj(rate -> new Sample(rate, 0, p99, 0, 1 / rate, 0, 0, errors)).toList());
     }
 }

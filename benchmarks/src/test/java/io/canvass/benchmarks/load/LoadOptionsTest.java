@@ -29,7 +29,9 @@ class LoadOptionsTest {
                         List.of(),
                         false,
                         1,
-                        ""));
+                        "",
+                        5_000,
+                        10_000));
     }
 
     @Test
@@ -51,7 +53,9 @@ class LoadOptionsTest {
                         List.of(8L, 9L),
                         true,
                         1,
-                        ""));
+                        "",
+                        5_000,
+                        10_000));
     }
 
     @Test
@@ -73,11 +77,13 @@ class LoadOptionsTest {
                 "--target http://a --keys 1000000000  | --keys takes a number from 1 to 999999999, not '1000000000'",
                 "--target http://a --seconds          | --seconds takes one value, but got 0",
                 "--target http://a --seconds 1 2      | --seconds takes one value, but got 2",
-                "--target http://a --op delete        | --op must be one of put, get, fill, not 'delete'",
+                "--target http://a --op delete        | --op must be one of put, get, fill, page, txn, watch, keepalive, not 'delete'",
                 "--target http://a --kind redis       | --kind must be one of canvass, etcd, grpc, not 'redis'",
                 "--target http://a --batch 1001       | --batch takes a number from 1 to 1000, not '1001'",
                 "--target http://a --batch 2 --op get | --batch requires --kind canvass and --op put",
                 "--target http://a --batch 2 --kind etcd | --batch requires --kind canvass and --op put",
+                "--target http://a --op watch         | --op watch requires --kind grpc and --threads 1",
+                "--target http://a --op page --keys 499 | --op page requires at least 500 --keys",
                 "--target http://a --pids 1,x         | --pids takes comma-separated numbers, not '1,x'",
                 "--target http://a --json yes         | --json takes no value, but got 'yes'",
                 "--target http://a --verbose          | Unknown option '--verbose'",

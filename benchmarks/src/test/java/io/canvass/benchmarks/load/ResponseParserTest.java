@@ -68,7 +68,7 @@ class ResponseParserTest {
             parser.reset();
             assertThat(parser.consume(ByteBuffer.wrap(bytes, 0, cut))).isFalse();
             assertThat(parser.consume(ByteBuffer.wrap(bytes, cut, bytes.length - cut))).isTrue();
-            assertThat(parser.linesDone()).as("lines done when cut at %d", cut).isEqualTo(2);
+            assertThat(parser.marks()).as("lines done when cut at %d", cut).isEqualTo(2);
         }
     }
 

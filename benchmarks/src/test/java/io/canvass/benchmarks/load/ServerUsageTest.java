@@ -1,6 +1,8 @@
 package io.canvass.benchmarks.load;
 
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 
 import org.junit.jupiter.api.Test;
 
@@ -17,6 +19,16 @@ class ServerUsageTest {
     void readsResidentMemory() {
         assertThat(ServerUsage.residentBytes("Name:\tjava\nVmPeak:\t 9000 kB\nVmRSS:\t    2048 kB\nThreads:\t3\n"))
                 .isEqualTo(2048 * 1024);
+    }
+
+    @Test
+    void addsBothKindsOfContextSwitches() {
+        assertThat(ServerMeter.switches("Name:\tjava\nvoluntary_ctxt_switches:\t40\nnonvoluntary_ctxt_switches:\t2\n")).isEqualTo(42);
+    }
+
+    @Test
+    void aThreadThatEndsDoesNotReduceTheContextSwitches() {
+        assertThat(ServerMeter.increase(Map.of(Path.of("1"), 10L, Path.of("2"), 900L), Map.of(Path.of("1"), 15L, Path.of("3"), 2L))).isEqualTo(7);
     }
 
     @Test
