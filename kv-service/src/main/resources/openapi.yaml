@@ -221,6 +221,9 @@ paths:
         - {$ref: '#/components/parameters/min-revision'}
         - {$ref: '#/components/parameters/revision'}
         - {$ref: '#/components/parameters/timeout'}
+        - {name: sizes, in: query, description: Return the length of each value instead of the value, schema: {type: boolean, default: false}}
+        - {name: after, in: query, description: Begin after this key or folder. A cursor overrides it, schema: {type: string}}
+        - {name: after64, in: query, description: 'Like after, as base64url', schema: {type: string}}
       responses:
         "200":
           description: One page as JSON, or the whole range as NDJSON
@@ -484,6 +487,18 @@ paths:
       responses:
         "200":
           description: The principal and its rights
+          content:
+            application/json: {schema: {type: object}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/auth/check:
+    get:
+      tags: [security]
+      summary: Check the caller's credentials, without an error status
+      security: [{}, {token: []}]
+      operationId: checkCredentials
+      responses:
+        "200":
+          description: Whether they are accepted and, if so, the principal and its rights
           content:
             application/json: {schema: {type: object}}
         default: {$ref: '#/components/responses/Problem'}
@@ -754,6 +769,23 @@ paths:
           content:
             application/json: {schema: {$ref: '#/components/schemas/Lease'}}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/locks:
+    get:
+      tags: [locks]
+      summary: List the held locks
+      operationId: getLocks
+      parameters:
+        - {$ref: '#/components/parameters/prefix'}
+        - {$ref: '#/components/parameters/prefix64'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/cursor'}
+        - {$ref: '#/components/parameters/consistency'}
+      responses:
+        "200":
+          description: A page
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/QueuePage'}}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/locks/{name}:
     parameters:
       - {$ref: '#/components/parameters/name'}
@@ -821,6 +853,23 @@ paths:
             text/event-stream: {schema: {type: string}}
             application/x-ndjson: {schema: {type: string, format: binary}}
         default: {$ref: '#/components/responses/Failure'}
+  /v1/elections:
+    get:
+      tags: [locks]
+      summary: List the elections that have a leader
+      operationId: getElections
+      parameters:
+        - {$ref: '#/components/parameters/prefix'}
+        - {$ref: '#/components/parameters/prefix64'}
+        - {$ref: '#/components/parameters/limit'}
+        - {$ref: '#/components/parameters/cursor'}
+        - {$ref: '#/components/parameters/consistency'}
+      responses:
+        "200":
+          description: A page
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/QueuePage'}}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/elections/{name}:
     parameters:
       - {$ref: '#/components/parameters/name'}
@@ -1067,6 +1116,31 @@ paths:
             application/json:
               schema: {$ref: '#/components/schemas/Cluster'}
         default: {$ref: '#/components/responses/Problem'}
+  /v1/cluster/status:
+    get:
+      tags: [cluster]
+      summary: Show what each member reports about itself
+      description: The node queries all members in parallel and needs no leader.
+      operationId: getClusterStatus
+      responses:
+        "200":
+          description: The leader or why there is none, each member's report, and the alarms with their remedies
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/ClusterStatus'}}
+        default: {$ref: '#/components/responses/Problem'}
+  /v1/cluster/elections:
+    get:
+      tags: [cluster]
+      summary: List the elections of the cluster's leader, and those that were prevented
+      operationId: getClusterElections
+      parameters:
+        - {name: limit, in: query, description: Maximum number of items, schema: {type: integer, minimum: 1, maximum: 200, default: 50}}
+      responses:
+        "200":
+          description: The elections that the reachable members remember, newest first
+          content:
+            application/json: {schema: {$ref: '#/components/schemas/ClusterElections'}}
+        default: {$ref: '#/components/responses/Problem'}
   /v1/cluster/members:
     get:
       tags: [cluster]
@@ -1206,9 +1280,11 @@ paths:
       tags: [cluster]
       summary: Check whether a member can be stopped safely
       operationId: isSafeToStop
+      parameters:
+        - {name: on-fail, in: query, description: Status to return if the member is not safe to stop, schema: {type: integer, enum: [200]}}
       responses:
         "200":
-          description: The member can be stopped
+          description: Whether the member can be stopped, and why
           content:
             application/json:
               schema: {type: object}
@@ -1701,6 +1777,7 @@ components:
         key64: {type: string, contentEncoding: base64url}
         value: {type: string}
         value64: {type: string, contentEncoding: base64}
+        size: {type: integer, format: int64, description: 'The length of the value, with sizes=true'}
         revision: {type: integer, format: int64}
         createRevision: {type: integer, format: int64}
         version: {type: integer, format: int64}
@@ -1813,6 +1890,70 @@ components:
         name: {type: string}
         name64: {type: string, contentEncoding: base64url}
         waiters: {type: integer}
+    QueuePage:
+      type: object
+      additionalProperties: true
+      required: [revision, items, count, more]
+      properties:
+        revision: {type: integer, format: int64}
+        items: {type: array, items: {$ref: '#/components/schemas/Queue'}}
+        count: {type: integer, format: int64}
+        more: {type: boolean}
+        next: {type: string}
+    ClusterStatus:
+      type: object
+      additionalProperties: true
+      required: [node, time, epoch, failureTolerance, members, alarms]
+      properties:
+        node: {$ref: '#/components/schemas/NodeId'}
+        time: {type: string, format: date-time}
+        leader: {oneOf: [{type: string}, {type: 'null'}]}
+        noLeader: {type: string, description: Why there is no leader}
+        epoch: {type: integer, format: int64}
+        failureTolerance: {type: integer, description: How many more voters may fail; negative without a majority}
+        members: {type: array, items: {$ref: '#/components/schemas/MemberStatus'}}
+        alarms: {type: array, items: {$ref: '#/components/schemas/Alarm'}, description: Each also has a remedy and a runbook}
+    MemberStatus:
+      type: object
+      additionalProperties: true
+      required: [id, voter, state]
+      properties:
+        id: {$ref: '#/components/schemas/NodeId'}
+        voter: {type: boolean}
+        state: {type: string, examples: [reporting, not-reporting, unreachable]}
+        detail: {type: string, description: Why there is no report}
+        lag: {type: integer, format: int64}
+        role: {type: string, examples: [LEADER, FOLLOWER, PROSPECTIVE]}
+        epoch: {type: integer, format: int64}
+        version: {type: string}
+        disk: {type: object, description: 'freeBytes, totalBytes, reserveBytes, usedBytes and low'}
+        links: {type: array, items: {type: object}, description: 'For each peer: to, state (up, silent or down) and sinceMs'}
+        requests: {type: object, description: 'Counters since the member started: atMs, total, failed and latency'}
+    ClusterElections:
+      type: object
+      additionalProperties: true
+      required: [items, more, silent]
+      properties:
+        items: {type: array, items: {$ref: '#/components/schemas/ClusterElection'}}
+        more: {type: boolean}
+        silent: {type: array, items: {type: object}, description: Members whose records are missing}
+    ClusterElection:
+      type: object
+      additionalProperties: true
+      required: [id, kind, startedAt, over, epoch, rounds]
+      properties:
+        id: {type: string}
+        kind: {type: string, examples: [election, prevented]}
+        startedAt: {type: string, format: date-time}
+        endedAt: {type: string, format: date-time}
+        over: {type: boolean}
+        epoch: {type: integer, format: int64}
+        leader: {type: string, description: 'The winner, or the leader that stayed'}
+        cause: {type: string, examples: [LEADER_GONE]}
+        reason: {type: string}
+        leaderlessMs: {type: integer, format: int64}
+        candidate: {type: string, description: The node whose pre-votes failed}
+        rounds: {type: array, items: {type: object}, description: 'Each with candidate, phase, epoch, outcome, count and answers'}
     NodeId:
       type: string
       pattern: '^[A-Za-z0-9][A-Za-z0-9._-]{0,62}$'

@@ -33,6 +33,15 @@ public final class AsyncCanvassAdmin {
         return read("/v1/cluster").thenApply(ClusterStatus::of);
     }
 
+    public CompletableFuture<ClusterReport> report() {
+        return read("/v1/cluster/status").thenApply(ClusterReport::of);
+    }
+
+    public CompletableFuture<List<LeaderElection>> leaderElections(int limit) {
+        return calls.send(Request.of("GET", "/v1/cluster/elections").query("limit", limit))
+                .thenApply(reply -> reply.json().objects("items").stream().map(LeaderElection::of).toList());
+    }
+
     public CompletableFuture<String> version() {
         return read("/v1/version").thenApply(json -> json.text("version"));
     }
@@ -113,6 +122,18 @@ public final class AsyncCanvassAdmin {
                                 .header("Idempotency-Key", UUID.randomUUID().toString()),
                         file)
                 .thenApply(json -> json.number("imported"));
+    }
+
+    public CompletableFuture<List<NamedLock>> locks(String prefix, ReadOption... options) {
+        return queues("/v1/locks", prefix, options);
+    }
+
+    public CompletableFuture<List<NamedLock>> elections(String prefix, ReadOption... options) {
+        return queues("/v1/elections", prefix, options);
+    }
+
+    private CompletableFuture<List<NamedLock>> queues(String path, String prefix, ReadOption... options) {
+        return all(() -> ReadOption.apply(Request.of("GET", path).query("prefix64", Request.base64(prefix)), options), "items", NamedLock::of);
     }
 
     public CompletableFuture<List<LeaseInfo>> leases(ReadOption... options) {

@@ -24,6 +24,21 @@ public final class CanvassAdmin {
         return Results.await(() -> async.status());
     }
 
+    /** Asks all members for their role, disk, links and alarms. It needs no leader. Nodes of earlier releases answer {@code not-found}. */
+    public ClusterReport report() {
+        return Results.await(() -> async.report());
+    }
+
+    /**
+     * The elections that the reachable members remember, newest first. It needs no leader. Nodes of earlier releases answer
+     * {@code not-found}.
+     *
+     * @param limit from 1 to 200
+     */
+    public List<LeaderElection> leaderElections(int limit) {
+        return Results.await(() -> async.leaderElections(limit));
+    }
+
     /** The Canvass version of the node that answers. */
     public String version() {
         return Results.await(() -> async.version());
@@ -114,6 +129,19 @@ public final class CanvassAdmin {
     /** Writes the keys of an export in several transactions, and returns their number. */
     public long importKeys(Path file) {
         return Results.await(() -> async.importKeys(file));
+    }
+
+    /**
+     * The held locks whose names begin with the prefix, by name. A long list is read in pages, at different times. Nodes of
+     * earlier releases answer {@code not-found}.
+     */
+    public List<NamedLock> locks(String prefix, ReadOption... options) {
+        return Results.await(() -> async.locks(prefix, options));
+    }
+
+    /** Like {@link #locks}, for the elections of {@link CanvassClient#election}. */
+    public List<NamedLock> elections(String prefix, ReadOption... options) {
+        return Results.await(() -> async.elections(prefix, options));
     }
 
     /** All leases. A long list is read in pages, at different times. */

@@ -9,14 +9,16 @@ import java.util.Optional;
 public final class Entry {
     private final byte[] key;
     private final byte[] value;
+    private final long size;
     private final long revision;
     private final long createRevision;
     private final long version;
     private final Optional<String> lease;
 
-    private Entry(byte[] key, byte[] value, long revision, long createRevision, long version, Optional<String> lease) {
+    private Entry(byte[] key, byte[] value, long size, long revision, long createRevision, long version, Optional<String> lease) {
         this.key = key;
         this.value = value;
+        this.size = size;
         this.revision = revision;
         this.createRevision = createRevision;
         this.version = version;
@@ -25,9 +27,11 @@ public final class Entry {
 
     /** @param revision the revision to use if the JSON has none, as in a watch event */
     static Entry of(JsonObject json, long revision) {
+        byte[] value = bytes(json, "value", Base64.getDecoder());
         return new Entry(
                 bytes(json, "key", Base64.getUrlDecoder()),
-                bytes(json, "value", Base64.getDecoder()),
+                value,
+                json.optionalNumber("size").orElse((long) value.length),
                 json.number("revision") == 0 ? revision : json.number("revision"),
                 json.number("createRevision"),
                 json.number("version"),
@@ -38,6 +42,7 @@ public final class Entry {
         return new Entry(
                 key,
                 value,
+                value.length,
                 headers.firstValueAsLong("Kv-Revision").orElseThrow(() -> new CanvassException(
                         "client-error", "The response is not from Canvass." + Hints.NODES, CanvassException.Outcome.NOT_APPLIED, null)),
                 headers.firstValueAsLong("Kv-Create-Revision").orElse(0),
@@ -46,7 +51,7 @@ public final class Entry {
     }
 
     /** Binary keys and values are Base64-encoded, in a field whose name ends in 64. */
-    private static byte[] bytes(JsonObject json, String name, Base64.Decoder decoder) {
+    static byte[] bytes(JsonObject json, String name, Base64.Decoder decoder) {
         return json.string(name)
                 .map(text -> text.getBytes(StandardCharsets.UTF_8))
                 .orElseGet(() -> decoder.decode(json.string(name + "64").orElse("")));
@@ -64,6 +69,11 @@ public final class Entry {
     /** A copy of the value. Empty if the request was for keys only. */
     public byte[] value() {
         return value.clone();
+    }
+
+    /** The length of the value in bytes. After {@link ReadOption#keysOnly} it is 0, unless the read also had {@link ReadOption#sizes}. */
+    public long size() {
+        return size;
     }
 
     /** The value as UTF-8. */
@@ -93,6 +103,6 @@ public final class Entry {
 
     @Override
     public String toString() {
-        return key() + " (revision " + revision + ", " + value.length + " bytes)";
+        return key() + " (revision " + revision + ", " + size + " bytes)";
     }
 }

@@ -2,10 +2,12 @@ package io.canvass.kv.admin;
 
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.overview.Surveys;
 import io.canvass.kv.replica.NodeAlarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.Reporter;
 import io.canvass.raft.transport.PeerSecurity;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -39,9 +41,15 @@ public class AdminConfiguration {
     }
 
     @Bean
-    ClusterAlarms clusterAlarms(RaftAccess raft, PeerAccess peers, NodeAlarms here, AlarmService service) {
-        service.attach(here, raft.status().clusterId());
+    ClusterAlarms clusterAlarms(RaftAccess raft, PeerAccess peers, NodeAlarms here, Reporter reporter, AlarmService service) {
+        service.attach(here, reporter, raft.status().clusterId());
         return new MemberAlarms(raft, peers, here, ALARMS_MILLIS);
+    }
+
+    @Bean
+    Surveys surveys(RaftAccess raft, PeerAccess peers, NodeAlarms here, Reporter reporter, ClusterPlan plan) {
+        return new SharedSurveys(
+                raft, peers, request -> AlarmService.answer(here, reporter, request), plan.httpUrls(), SharedSurveys.Times.DEFAULT);
     }
 
     @Bean

@@ -1,36 +1,56 @@
 package io.canvass.kv.admin;
 
-import java.util.List;
-import java.util.UUID;
-
 import io.canvass.kv.replica.NodeAlarms;
+import io.canvass.kv.replica.Reporter;
 import io.canvass.kv.replica.ServiceGate;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.AlarmsGrpc;
 import io.canvass.proto.kv.v1.AlarmsRequest;
 import io.canvass.proto.kv.v1.AlarmsResponse;
 import io.grpc.stub.StreamObserver;
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reports this node's alarms to other nodes. */
+/** Sends this node's alarms to other nodes, with the reports that they ask for. */
 public final class AlarmService extends AlarmsGrpc.AlarmsImplBase {
     private static final Logger LOG = LoggerFactory.getLogger(AlarmService.class);
-    private final ServiceGate<NodeAlarms> gate = new ServiceGate<>();
+    private final ServiceGate<Function<AlarmsRequest, AlarmsResponse>> gate = new ServiceGate<>();
 
     AlarmService() {}
 
     /** Called once, when the replica is open. Requests that arrive earlier are refused. */
-    void attach(NodeAlarms alarms, UUID clusterId) {
-        gate.open(clusterId, alarms);
+    void attach(NodeAlarms alarms, Reporter reporter, UUID clusterId) {
+        gate.open(clusterId, request -> answer(alarms, reporter, request));
     }
 
     @Override
     public void tell(AlarmsRequest request, StreamObserver<AlarmsResponse> responses) {
-        gate.admit(request.getClusterId(), responses).ifPresent(alarms -> {
-            responses.onNext(answer(alarms, request.getDisarm()));
-            responses.onCompleted();
+        gate.admit(request.getClusterId(), responses).ifPresent(answer -> {
+            Runnable respond = () -> {
+                responses.onNext(answer.apply(request));
+                responses.onCompleted();
+            };
+            if (request.getStatus() || request.getElections()) {
+                // This thread also carries Raft's messages, and the first report has many classes to load.
+                Thread.ofVirtual().name("kv-report").start(respond);
+            } else {
+                respond.run();
+            }
         });
+    }
+
+    static AlarmsResponse answer(NodeAlarms alarms, Reporter reporter, AlarmsRequest request) {
+        AlarmsResponse.Builder response = answer(alarms, request.getDisarm()).toBuilder();
+        if (request.getStatus()) {
+            response.setStatus(reporter.status());
+        }
+        if (request.getElections()) {
+            response.setElections(reporter.elections());
+        }
+        return response.build();
     }
 
     static AlarmsResponse answer(NodeAlarms alarms, boolean disarm) {

@@ -25,9 +25,13 @@ final class BuildInfo implements InfoContributor {
         this.newestProtocol = newestProtocol;
     }
 
+    static String version(@Nullable BuildProperties build) {
+        return build == null ? UNKNOWN : Objects.requireNonNullElse(build.getVersion(), UNKNOWN);
+    }
+
     @Override
     public void contribute(Info.Builder info) {
-        info.withDetail("version", build == null ? UNKNOWN : Objects.requireNonNullElse(build.getVersion(), UNKNOWN));
+        info.withDetail("version", version(build));
         info.withDetail("commit", build == null ? UNKNOWN : Objects.requireNonNullElse(build.get("commit"), UNKNOWN));
         info.withDetail("protocol", Map.of("min", OLDEST_PROTOCOL, "max", newestProtocol));
     }

@@ -1,7 +1,5 @@
 package io.canvass.kv.health;
 
-import java.nio.file.Path;
-
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.Exposure;
@@ -15,12 +13,14 @@ import io.canvass.kv.replica.Alarms;
 import io.canvass.kv.replica.NodeGate;
 import io.canvass.kv.replica.PeerAccess;
 import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.Reporter;
 import io.canvass.kv.replica.WriteOutcomes;
 import io.canvass.kv.store.KvReader;
 import io.canvass.raft.runtime.RaftListener;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.binder.MeterBinder;
+import java.nio.file.Path;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.info.InfoContributor;
 import org.springframework.boot.health.contributor.Health;
@@ -47,6 +47,23 @@ public class HealthConfiguration {
             ObjectProvider<Alarms> alarms) {
         return new NodeHealth(
                 raft, gate, members, store, plan.httpUrls(), properties, alarms.orderedStream().toList());
+    }
+
+    @Bean(initMethod = "start", destroyMethod = "close")
+    UsedSpace usedSpace(StorageSizes sizes) {
+        return new UsedSpace(sizes);
+    }
+
+    @Bean
+    Reporter reporter(
+            NodeHealth node,
+            RaftAccess raft,
+            KvReader store,
+            FreeSpace space,
+            UsedSpace used,
+            MeterRegistry registry,
+            ObjectProvider<BuildProperties> build) {
+        return new NodeReporter(node, raft, store, space, used, new RequestCounts(registry), BuildInfo.version(build.getIfAvailable()));
     }
 
     @Bean

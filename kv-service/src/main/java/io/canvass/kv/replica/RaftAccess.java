@@ -1,11 +1,5 @@
 package io.canvass.kv.replica;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
@@ -17,6 +11,12 @@ import io.canvass.raft.runtime.Leadership;
 import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.runtime.ReplicaQueues;
 import io.canvass.raft.runtime.RoundOutcome;
+import io.canvass.raft.runtime.VoteAnswer;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 
 /** The service's view of its replica. Thread-safe. Only {@link #close} blocks. */
 public interface RaftAccess extends AutoCloseable {
@@ -52,6 +52,9 @@ public interface RaftAccess extends AutoCloseable {
 
     /** The most recent elections since startup, oldest first. The last may be in progress. */
     List<Election> elections();
+
+    /** The most recent answers to other nodes' vote requests, oldest first. */
+    List<VoteAnswer> voteAnswers();
 
     /** The lengths of this replica's queues. */
     ReplicaQueues queues();

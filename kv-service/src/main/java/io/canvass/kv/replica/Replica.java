@@ -1,16 +1,5 @@
 package io.canvass.kv.replica;
 
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
-
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
@@ -38,6 +27,7 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.runtime.ReplicaQueues;
 import io.canvass.raft.runtime.RoundOutcome;
 import io.canvass.raft.runtime.StateCopy;
+import io.canvass.raft.runtime.VoteAnswer;
 import io.canvass.raft.storage.Formation;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.RocksRaftStore;
@@ -47,6 +37,16 @@ import io.canvass.raft.transport.TransportConfig;
 import io.canvass.raft.transport.TransportException;
 import io.grpc.BindableService;
 import io.grpc.Channel;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** This node's replica with its stores and transport. If startup fails, the parts already opened are closed. */
 public final class Replica implements RaftAccess, PeerAccess {
@@ -272,6 +272,11 @@ public final class Replica implements RaftAccess, PeerAccess {
     @Override
     public List<Election> elections() {
         return node.elections();
+    }
+
+    @Override
+    public List<VoteAnswer> voteAnswers() {
+        return node.voteAnswers();
     }
 
     @Override

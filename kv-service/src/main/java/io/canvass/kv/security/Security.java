@@ -176,6 +176,22 @@ public final class Security {
         }
     }
 
+    /**
+     * Like {@link #requireKnown}, but returns the denial's message. A rejected token or certificate is audited. Having none
+     * is no attempt to get access, and is not audited.
+     */
+    public Optional<String> whyUnknown(Call call) {
+        if (call.caller().equals(Caller.Nobody.SILENT)) {
+            return Optional.of(Caller.Nobody.SILENT.why());
+        }
+        try {
+            requireKnown(call);
+            return Optional.empty();
+        } catch (DeniedException e) {
+            return Optional.of(String.valueOf(e.getMessage()).replace(UNDONE, ""));
+        }
+    }
+
     private DeniedException denied(Call call, Optional<RequiredPermission> need) {
         return switch (call.caller()) {
             case Caller.Nobody(String why) -> denied(call, Why.UNAUTHENTICATED, why);

@@ -1,17 +1,20 @@
 package io.canvass.kv.service;
 
-import java.time.Duration;
-import java.util.List;
-
 import io.canvass.kv.admin.ClusterAdmin;
 import io.canvass.kv.admin.ClusterAlarms;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.overview.Overview;
+import io.canvass.kv.overview.Survey;
+import io.canvass.kv.overview.Surveys;
+import io.canvass.kv.overview.Timeline;
 import io.canvass.kv.replica.ReplicationException;
 import io.canvass.kv.replica.ReplicationException.Reason;
 import io.canvass.kv.service.ClusterRefusals.Attempt;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.ClusterDescription;
+import java.time.Duration;
+import java.util.List;
 import org.springframework.stereotype.Component;
 
 /**
@@ -25,11 +28,13 @@ public final class ClusterOperations {
 
     private final ClusterAdmin admin;
     private final ClusterAlarms alarms;
+    private final Surveys surveys;
     private final Duration timeout;
 
-    ClusterOperations(ClusterAdmin admin, ClusterAlarms alarms, KvProperties settings) {
+    ClusterOperations(ClusterAdmin admin, ClusterAlarms alarms, Surveys surveys, KvProperties settings) {
         this.admin = admin;
         this.alarms = alarms;
+        this.surveys = surveys;
         this.timeout = settings.request().timeout();
     }
 
@@ -57,6 +62,25 @@ public final class ClusterOperations {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw Refusal.of(Refusal.Kind.DRAINING, "This node stopped while it waited for the leader. Ask another node.");
+        }
+    }
+
+    /** Returns each member's own status. It needs no leader. */
+    public Overview overview() {
+        return new Overview(survey(Surveys.Topic.STATUS));
+    }
+
+    /** Returns the elections that the members remember. It needs no leader. */
+    public Timeline timeline() {
+        return Timeline.of(survey(Surveys.Topic.ELECTIONS));
+    }
+
+    private Survey survey(Surveys.Topic topic) {
+        try {
+            return surveys.ask(topic);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw Refusal.of(Refusal.Kind.DRAINING, "This node stopped while it waited for the other members. Ask another node.");
         }
     }
 

@@ -178,6 +178,12 @@ public final class GuardedQueries implements KvQueries {
     }
 
     @Override
+    public LockPage locks(LockSpace space, Bytes prefix, Optional<Bytes> after, int limit) {
+        require(RequiredPermission.on(Right.LOCK, KeySpan.prefix(prefix)));
+        return scan(() -> queries.locks(space, prefix, after, limit), ResultBytes::of);
+    }
+
+    @Override
     public Optional<Ticket> ticket(LockSpace space, Bytes name, Bytes owner) {
         require(RequiredPermission.on(Right.LOCK, name));
         return queries.ticket(space, name, owner);

@@ -34,6 +34,10 @@ final class ResultBytes {
         return queue.waiting().stream().mapToLong(ticket -> ITEM_BYTES + ticket.getOwner().size()).sum();
     }
 
+    static long of(KvQueries.LockPage page) {
+        return page.queues().stream().mapToLong(lock -> 2 * ITEM_BYTES + lock.name().size() + lock.holder().getOwner().size() + of(lock.queue())).sum();
+    }
+
     static long ofKeys(List<Bytes> keys) {
         return keys.stream().mapToLong(key -> ITEM_BYTES + key.size()).sum();
     }

@@ -98,6 +98,14 @@ public interface KvQueries extends KvReader {
     /** Returns the holder of a lock or election and its waiters, in queue order. */
     LockQueue lock(LockSpace space, Bytes name, int limit);
 
+    /**
+     * Returns the held locks or elections whose names begin with the prefix, in the order of their names.
+     *
+     * @param after returns only later names
+     * @param limit maximum number of names; positive. A page also ends at about 1 MiB of names and owners
+     */
+    LockPage locks(LockSpace space, Bytes prefix, Optional<Bytes> after, int limit);
+
     /** Returns the owner's ticket for a lock or election, whether it is holding or waiting. */
     Optional<Ticket> ticket(LockSpace space, Bytes name, Bytes owner);
 
@@ -126,6 +134,7 @@ public interface KvQueries extends KvReader {
 
     /**
      * @param items in the order of the query
+     * @param valueBytes the length of each item's value; empty unless the query asks for sizes
      * @param folders in the order of the query; each ends in the separator
      * @param count how many items and folders are on this page
      * @param more whether more items or folders follow
@@ -134,12 +143,14 @@ public interface KvQueries extends KvReader {
     record RangePage(
             long revision,
             List<StoredValue> items,
+            List<Integer> valueBytes,
             List<Bytes> folders,
             long count,
             boolean more,
             Optional<Bytes> last) {
         public RangePage {
             items = List.copyOf(items);
+            valueBytes = List.copyOf(valueBytes);
             folders = List.copyOf(folders);
         }
     }
@@ -202,6 +213,17 @@ public interface KvQueries extends KvReader {
             leases = List.copyOf(leases);
         }
     }
+
+    record LockPage(long revision, List<NamedQueue> queues, boolean more) {
+        /** How many waiters of each queue a page lists. */
+        public static final int MAX_WAITING = 10;
+
+        public LockPage {
+            queues = List.copyOf(queues);
+        }
+    }
+
+    record NamedQueue(Bytes name, Ticket holder, LockQueue queue) {}
 
     /** @param waiting the first waiters, up to the requested limit */
     record LockQueue(long revision, Optional<Ticket> holder, List<Ticket> waiting, long waiters) {

@@ -116,6 +116,12 @@ final class Queries implements KvQueries {
     }
 
     @Override
+    public LockPage locks(LockSpace space, Bytes prefix, Optional<Bytes> after, int limit) {
+        requireBounds(limit, 0);
+        return store.read((database, view) -> SystemReads.locks(database, view, space, prefix, after, limit));
+    }
+
+    @Override
     public Optional<Ticket> ticket(LockSpace space, Bytes name, Bytes owner) {
         return store.ticket(space, name, owner);
     }

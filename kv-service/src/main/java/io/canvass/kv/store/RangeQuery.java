@@ -34,6 +34,8 @@ public record RangeQuery(
         ENTRIES,
         /** Entries with empty values. */
         KEYS,
+        /** Entries with empty values, and the lengths of their values. */
+        SIZES,
         /** Only the number of results, up to the limit. */
         COUNT
     }

@@ -1,24 +1,29 @@
 package io.canvass.kv.store;
 
+import com.google.protobuf.ByteString;
+import io.canvass.kv.store.RangeQuery.Content;
+import io.canvass.kv.store.RangeQuery.Order;
+import io.canvass.raft.core.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 
-import io.canvass.kv.store.RangeQuery.Content;
-import io.canvass.kv.store.RangeQuery.Order;
-import io.canvass.raft.core.Bytes;
-
 /** Reads one page of a {@link RangeQuery}. Not thread-safe. */
 final class Ranges {
+    /** RocksDB reads a value in order to measure it, so a page of sizes ends after this many measured bytes. */
+    static final long MAX_MEASURED_BYTES = 32 << 20;
+
     private final RangeQuery query;
     private final KeyWalk walk;
 
     private final List<StoredValue> items = new ArrayList<>();
+    private final List<Integer> valueBytes = new ArrayList<>();
     private final List<Bytes> folders = new ArrayList<>();
     private Optional<Bytes> last = Optional.empty();
     private long count;
     private long bytes;
+    private long measuredBytes;
 
     private Ranges(RangeQuery query, KeyWalk walk) {
         this.query = query;
@@ -29,7 +34,7 @@ final class Ranges {
         long revision = view.revision(query.revision());
         StoreState state = view.state();
         if (isCountOfAll(query) && revision == state.revision() && state.keyCount() <= query.limit()) {
-            return new KvQueries.RangePage(revision, List.of(), List.of(), state.keyCount(), false, Optional.empty());
+            return new KvQueries.RangePage(revision, List.of(), List.of(), List.of(), state.keyCount(), false, Optional.empty());
         }
         try (KeyWalk walk = revision == state.revision()
                 ? new KeyWalk.Current(database, view, query.span())
@@ -47,7 +52,7 @@ final class Ranges {
 
     private KvQueries.RangePage read(long revision) {
         boolean more = !query.span().isEmpty() && begin() && fill();
-        return new KvQueries.RangePage(revision, items, folders, count, more, last);
+        return new KvQueries.RangePage(revision, items, valueBytes, folders, count, more, last);
     }
 
     /** Moves to the page's first key. Returns false if the page must be empty. */
@@ -110,7 +115,14 @@ final class Ranges {
 
     private boolean addItem() {
         Bytes key = Bytes.wrap(walk.key());
-        if (query.content() != Content.COUNT) {
+        if (query.content() == Content.SIZES) {
+            if (measuredBytes >= MAX_MEASURED_BYTES || !hasRoom(key.size())) {
+                return false;
+            }
+            items.add(walk.state().entry(key.array(), ByteString.EMPTY));
+            valueBytes.add(walk.valueBytes());
+            measuredBytes += valueBytes.getLast();
+        } else if (query.content() != Content.COUNT) {
             StoredValue entry = walk.entry();
             StoredValue item = query.content() == Content.KEYS ? entry.withoutValue() : entry;
             if (!hasRoom((long) key.size() + item.value().size())) {

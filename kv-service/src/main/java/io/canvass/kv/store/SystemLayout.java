@@ -135,6 +135,11 @@ final class SystemLayout {
                 .array();
     }
 
+    /** Extracts the name from a lock's row key. */
+    static byte[] lockName(byte[] row) {
+        return Arrays.copyOfRange(row, 2, row.length);
+    }
+
     /** The key prefix of a lock's tickets. */
     static byte[] tickets(LockName lock) {
         return named(TICKET, lock, NONE);

@@ -1,21 +1,25 @@
 package io.canvass.kv.store;
 
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.function.Predicate;
-
 import io.canvass.kv.store.KvQueries.LeasePage;
+import io.canvass.kv.store.KvQueries.LockPage;
 import io.canvass.kv.store.KvQueries.LockQueue;
+import io.canvass.kv.store.KvQueries.NamedQueue;
 import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
 import org.rocksdb.ReadOptions;
 
 /** Reads leases, locks and time samples. */
 final class SystemReads {
+    private static final long MAX_LOCK_PAGE_BYTES = 1 << 20;
+
     private SystemReads() {}
 
     static Optional<LeaseInfo> lease(Database database, ReadOptions options, long id) {
@@ -91,6 +95,23 @@ final class SystemReads {
                 Optional.of(tickets.getFirst()),
                 tickets.subList(1, tickets.size()),
                 queue.get().waiters());
+    }
+
+    static LockPage locks(Database database, ReadView view, LockSpace space, Bytes prefix, Optional<Bytes> after, int limit) {
+        Function<byte[], byte[]> row = name -> SystemLayout.lock(new LockName((byte) space.getNumber(), name));
+        KeySpan all = KeySpan.prefix(Bytes.wrap(row.apply(prefix.array())));
+        List<NamedQueue> queues = new ArrayList<>();
+        long bytes = 0;
+        try (Cursor rows = view.rows(after.map(name -> all.startingAt(KeyLayout.after(row.apply(name.array())))).orElse(all))) {
+            for (rows.first(); rows.isValid() && queues.size() < limit && bytes < MAX_LOCK_PAGE_BYTES; rows.next()) {
+                Bytes name = Bytes.wrap(SystemLayout.lockName(rows.key()));
+                LockQueue queue = lock(database, view, space, name, LockPage.MAX_WAITING);
+                Ticket holder = queue.holder().orElseThrow();
+                queues.add(new NamedQueue(name, holder, queue));
+                bytes += name.size() + holder.getOwner().size() + queue.waiting().stream().mapToInt(waiter -> waiter.getOwner().size()).sum();
+            }
+            return new LockPage(view.state().revision(), queues, rows.isValid());
+        }
     }
 
     static Optional<Ticket> ticket(Database database, ReadOptions options, LockName lock, byte[] owner) {

@@ -170,6 +170,11 @@ class ClusterApiTest extends ApiTest {
         assertProblem(no, 409, "not-safe-to-stop");
         assertThat(no.json().path("detail").asString()).isEqualTo("kv-1 is 1200 entries behind.");
         assertNoOutcome(no);
+        assertThat(http.get("/v1/cluster/members/kv-4/safe-to-stop?on-fail=200").text().strip())
+                .isEqualTo("{\"id\":\"kv-4\",\"safe\":false,\"reason\":\"kv-1 is 1200 entries behind.\"}");
+        assertProblem(http.get("/v1/cluster/members/kv-4/safe-to-stop?on-fail=204"), 400, "invalid-request");
+        admin.refuses(Refusal.NOT_A_MEMBER, "kv-4 is not a member");
+        assertProblem(http.get("/v1/cluster/members/kv-4/safe-to-stop?on-fail=200"), 404, "member-not-found");
     }
 
     @ParameterizedTest

@@ -1,16 +1,21 @@
 package io.canvass.kv.admin;
 
-import java.time.Duration;
-import java.util.List;
-import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
-
 import io.canvass.kv.admin.ClusterAlarms.Member;
+import io.canvass.kv.overview.Surveys;
 import io.canvass.kv.replica.LoopbackPeers;
 import io.canvass.kv.replica.NodeAlarms;
+import io.canvass.kv.replica.Reporter;
 import io.canvass.kv.replica.Statuses;
 import io.canvass.proto.kv.v1.Alarm;
+import io.canvass.proto.kv.v1.AlarmsResponse;
+import io.canvass.proto.kv.v1.ElectionsReport;
+import io.canvass.proto.kv.v1.StatusReport;
 import io.canvass.raft.transport.PeerSecurity;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -53,9 +58,21 @@ class MemberAlarmsTest {
         }
     }
 
+    private static final class EmptyReporter implements Reporter {
+        @Override
+        public StatusReport status() {
+            return StatusReport.getDefaultInstance();
+        }
+
+        @Override
+        public ElectionsReport elections() {
+            return ElectionsReport.getDefaultInstance();
+        }
+    }
+
     private static AlarmService service(NodeAlarms alarms, UUID cluster) {
         AlarmService service = new AlarmService();
-        service.attach(alarms, cluster);
+        service.attach(alarms, new EmptyReporter(), cluster);
         return service;
     }
 
@@ -76,6 +93,21 @@ class MemberAlarmsTest {
         assertThat(of(members, "kv-1").alarms()).map(Alarm::getCode).containsExactly("ODD");
         assertThat(of(members, "kv-2").alarms()).map(Alarm::getCode).containsExactly("EVEN");
         assertThat(of(members, "kv-2").silent()).isEmpty();
+    }
+
+    @Test
+    void aMemberSendsOnlyTheReportThatWasAskedFor() throws InterruptedException {
+        peers.serve("kv-2", service(new Node("EVEN"), Statuses.CLUSTER));
+        Duration ample = Duration.ofMillis(LONG_MILLIS);
+        Surveys surveys = new SharedSurveys(
+                kv1, peers, _ -> AlarmsResponse.getDefaultInstance(), Map.of(), new SharedSurveys.Times(ample, ample, ample, ample));
+
+        AlarmsResponse status = surveys.ask(Surveys.Topic.STATUS).members().get(2).answer().response();
+        AlarmsResponse elections = surveys.ask(Surveys.Topic.ELECTIONS).members().get(2).answer().response();
+
+        assertThat(List.of(status.hasStatus(), status.hasElections())).containsExactly(true, false);
+        assertThat(List.of(elections.hasStatus(), elections.hasElections())).containsExactly(false, true);
+        assertThat(status.getAlarmsList()).map(Alarm::getCode).containsExactly("EVEN");
     }
 
     @Test

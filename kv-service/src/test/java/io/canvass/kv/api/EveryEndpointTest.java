@@ -80,6 +80,8 @@ class EveryEndpointTest {
             rule("GET /v1/leases/{id}", "/v1/leases/7f3a", "", false, Right.WRITE, Right.LOCK),
             rule("DELETE /v1/leases/{id}", "/v1/leases/7f3a", "", false, Right.WRITE, Right.LOCK),
             rule("POST /v1/leases/{id}/keepalive", "/v1/leases/7f3a/keepalive", "", false, Right.WRITE, Right.LOCK),
+            rule("GET /v1/locks", "/v1/locks?prefix=KEY", "", true, Right.LOCK),
+            rule("GET /v1/elections", "/v1/elections?prefix=KEY", "", true, Right.LOCK),
             rule("GET /v1/locks/{name}", "/v1/locks/KEY", "", true, Right.LOCK),
             rule("PUT /v1/locks/{name}", "/v1/locks/KEY", "{\"owner\":\"o\",\"ttl\":\"30s\"}", true, Right.LOCK),
             rule("DELETE /v1/locks/{name}", "/v1/locks/KEY", "", true, Right.LOCK),
@@ -125,6 +127,8 @@ class EveryEndpointTest {
             rule("GET /v1/alarms", "/v1/alarms", "", false, Right.MONITOR),
             rule("DELETE /v1/alarms", "/v1/alarms", "", false, Right.ADMIN),
             rule("GET /v1/cluster", "/v1/cluster", "", false, Right.MONITOR),
+            rule("GET /v1/cluster/status", "/v1/cluster/status", "", false, Right.MONITOR),
+            rule("GET /v1/cluster/elections", "/v1/cluster/elections", "", false, Right.MONITOR),
             rule("GET /v1/cluster/members", "/v1/cluster/members", "", false, Right.MONITOR),
             rule("GET /v1/cluster/members/{id}", "/v1/cluster/members/kv-1", "", false, Right.MONITOR),
             rule("POST /v1/cluster/members", "/v1/cluster/members",
@@ -146,6 +150,7 @@ class EveryEndpointTest {
             rule("GET /actuator/info", "/actuator/info", "", false, Right.MONITOR),
             open("OPTIONS /"),
             rule("GET /ui/{*file}", "/ui/lib/diff.js", ANYWHERE, false),
+            open("GET /v1/auth/check"),
             open("GET /livez"),
             open("GET /readyz"),
             open("GET /problems"),
@@ -230,6 +235,21 @@ class EveryEndpointTest {
             }
         }
         assertThat(server.store().commands()).hasSize(before);
+    }
+
+    @Test
+    void theCheckOfCredentialsNamesTheNodeOnlyToThoseItAccepts() {
+        Wire.Reply accepted = http.get("/v1/auth/check", requireNonNull(HOLDERS.get(Right.READ)));
+        assertThat(accepted.text())
+                .contains("\"accepted\":true", "\"node\":\"kv-1\"", "\"rights\":[{\"right\":\"read\",\"prefix\":\"in/\"}]");
+
+        Wire.Reply none = http.get("/v1/auth/check");
+        Wire.Reply wrong = http.get("/v1/auth/check", "Authorization: Bearer " + "x".repeat(50));
+        for (Wire.Reply reply : List.of(none, wrong)) {
+            assertThat(reply.status()).isEqualTo(200);
+            assertThat(reply.text()).contains("\"accepted\":false").doesNotContain("rights", "kv-1");
+            assertThat(reply.headers().toString()).doesNotContain("kv-1", "kv-2");
+        }
     }
 
     private static void assertUnauthenticated(Rule rule, Wire.Reply reply) {

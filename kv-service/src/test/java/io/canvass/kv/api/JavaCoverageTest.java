@@ -42,13 +42,13 @@ class JavaCoverageTest {
             ".*\\?timeout", "The client's own timeout limits each call",
             "getKey(64)?\\?(format|wait)", "An entry has the fields of the JSON form, and a watch of one key replaces the long poll",
             "deleteRange\\?dry-run", "count gives the number",
-            "transact\\?on-fail", "The result says whether the conditions held",
+            "(transact|isSafeToStop)\\?on-fail", "The result has the answer",
             "(get|delete)Counter(64)?|addToCounter(64)?\\?.*", "A counter is read and deleted as a key, and its options are in the body",
             "getMembers?", "The status has all members",
             "watch\\?(from-revision|events|max-staleness|max-lag|min-revision)",
             "A watch resumes by Last-Event-ID, and starts at a current node. A listener can filter",
             "getMigration|applyMigrationStep", "They serve kvctl migrate-etcd",
-            "checkRoot|getProblems?", "They serve load balancers and people");
+            "checkRoot|checkCredentials|getProblems?", "They serve load balancers, browsers and people");
 
     private static final Duration TIME = Duration.ofSeconds(5);
     private static final byte[] VALUE = {};
@@ -102,6 +102,7 @@ class JavaCoverageTest {
             call(() -> client.count(range, READ), () -> client.deleteInSteps(range), () -> client.watch(WatchTarget.range(range), (revision, changes) -> {}));
         }
         call(() -> client.folder("a", "/", ReadOption.reverse(), ReadOption.keysOnly(), ReadOption.pageBytes(1)),
+                () -> client.folder("a", "/", ReadOption.sizes(), ReadOption.after("ab")),
                 () -> client.transaction().get("a").commit(), () -> client.batch().get("a").run(), () -> client.lease(TIME));
     }
 
@@ -112,6 +113,7 @@ class JavaCoverageTest {
                 () -> admin.transferLeadership(CHANGE), () -> admin.backup(file, ReadOption.local()), () -> admin.verifyBackup(file),
                 () -> admin.exportKeys("a", file, READ), () -> admin.importKeys(file), () -> admin.leases(ReadOption.local()),
                 () -> admin.leaseKeys("1", ReadOption.local()), () -> admin.renewLease("1"), () -> admin.revokeLease("1"));
+        call(admin::report, () -> admin.leaderElections(1), () -> admin.locks("a", ReadOption.local()), () -> admin.elections("a", ReadOption.local()));
         call(admin::whoAmI, admin::roles, admin::tokens, admin::certificates, () -> admin.audit(0),
                 () -> admin.role("a"), () -> admin.putRole("a", List.of()), () -> admin.deleteRole("a"),
                 () -> admin.token("a"), () -> admin.createToken("a", List.of(), Optional.empty()), () -> admin.revokeToken("a"),

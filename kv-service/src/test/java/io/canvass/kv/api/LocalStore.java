@@ -374,6 +374,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     }
 
     @Override
+    public LockPage locks(LockSpace space, Bytes prefix, Optional<Bytes> after, int limit) {
+        return queries().locks(space, prefix, after, limit);
+    }
+
+    @Override
     public Optional<Ticket> ticket(LockSpace space, Bytes name, Bytes owner) {
         return queries().ticket(space, name, owner);
     }

@@ -115,6 +115,7 @@ public final class TestServer {
                     context.getBeanFactory().registerSingleton("watchHub", hub);
                     context.getBeanFactory().registerSingleton("clusterAdmin", admin);
                     context.getBeanFactory().registerSingleton("clusterAlarms", new FakeAlarms());
+                    context.getBeanFactory().registerSingleton("surveys", new FakeSurveys());
                     context.getBeanFactory().registerSingleton("kvProperties", limits);
                     if (beans.stream().noneMatch(ResultMemory.class::isInstance)) {
                         context.getBeanFactory().registerSingleton("resultMemory", new ResultMemory(Capacity.of(limits).resultBytes()));

@@ -436,6 +436,11 @@ final class CoreLoop implements Runnable {
         return journal.elections();
     }
 
+    /** May be called from any thread. */
+    List<VoteAnswer> voteAnswers() {
+        return journal.voteAnswers();
+    }
+
     /** The number of messages waiting for a write. May be called from any thread. */
     int heldMessages() {
         return outbox.heldCount();

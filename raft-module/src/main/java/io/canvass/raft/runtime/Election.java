@@ -109,15 +109,18 @@ public record Election(
      * still leads its epoch, or if this replica never heard from a leader.
      */
     public OptionalLong failoverMillis() {
-        if (!isOver() || epoch == formerEpoch) {
-            return OptionalLong.empty();
-        }
+        OptionalLong before = leaderlessBeforeMillis();
+        return isOver() && epoch != formerEpoch && before.isPresent() ? OptionalLong.of(before.getAsLong() + tookMillis) : OptionalLong.empty();
+    }
+
+    /** How long this replica had been without its leader when the election began. Empty if it never heard from a leader. */
+    public OptionalLong leaderlessBeforeMillis() {
         return switch (cause) {
             case STARTED -> OptionalLong.empty();
             case LEADER_RESIGNED, TRANSFER_ORDERED, OTHER_TAKES_OVER, DISK_STALLED, STORAGE_FAILED, RESIGNED, REMOVED ->
-                OptionalLong.of(tookMillis);
+                OptionalLong.of(0);
             case LEADER_SILENT, LEADER_GONE, OTHER_CAMPAIGNS, OTHER_LEADS, HIGHER_EPOCH, QUORUM_LOST ->
-                contactAgeMillis < 0 ? OptionalLong.empty() : OptionalLong.of(contactAgeMillis + tookMillis);
+                contactAgeMillis < 0 ? OptionalLong.empty() : OptionalLong.of(contactAgeMillis);
         };
     }
 

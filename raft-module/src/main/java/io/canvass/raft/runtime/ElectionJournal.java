@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records recent elections by observing the core's inputs and effects. It does not influence the protocol. Used on the
- * core thread, except for {@link #elections}.
+ * core thread, except for {@link #elections} and {@link #voteAnswers}.
  */
 final class ElectionJournal {
     static final int MAX_ELECTIONS = 32;
@@ -41,6 +41,7 @@ final class ElectionJournal {
     private final RaftListener listener;
     private final Deque<Election> over = new ArrayDeque<>();
     private final Map<RoundId, Answers> answers = new LinkedHashMap<>();
+    private final VoteAnswers ownAnswers = new VoteAnswers();
     private long number;
     private @Nullable Open open;
     private ReplicaKey vote;
@@ -126,6 +127,11 @@ final class ElectionJournal {
         return published;
     }
 
+    /** May be called from any thread. */
+    List<VoteAnswer> voteAnswers() {
+        return ownAnswers.recent();
+    }
+
     /**
      * Records one step of the core.
      *
@@ -136,6 +142,8 @@ final class ElectionJournal {
     void stepped(@Nullable Input input, List<Effect> effects, long nowNanos, long lastContactNanos) {
         if (input instanceof Input.Received received && received.message() instanceof Message.VoteResponse response) {
             answered(received.from(), response);
+        } else if (input instanceof Input.Received received && received.message() instanceof Message.VoteRequest request) {
+            ownAnswers.asked(received.from().nodeId(), request, effects, System.currentTimeMillis());
         }
         for (Effect effect : effects) {
             if (effect instanceof Effect.RoleChanged changed && open == null && isNews(changed)) {

@@ -27,7 +27,8 @@ public final class ElectionStory {
         return "Election " + election.number() + " as " + election.self() + " saw it: " + why(election) + '.';
     }
 
-    private static String why(Election election) {
+    /** Describes the election's cause, without a full stop. */
+    public static String why(Election election) {
         String led = election.formerLeader() + ", leader of epoch " + election.formerEpoch() + ", ";
         String ledHere = election.self() + " led epoch " + election.formerEpoch() + " and ";
         String by = election.by();

@@ -360,6 +360,11 @@ public final class RaftNode<R> implements AutoCloseable {
         return loop.elections();
     }
 
+    /** Returns this replica's most recent answers to pre-vote and vote requests, oldest first. Does no I/O. */
+    public List<VoteAnswer> voteAnswers() {
+        return loop.voteAnswers();
+    }
+
     /** Returns the lengths of this replica's queues. Does no I/O. */
     public ReplicaQueues queues() {
         Applier.Waiting apply = applier.waiting();

@@ -238,7 +238,30 @@ class ElectionJournalTest {
         assertThat(journal.elections()).hasSize(1);
     }
 
+    @Test
+    void equalAnswersToACandidateAreFoldedAndTheRecordIsBounded() {
+        for (int round = 1; round <= 1000; round++) {
+            refuses(KV_3, 7, round);
+            refuses(KV_1, 7, round);
+        }
+        assertThat(journal.voteAnswers()).map(answer -> answer.candidate() + " " + answer.refusal() + " " + answer.count() + " " + answer.lastRound())
+                .containsExactly("kv-3 LEADER_ALIVE 1000 1.1000", "kv-1 LEADER_ALIVE 1000 1.1000");
+
+        for (int epoch = 8; epoch < 200; epoch++) {
+            refuses(KV_3, epoch, 1000 + epoch);
+        }
+        assertThat(journal.voteAnswers()).hasSize(VoteAnswers.MAX_ANSWERS);
+        assertThat(journal.voteAnswers().getLast().epoch()).isEqualTo(199);
+    }
+
     // ---- inputs and effects
+
+    private void refuses(ReplicaKey candidate, long epoch, long round) {
+        RoundId id = new RoundId(1, round);
+        Message refusal = new Message.VoteResponse(epoch, KV_1, false, true, id, VoteError.NONE, VoteRefusal.LEADER_ALIVE);
+        step(50, received(50, candidate, new Message.VoteRequest(CLUSTER, KV_2, epoch, LogPosition.ZERO, true, id, false)), 40,
+                new Effect.Send(candidate, Lane.CONTROL, 1, refusal, 0));
+    }
 
     /** The cause recorded when this input ends the leadership established by {@code settled}. */
     private static Election.Cause lost(Effect settled, Input input, Effect change) {

@@ -69,7 +69,7 @@ final class AlarmRequests implements Endpoints {
                 json.writeStartObject();
                 json.writeStringProperty("node", member.id());
                 json.writeStringProperty("code", alarm.getCode());
-                json.writeStringProperty("detail", sentence(alarm.getDetail()));
+                json.writeStringProperty("detail", ReportFields.sentence(alarm.getDetail()));
                 json.writeBooleanProperty("remembered", alarm.getRemembered());
                 json.writeEndObject();
             }
@@ -84,16 +84,11 @@ final class AlarmRequests implements Endpoints {
             if (!member.silent().isEmpty()) {
                 json.writeStartObject();
                 json.writeStringProperty("node", member.id());
-                json.writeStringProperty("detail", sentence(member.silent()));
+                json.writeStringProperty("detail", ReportFields.sentence(member.silent()));
                 json.writeEndObject();
             }
         }
         json.writeEndArray();
-    }
-
-    private static String sentence(String clause) {
-        String text = clause.endsWith(".") ? clause : clause + ".";
-        return Character.toUpperCase(text.charAt(0)) + text.substring(1);
     }
 
     private void send(HttpServletRequest request, HttpServletResponse response, byte[] body) throws IOException {

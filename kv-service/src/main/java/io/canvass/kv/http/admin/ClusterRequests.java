@@ -1,16 +1,14 @@
 package io.canvass.kv.http.admin;
 
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
-
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.http.problem.Excerpt;
 import io.canvass.kv.http.problem.Problem;
 import io.canvass.kv.http.problem.ProblemType;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.QueryParameters;
 import io.canvass.kv.http.request.RequestHeaders;
 import io.canvass.kv.service.ClusterOperations;
 import io.canvass.kv.service.ReadBarrier;
@@ -25,12 +23,16 @@ import io.canvass.proto.kv.v1.RemoveMember;
 import io.canvass.proto.kv.v1.SafeToStop;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 
 /** {@code /v1/cluster}: shows and changes the membership, and transfers leadership. */
 @Component
 final class ClusterRequests implements Endpoints {
+    private static final String ON_FAIL = "on-fail";
     private static final String ACCEPT_ADVICE = "Accept that type or */*.";
     private final ClusterOperations calls;
     private final ReadBarrier reads;
@@ -126,13 +128,22 @@ final class ClusterRequests implements Endpoints {
 
     private void safeToStop(HttpServletRequest request, HttpServletResponse response) throws IOException {
         String id = MemberRequestParser.memberId(request);
-        requireRead(request);
-        AdminReply reply = ask(AdminRequest.newBuilder()
+        Optional<String> onFail = QueryParameters.parse(request.getQueryString(), List.of(ON_FAIL)).text(ON_FAIL);
+        if (onFail.isPresent() && !onFail.get().equals("200")) {
+            throw QueryParameters.invalid("The query parameter '" + ON_FAIL + "' is '" + Excerpt.of(onFail.get())
+                    + "'. It must be 200. Without it, a member that is not safe to stop gets 409.");
+        }
+        RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, ACCEPT_ADVICE);
+        AdminReply reply = calls.ask(AdminRequest.newBuilder()
                 .setSafeToStop(SafeToStop.newBuilder().setId(id))
                 .build());
+        boolean safe = reply.getRefusal() != AdminReply.Refusal.NOT_SAFE;
+        if (safe || onFail.isEmpty()) {
+            AdminProblems.requireAccepted(reply);
+        }
         send(request, response, KvJson.object(json -> {
             json.writeStringProperty("id", id);
-            json.writeBooleanProperty("safe", true);
+            json.writeBooleanProperty("safe", safe);
             json.writeStringProperty("reason", reply.getDetail() + ".");
         }));
     }

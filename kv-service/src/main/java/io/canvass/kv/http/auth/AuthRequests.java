@@ -1,16 +1,5 @@
 package io.canvass.kv.http.auth;
 
-import java.io.IOException;
-import java.security.SecureRandom;
-import java.time.Duration;
-import java.util.List;
-import java.util.Optional;
-import java.util.function.BiConsumer;
-import java.util.function.Consumer;
-import java.util.function.Function;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
-
 import com.google.protobuf.ByteString;
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.calls.WriteRefusals;
@@ -54,6 +43,16 @@ import io.canvass.proto.kv.v1.TokenRotate;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -94,6 +93,7 @@ final class AuthRequests implements Endpoints {
     public List<Endpoint> endpoints() {
         return List.of(
                 Endpoint.of("/v1/auth/whoami", "GET", Access.KNOWN, this::whoAmI),
+                Endpoint.control("/v1/auth/check", "GET", Access.OPEN, this::check),
                 Endpoint.of(ROLES, "GET", ADMIN, this::roles),
                 Endpoint.of(ROLES + "/{name}", "GET", ADMIN, this::role)
                         .and("PUT", ADMIN, this::putRole)
@@ -111,11 +111,35 @@ final class AuthRequests implements Endpoints {
 
     private void whoAmI(HttpServletRequest request, HttpServletResponse response) throws IOException {
         QueryParameters.parse(request.getQueryString(), List.of());
+        reply(request, response, caller());
+    }
+
+    /** Like {@link #whoAmI}, for a page that must find out whether it needs a token. A browser would log a 401 as an error. */
+    private void check(HttpServletRequest request, HttpServletResponse response) throws IOException {
+        QueryParameters.parse(request.getQueryString(), List.of());
+        Optional<String> refusal = security.whyUnknown(security.current());
+        if (refusal.isEmpty()) {
+            reply(request, response, caller().andThen(json -> {
+                json.writeBooleanProperty("accepted", true);
+                json.writeStringProperty("node", reads.view().nodeId());
+            }));
+            return;
+        }
+        Replies.stamp(request, response);
+        response.setHeader("Cache-Control", "no-store");
+        Replies.send(response, MediaType.APPLICATION_JSON_VALUE, KvJson.object(json -> {
+            json.writeBooleanProperty("authentication", true);
+            json.writeBooleanProperty("accepted", false);
+            json.writeStringProperty("detail", refusal.get());
+        }));
+    }
+
+    private Consumer<JsonGenerator> caller() {
         Caller caller = security.current().caller();
         AuthState state = security.auth();
         Optional<Principal> principal =
                 caller instanceof Caller.Known known ? security.principal(state, known) : Optional.empty();
-        reply(request, response, json -> {
+        return json -> {
             json.writeStringProperty("principal", caller.name());
             json.writeBooleanProperty("authentication", security.isOn());
             List<Role.Grant> all = List.of(new Role.Grant(Right.ADMIN, Bytes.EMPTY));
@@ -124,9 +148,9 @@ final class AuthRequests implements Endpoints {
                             .flatMap(role -> role.grants().stream())
                             .distinct()
                             .toList())
-                    .orElse(all));
+                    .orElse(caller instanceof Caller.Known ? List.of() : all));
             principal.ifPresent(found -> AuthJson.expiry(json, found.expiresMillis()));
-        });
+        };
     }
 
     private void roles(HttpServletRequest request, HttpServletResponse response) throws IOException {

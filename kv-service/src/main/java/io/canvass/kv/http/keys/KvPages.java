@@ -1,11 +1,5 @@
 package io.canvass.kv.http.keys;
 
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
@@ -14,6 +8,8 @@ import io.canvass.kv.http.json.NdjsonFormats;
 import io.canvass.kv.http.request.Access;
 import io.canvass.kv.http.request.Endpoint;
 import io.canvass.kv.http.request.Endpoints;
+import io.canvass.kv.http.request.KeyPath;
+import io.canvass.kv.http.request.KeySpans;
 import io.canvass.kv.http.request.Pages;
 import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.QueryParameters;
@@ -26,8 +22,14 @@ import io.canvass.kv.service.ReadOptions;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.Right;
+import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;
@@ -39,6 +41,8 @@ final class KvPages implements Endpoints {
 
     private static final String LIMIT = "limit";
     private static final String MAX_BYTES = "max-bytes";
+    private static final String AFTER = "after";
+    private static final String AFTER_64 = "after64";
     private static final List<String> PARAMETERS = parameters();
 
     private final GuardedQueries reader;
@@ -57,7 +61,7 @@ final class KvPages implements Endpoints {
 
     private static List<String> parameters() {
         List<String> names = new ArrayList<>(RangeRequest.PARAMETERS);
-        names.addAll(List.of(LIMIT, MAX_BYTES, PageCursor.PARAMETER));
+        names.addAll(List.of(LIMIT, MAX_BYTES, AFTER, AFTER_64, PageCursor.PARAMETER));
         names.addAll(ReadParameters.PARAMETERS);
         return List.copyOf(names);
     }
@@ -97,12 +101,13 @@ final class KvPages implements Endpoints {
         Optional<PageCursor> cursor =
                 query.text(PageCursor.PARAMETER).map(text -> PageCursor.parse(text, range));
         cursor.ifPresent(given -> requireSame(options.revision(), given));
-
+        Optional<Bytes> after = KeySpans.bytes(query, AFTER, KeyPath.MAX_KEY_BYTES);
+        RangeQuery first = range.query(limit, maxBytes, options.revision());
         // If this node is behind the one that issued the cursor, it catches up first.
         Parking.after(request, reads.fresh(cursor.map(given -> options.atLeast(given.revision())).orElse(options)), freshness -> {
             KvQueries.RangePage page = reader.range(cursor
                     .map(given -> range.query(limit, maxBytes, OptionalLong.of(given.revision())).after(given.last()))
-                    .orElseGet(() -> range.query(limit, maxBytes, options.revision())));
+                    .orElseGet(() -> after.map(first::after).orElse(first)));
 
             Optional<String> next = page.more()
                     ? page.last().map(last -> new PageCursor(page.revision(), last).encode(range))
@@ -125,11 +130,14 @@ final class KvPages implements Endpoints {
             JsonGenerator json, RangeRequest range, KvQueries.RangePage page, Optional<String> next) {
         json.writeNumberProperty("revision", page.revision());
         json.writeArrayPropertyStart("items");
-        page.items().forEach(item -> {
+        for (int i = 0; i < page.items().size(); i++) {
             json.writeStartObject();
-            KvJson.item(json, item, range.content());
+            KvJson.item(json, page.items().get(i), range.content());
+            if (range.content() == RangeQuery.Content.SIZES) {
+                json.writeNumberProperty("size", page.valueBytes().get(i));
+            }
             json.writeEndObject();
-        });
+        }
         json.writeEndArray();
         if (range.separator().isPresent()) {
             KvJson.folders(json, page.folders());
@@ -146,7 +154,7 @@ final class KvPages implements Endpoints {
             HttpServletRequest request,
             HttpServletResponse response)
             throws IOException {
-        query.requireAbsent("count-only counts the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
+        query.requireAbsent("count-only counts the whole range", LIMIT, MAX_BYTES, AFTER, AFTER_64, PageCursor.PARAMETER);
         long startNanos = System.nanoTime();
         Parking.after(request, reads.fresh(options), freshness -> {
             RangeCounts.Count count = counts.count(range.span(), range.order(), range.separator(), options, startNanos);
@@ -166,7 +174,7 @@ final class KvPages implements Endpoints {
             HttpServletResponse response)
             throws IOException {
         query.requireAbsent("a stream returns the whole range", LIMIT, MAX_BYTES, PageCursor.PARAMETER);
-        query.requireAbsent("it applies only to pages", RangeRequest.COUNT_ONLY, RangeRequest.SEPARATOR);
+        query.requireAbsent("it applies only to pages", RangeRequest.COUNT_ONLY, RangeRequest.SEPARATOR, RangeRequest.SIZES, AFTER, AFTER_64);
         Parking.after(request, reads.fresh(options), freshness -> {
             streams.send(
                     range.query(Pages.MAX_ITEMS, Pages.MAX_BYTES, options.revision()),

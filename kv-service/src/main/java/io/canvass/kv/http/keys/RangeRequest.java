@@ -20,9 +20,10 @@ record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> 
     static final String REVERSE = "reverse";
     static final String KEYS_ONLY = "keys-only";
     static final String COUNT_ONLY = "count-only";
+    static final String SIZES = "sizes";
     static final String SEPARATOR = "separator";
     static final List<String> PARAMETERS = Stream.concat(
-                    KeySpans.PARAMETERS.stream(), Stream.of(REVERSE, KEYS_ONLY, COUNT_ONLY, SEPARATOR))
+                    KeySpans.PARAMETERS.stream(), Stream.of(REVERSE, KEYS_ONLY, SIZES, COUNT_ONLY, SEPARATOR))
             .toList();
 
     /** @throws ProblemException 400 {@code invalid-request} */
@@ -36,11 +37,12 @@ record RangeRequest(KeySpan span, Order order, Content content, Optional<Bytes> 
 
     private static Content content(QueryParameters query) {
         boolean keys = query.flag(KEYS_ONLY);
+        boolean sizes = query.flag(SIZES);
         if (!query.flag(COUNT_ONLY)) {
-            return keys ? Content.KEYS : Content.ENTRIES;
+            return sizes ? Content.SIZES : keys ? Content.KEYS : Content.ENTRIES;
         }
-        if (keys) {
-            throw QueryParameters.invalid("The query parameters '" + KEYS_ONLY + "' and '" + COUNT_ONLY
+        if (keys || sizes) {
+            throw QueryParameters.invalid("The query parameters '" + (keys ? KEYS_ONLY : SIZES) + "' and '" + COUNT_ONLY
                     + "' cannot both be true.");
         }
         return Content.COUNT;

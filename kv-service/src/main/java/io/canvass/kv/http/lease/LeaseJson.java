@@ -58,7 +58,7 @@ final class LeaseJson {
         end(json, keys.size(), next);
     }
 
-    private static void end(JsonGenerator json, int count, Optional<String> next) {
+    static void end(JsonGenerator json, int count, Optional<String> next) {
         json.writeNumberProperty("count", count);
         json.writeBooleanProperty("more", next.isPresent());
         next.ifPresent(cursor -> json.writeStringProperty("next", cursor));

@@ -1,11 +1,12 @@
 package io.canvass.kv.http.lease;
 
-import java.util.Map;
-
 import io.canvass.kv.http.json.KvJson;
+import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
+import java.util.Map;
+import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes locks and elections as JSON. */
@@ -23,6 +24,18 @@ final class QueueJson {
     static void queue(JsonGenerator json, QueueKind kind, Bytes name, LockQueue queue, Ticket holder, Map<Long, Long> left) {
         held(json, kind, name, holder, left);
         waiters(json, kind, queue);
+    }
+
+    static void page(JsonGenerator json, QueueKind kind, KvQueries.LockPage page, Map<Long, Long> left, Optional<String> next) {
+        json.writeNumberProperty("revision", page.revision());
+        json.writeArrayPropertyStart("items");
+        for (KvQueries.NamedQueue lock : page.queues()) {
+            json.writeStartObject();
+            queue(json, kind, lock.name(), lock.queue(), lock.holder(), left);
+            json.writeEndObject();
+        }
+        json.writeEndArray();
+        LeaseJson.end(json, page.queues().size(), next);
     }
 
     /** The count covers all waiters, but the list may be truncated. */

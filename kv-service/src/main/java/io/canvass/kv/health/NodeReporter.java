@@ -1,0 +1,118 @@
+package io.canvass.kv.health;
+
+import java.util.Comparator;
+import java.util.Optional;
+
+import io.canvass.kv.disk.FreeSpace;
+import io.canvass.kv.replica.RaftAccess;
+import io.canvass.kv.replica.Reporter;
+import io.canvass.kv.store.KvReader;
+import io.canvass.proto.kv.v1.ElectionsReport;
+import io.canvass.proto.kv.v1.StatusReport;
+import io.canvass.raft.runtime.RaftStatus;
+
+/** Builds this node's reports from in-memory state. */
+final class NodeReporter implements Reporter {
+    private final NodeHealth health;
+    private final RaftAccess raft;
+    private final KvReader store;
+    private final FreeSpace space;
+    private final UsedSpace used;
+    private final RequestCounts requests;
+    private final String version;
+    private final long startedMillis = System.currentTimeMillis();
+
+    NodeReporter(
+            NodeHealth health, RaftAccess raft, KvReader store, FreeSpace space, UsedSpace used, RequestCounts requests, String version) {
+        this.health = health;
+        this.raft = raft;
+        this.store = store;
+        this.space = space;
+        this.used = used;
+        this.requests = requests;
+        this.version = version;
+    }
+
+    @Override
+    public StatusReport status() {
+        NodeStatus node = health.nodeStatus();
+        RaftStatus status = node.status();
+        StatusReport.Builder report = StatusReport.newBuilder()
+                .setRole(role(node))
+                .setEpoch(status.epoch())
+                .setLeader(leader(node))
+                .setHalted(status.halted().isPresent())
+                .setVersion(version)
+                .setStartedMillis(startedMillis)
+                .setLastIndex(status.log().lastIndex())
+                .setCommitIndex(status.log().commitIndex())
+                .setAppliedIndex(status.log().appliedIndex())
+                .setRevision(store.revision())
+                .setReachable(status.quorum().reachable())
+                .setRequests(requests.now());
+        if (report.getLeader().isEmpty()) {
+            report.setNoLeader(report.getHalted() ? "the replica has halted" : NoLeader.explain(node));
+        }
+        disk().ifPresent(report::setDisk);
+        status.peers().forEach(peer -> report.addLinks(link(node, peer)));
+        return report.build();
+    }
+
+    @Override
+    public ElectionsReport elections() {
+        return ElectionMessages.of(raft.elections(), raft.voteAnswers())
+                .setLeader(leader(health.nodeStatus()))
+                .setNowMillis(System.currentTimeMillis())
+                .build();
+    }
+
+    private static String leader(NodeStatus node) {
+        return node.hasFreshLeader() && node.status().halted().isEmpty() ? node.status().leader().nodeId() : "";
+    }
+
+    private static String role(NodeStatus node) {
+        if (node.status().halted().isPresent()) {
+            return "HALTED";
+        }
+        String role = RaftReport.role(node);
+        return role.equals("FOLLOWER") && !node.status().voter() ? "OBSERVER" : role;
+    }
+
+    private Optional<StatusReport.Disk> disk() {
+        return space.disks().stream()
+                .min(Comparator.comparingLong(disk -> disk.freeBytes() - disk.reserveBytes()))
+                .map(disk -> StatusReport.Disk.newBuilder()
+                        .setFreeBytes(disk.freeBytes())
+                        .setTotalBytes(disk.totalBytes())
+                        .setReserveBytes(disk.reserveBytes())
+                        .setUsedBytes(used.bytes())
+                        .setLow(space.shortage().isPresent())
+                        .build());
+    }
+
+    static StatusReport.Link link(NodeStatus node, RaftStatus.Peer peer) {
+        StatusReport.Link.Builder link = StatusReport.Link.newBuilder()
+                .setTo(peer.key().nodeId())
+                .setState(!peer.connected() ? "down" : isSilent(node, peer) ? "silent" : "up")
+                .setSinceMillis(peer.stableMillis())
+                .setDetail(peer.detail());
+        if (peer.contactAgeMillis() >= 0) {
+            link.setContactMillis(peer.contactAgeMillis());
+        }
+        if (peer.matchIndex() >= 0) {
+            link.setLag(RaftReport.lag(node.status(), peer));
+        }
+        return link.build();
+    }
+
+    /** Followers send each other nothing, so silence counts only where a heartbeat or an answer to a pre-vote is due. */
+    private static boolean isSilent(NodeStatus node, RaftStatus.Peer peer) {
+        RaftStatus status = node.status();
+        long quietMillis = peer.contactAgeMillis() < 0 ? peer.stableMillis() : Math.min(peer.contactAgeMillis(), peer.stableMillis());
+        if (status.leads() || status.leader().matches(peer.key())) {
+            return quietMillis > node.electionTimeoutMillis();
+        }
+        boolean campaigns = status.voter() && !node.hasFreshLeader() && !node.isElecting();
+        return campaigns && peer.voter() && quietMillis > node.graceMillis();
+    }
+}

@@ -1,0 +1,106 @@
+package io.canvass.kv.overview;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+import io.canvass.proto.kv.v1.StatusReport;
+
+/** What the members' status reports say about the cluster as a whole. */
+public record Overview(Survey survey) {
+    /** Empty for a member that is unreachable or runs an earlier release. */
+    public static Optional<StatusReport> report(Survey.Member member) {
+        return member.answer().response().hasStatus() ? Optional.of(member.answer().response().getStatus()) : Optional.empty();
+    }
+
+    private Stream<StatusReport> reports() {
+        return survey.members().stream().flatMap(member -> report(member).stream());
+    }
+
+    /** The report of a deposed leader may be a moment old, so the highest epoch decides. */
+    private Optional<StatusReport> newestWithLeader() {
+        return reports().filter(report -> !report.getLeader().isEmpty()).max(Comparator.comparingLong(StatusReport::getEpoch));
+    }
+
+    public Optional<String> leader() {
+        return newestWithLeader().map(StatusReport::getLeader);
+    }
+
+    public long epoch() {
+        return newestWithLeader().map(StatusReport::getEpoch).orElseGet(() -> reports().mapToLong(StatusReport::getEpoch).max().orElse(0));
+    }
+
+    private Optional<StatusReport> leadersReport() {
+        return leader().flatMap(id -> survey.members().stream()
+                .filter(member -> member.id().equals(id))
+                .flatMap(member -> report(member).stream())
+                .filter(report -> report.getLeader().equals(id))
+                .findFirst());
+    }
+
+    private List<Survey.Member> allVoters() {
+        return survey.members().stream().filter(Survey.Member::voter).toList();
+    }
+
+    public int voters() {
+        return allVoters().size();
+    }
+
+    public int observers() {
+        return survey.members().size() - voters();
+    }
+
+    public int needed() {
+        return voters() / 2 + 1;
+    }
+
+    /** The voters that the leader hears or, without its report, those that answered and still run. */
+    public int reachable() {
+        return leadersReport().map(StatusReport::getReachable).orElseGet(() -> voters() - missing().size());
+    }
+
+    private List<String> missing() {
+        return allVoters().stream()
+                .filter(voter -> !voter.answer().isReachable() || report(voter).filter(StatusReport::getHalted).isPresent())
+                .map(Survey.Member::id)
+                .toList();
+    }
+
+    /** How many more voters may fail; negative if the majority is lost. */
+    public int failureTolerance() {
+        return reachable() - needed();
+    }
+
+    /** A phrase that says why there is no leader. It begins with a plain word, never with a node ID. */
+    public String noLeader() {
+        if (failureTolerance() < 0) {
+            return "only " + reachable() + " of " + voters() + " voters can be reached from " + survey.node() + ", and " + needed()
+                    + (needed() == 1 ? " is" : " are") + " needed. Missing: " + String.join(", ", missing());
+        }
+        // The voter with the longest log is the most likely to win, so its obstacles matter most.
+        return allVoters().stream()
+                .flatMap(voter -> report(voter).filter(report -> !report.getHalted()).stream().map(report -> Map.entry(voter.id(), report)))
+                .max(Comparator.comparingLong(voter -> voter.getValue().getLastIndex()))
+                .map(voter -> "a majority is running, but has not elected a leader yet. " + voter.getKey() + " reports: "
+                        + voter.getValue().getNoLeader())
+                .orElse("no voter reports a leader");
+    }
+
+    /** How many entries the member lacks: as the leader knows it or, without its report, compared with the longest reported log. */
+    public OptionalLong lag(Survey.Member member) {
+        Optional<StatusReport> leading = leadersReport();
+        if (leading.isEmpty()) {
+            long longest = reports().mapToLong(StatusReport::getLastIndex).max().orElse(0);
+            return report(member).stream().mapToLong(report -> longest - report.getLastIndex()).findFirst();
+        }
+        return member.id().equals(leading.get().getLeader())
+                ? OptionalLong.of(0)
+                : leading.get().getLinksList().stream()
+                        .filter(link -> link.getTo().equals(member.id()) && link.hasLag())
+                        .mapToLong(StatusReport.Link::getLag)
+                        .findFirst();
+    }
+}

@@ -1,0 +1,36 @@
+package io.canvass.kv.overview;
+
+/**
+ * What an operator should do about an alarm.
+ *
+ * @param runbook the page of the manual with the steps, as a path in the repository
+ */
+public record Remedy(String text, String runbook) {
+    /** Any code is accepted, because a member may run a later release. */
+    public static Remedy of(String alarmCode) {
+        return switch (alarmCode) {
+            case "DISK_LOW" -> runbook("Free some space on the disk or enlarge it, or delete keys and compact the history.", "full-disk");
+            case "DISK_UNKNOWN", "DISK_SLOW" -> new Remedy(
+                    "Check the disk and the kernel's log. If this node leads, transfer leadership.", "docs/operate/disks.md");
+            case "STUCK" -> runbook("Keep the node's log, fix the cause that it names, and restart the node.", "alerts");
+            case "CORRUPT" -> runbook("Check the disk, stop the node, run kvctl heal, and start it again.", "corrupt-replica");
+            case "STATES_DIFFER" -> runbook("Take a snapshot of each replica, and then choose the one to keep.", "corrupt-replica");
+            case "ENTRY_REFUSED" -> runbook("Keep the node's log and report a bug. A restart ends the alarm.", "alerts");
+            case "MIGRATING" -> new Remedy(
+                    "End the migration with kvctl migrate-etcd finish, or with kvctl migrate-etcd abandon.", "docs/reference/kvctl.md");
+            case "DUPLICATE_NODE" -> runbook("Stop the process that runs on the copy, and then clear the alarm.", "replace-a-machine");
+            case "DISK_REPLACED" -> runbook("If the old disk is lost, run kvctl member replace. Otherwise mount it again.", "lost-disk");
+            case "MEMBER_REPLACED" -> runbook("Find out why the voter lost its disk. The alarm ends after an hour.", "lost-disk");
+            case "SAME_NODE_ID" -> new Remedy("Stop the joining node, and give it its own kv.node.id.", "docs/operate/members.md");
+            case "FOREIGN_CLUSTER" -> new Remedy(
+                    "Decide which cluster the node belongs to, and remove it from the other one.", "docs/operate/members.md");
+            case "OUTSIDE_CLUSTER" -> new Remedy("Stop the node, and rejoin the original cluster with kvctl rejoin.", "docs/operate/members.md");
+            case "STRANGE_MESSAGES" -> runbook("Check whether a data directory was copied or is used twice, and then clear the alarm.", "alerts");
+            default -> new Remedy("Read the node's log, and look up the code in the manual of the node's version.", "docs/api/admin.md");
+        };
+    }
+
+    private static Remedy runbook(String text, String name) {
+        return new Remedy(text, "docs/runbooks/" + name + ".md");
+    }
+}

@@ -1,0 +1,38 @@
+package io.canvass.kv.overview;
+
+import java.util.List;
+
+import io.canvass.proto.kv.v1.AlarmsResponse;
+
+/**
+ * The latest answer of each member.
+ *
+ * @param node the node that asked
+ * @param nowMillis that node's wall clock
+ * @param members in the order of their IDs
+ */
+public record Survey(String clusterId, String node, long nowMillis, List<Member> members) {
+    public Survey {
+        members = List.copyOf(members);
+    }
+
+    /** @param url empty if it is unknown */
+    public record Member(String id, boolean voter, String address, String url, Answer answer) {}
+
+    /**
+     * @param response empty if the member is unreachable. Earlier releases send their alarms at most
+     * @param failure a phrase that says why the member is unreachable; empty if it answered
+     * @param askedMillis when the request was sent, on the wall clock of the node that asked
+     * @param answeredMillis when the request ended, on the same clock
+     */
+    public record Answer(AlarmsResponse response, String failure, long askedMillis, long answeredMillis) {
+        public boolean isReachable() {
+            return failure.isEmpty();
+        }
+
+        /** A phrase that says why there is no report. */
+        public String whyNoReport() {
+            return isReachable() ? "its version does not send this report" : failure;
+        }
+    }
+}
