@@ -75,8 +75,8 @@ export class Detail {
                     ${editable ? html`
                         <button class="button small edit" @click=${() => this.#edit(entry)}>${icon('edit')}Edit</button>
                         <button class="button small" @click=${() => this.#askToDelete(entry)}>${icon('trash')}Delete</button>` : nothing}
-                    ${closeLink(address)}
                 </div>
+                ${closeLink(address)}
             </div>
             ${this.#editor ? keyed(this.#editor, this.#editor.view(entry))
                 : !this.#may('read') ? missingRight('read', 'see this key')

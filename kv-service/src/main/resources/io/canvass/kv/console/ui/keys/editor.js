@@ -1,8 +1,9 @@
 // Creates or edits one key. Every save has a condition, so it cannot overwrite a change that the user has not seen.
-import { fromArray } from '../core/bytes.js';
+import { ApiError } from '../core/api.js';
+import { fromArray, toArray } from '../core/bytes.js';
 import { bytes, number } from '../core/format.js';
 import { guard, html, nothing } from '../core/html.js';
-import { connection } from '../core/session.js';
+import { connection, may } from '../core/session.js';
 import { confirm } from '../parts/confirm.js';
 import { icon } from '../parts/icons.js';
 import { banner, errorBanner } from '../parts/states.js';
@@ -72,7 +73,8 @@ export class Editor {
         const conflict = this.#conflictWith(latest);
         const submit = (/** @type {Event} */ event) => {
             event.preventDefault();
-            void this.#submit(conflict);
+            const form = /** @type {HTMLElement} */ (event.currentTarget);
+            void this.#submit(conflict).then(() => form.querySelector('.banner')?.scrollIntoView({ block: 'nearest' }));
         };
         const action = conflict ? conflict.revision ? `Replace revision ${number(conflict.revision)}…` : 'Create it again…'
             : draft.unsure ? 'Save again' : draft.name ? 'Create' : 'Save';
@@ -118,14 +120,15 @@ export class Editor {
 
     /** @param {store.Entry | undefined} conflict */
     #notices(conflict) {
-        const title = !conflict?.revision ? 'This key was deleted while you were editing'
+        const refused = store.isConflict(this.#error);
+        const title = conflict?.revision === 0 ? 'This key was deleted while you were editing'
             : this.#draft.revision === 0 ? 'This key already exists' : 'This key was changed while you were editing';
         const unsure = this.#draft.unsure && !this.#saving;
         return [
-            conflict ? banner('warn', title, unsure ? 'Your text is kept.' : 'Nothing was overwritten, and your text is kept.') : nothing,
+            conflict || refused ? banner('warn', title, unsure ? 'Your text is kept.' : 'Nothing was overwritten, and your text is kept.') : nothing,
             unsure ? banner('warn', 'It is not known whether the key was saved', html`
                 No confirmation arrived. Saving again is safe: the change is applied at most once.`) : nothing,
-            this.#error ? errorBanner(this.#draft.unsure ? 'The last try failed' : 'The key was not saved', this.#error) : nothing,
+            this.#error && !refused ? errorBanner(this.#draft.unsure ? 'The last try failed' : 'The key was not saved', this.#error) : nothing,
             drafts.stored ? nothing : banner('warn', 'This change is too large to survive a reload', 'Save it before you reload.'),
         ];
     }
@@ -137,7 +140,7 @@ export class Editor {
                 <span>Key</span>
                 <input class="input mono" name="key" autocomplete="off" autocapitalize="off" spellcheck="false" ?readonly=${this.#saving}
                     .value=${guard([this], () => typed.text)} @input=${(/** @type {Event} */ event) => {
-                        this.#taken = undefined;
+                        this.#taken = this.#error = undefined;
                         this.#change({ name: { ...typed, text: valueOf(event) }, revision: 0, clusterId: '', lease: undefined });
                     }}>
             </label>
@@ -172,11 +175,13 @@ export class Editor {
     /** @param {string | undefined} lease */
     #leaseField(lease) {
         return lease === undefined ? nothing : html`
-            <label class="row">
+            <label class="keep-lease">
                 <input type="checkbox" .checked=${!this.#draft.detach} ?disabled=${this.#saving}
                     @change=${() => this.#change({ detach: !this.#draft.detach })}>
                 <span>Keep lease <code>${lease}</code>, so that the key still expires</span>
-            </label>`;
+            </label>
+            ${this.#error instanceof ApiError && this.#error.type === 'lease-not-found' ? html`
+                <p class="hint">Only its owner and admins can use a lease. You can save the key without it.</p>` : nothing}`;
     }
 
     /** @param {store.Entry} conflict */
@@ -287,13 +292,11 @@ export class Editor {
             }
             // The cluster stores refusals too, so only a write that may have been applied keeps its idempotency key.
             this.#change({ unsure, attempt: unsure && !store.isConflict(error) ? attempt : undefined });
-            if (!store.isConflict(error)) {
-                throw error;
-            }
-            if (draft.name) {
-                this.#taken = await store.get(key, undefined, this.#scope.signal).catch(() => Promise.reject(error));
+            if (draft.name && store.isConflict(error) && may('read', toArray(key))) {
+                this.#taken = await store.get(key, undefined, this.#scope.signal).catch(() => undefined);
             }
             this.#events.refused();
+            throw error;
         }
     }
 }

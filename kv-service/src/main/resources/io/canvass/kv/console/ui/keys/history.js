@@ -1,6 +1,6 @@
 // The retained versions of a key, and the difference between two of them.
 import { bytes, count, number } from '../core/format.js';
-import { html, live, repeat } from '../core/html.js';
+import { html, live, nothing, repeat } from '../core/html.js';
 import { Remote, Slot } from '../core/remote.js';
 import { empty } from '../parts/states.js';
 import { Pages, whenRead } from '../parts/store.js';
@@ -43,7 +43,7 @@ export class History {
             return html`
                 <div class="table-scroll">
                     <table class="table versions">
-                        <thead><tr><th>From</th><th>To</th><th>Revision</th><th>Change</th><th class="numeric">Size</th></tr></thead>
+                        <thead><tr><th>From</th><th>To</th><th>Revision</th><th>Version</th><th class="numeric">Size</th></tr></thead>
                         <tbody>${repeat(versions, ({ revision }) => revision, (version) => this.#row(version, pair, linkTo))}</tbody>
                     </table>
                 </div>
@@ -67,8 +67,10 @@ export class History {
                 <td>${radio('from')}</td>
                 <td>${radio('to')}</td>
                 <td>${version ? html`<a href=${linkTo(revision)}>${number(revision)}</a>` : number(revision)}</td>
-                <td>${!version ? html`<span class="badge danger">deleted</span>`
-                    : version === 1 ? html`<span class="badge ok">created</span>` : `Version ${number(version)}`}</td>
+                <td>
+                    ${version ? number(version) : html`<span class="badge danger">deleted</span>`}
+                    ${version === 1 ? html`<span class="badge ok">created</span>` : nothing}
+                </td>
                 <td class="numeric muted">${version ? bytes(size) : ''}</td>
             </tr>`;
     }

@@ -68,10 +68,10 @@ class KeysPage {
         const wasCurrent = this.#root.querySelector('.rows [aria-current]');
         this.#address = address;
         this.#draw();
-        if (address.folder !== from.folder || document.activeElement !== this.#searchField()) {
+        if (this.#searchField().value !== (address.search ?? '')) {
             this.#searchField().value = address.search ?? '';
         }
-        if (this.#newKey.content) {
+        if (this.#newKey.content && (from.view !== 'new' || from.key)) {
             this.#focus('.editor [name=key]');
         } else if (address.key && (address.key !== from.key || address.revision !== from.revision)) {
             this.#focus('.detail h2');

@@ -9,7 +9,7 @@ import { toast } from '../parts/toast.js';
 import { BYTES_PER_ROW, hexRow, indentJson, offsetOf, rowsOf } from './formats.js';
 import { asPlainText } from './typing.js';
 
-const CHARS_PER_PART = 20_000;
+const CHARS_PER_PART = 50_000;
 const BYTES_PER_PART = 4096;
 const JSON_COLOURS = /("[^"\\\n]*(?:\\.[^"\\\n]*)*":?|(?<=[ \n])(?:-?\d[\d.eE+-]*|true|false|null))/;
 
@@ -50,7 +50,7 @@ export class ValueView {
                     <div class="row">
                         <span class="hint">${notes.join(' · ')}</span>
                         ${contents.Text !== undefined && navigator.clipboard ? html`
-                            <button type="button" class="button small quiet" @click=${() => copy(value)}>${icon('copy')}Copy</button>` : nothing}
+                            <button type="button" class="button small quiet copy" @click=${() => copy(value)}>${icon('copy')}Copy</button>` : nothing}
                         <button type="button" class="button small quiet" @click=${() => download(this.#key, value)}>${icon('download')}Download</button>
                     </div>
                 </div>
