@@ -1,8 +1,94 @@
-import { render } from '../core/html.js';
-import { loading } from '../parts/states.js';
+import { fetchStatus } from '../core/cluster.js';
+import { html, nothing, render } from '../core/html.js';
+import { poll } from '../core/poll.js';
+import { connection, identity, may } from '../core/session.js';
+import { fetchElections } from '../elections/history.js';
+import { latestElection } from '../elections/latest.js';
+import { icon } from '../parts/icons.js';
+import { loading, missingRight, pollError } from '../parts/states.js';
+import { text } from '../parts/text.js';
+import { downloadBackup } from './backup.js';
+import { charts } from './charts.js';
+import { membersTable } from './members.js';
+import { picture } from './picture.js';
+import { Traffic } from './traffic.js';
+import { successors, transferLeadership } from './transfer.js';
+import { alarms, verdict } from './verdict.js';
 
-/** @param {HTMLElement} root */
-export function mount(root) {
-    render(loading(), root);
+/** @typedef {import('../core/cluster.js').Status} Status */
+
+// Outlives the page, so that the charts continue after a visit to another page.
+const traffic = new Traffic();
+
+/**
+ * @param {HTMLElement} root
+ * @param {import('../core/router.js').PageContext} context
+ */
+export function mount(root, { signal }) {
+    /** @type {Status | undefined} */
+    let status;
+    /** @type {import('../elections/history.js').History | undefined} */
+    let history;
+    /** @type {unknown} */
+    let failure;
+
+    const draw = () => render(html`
+        ${header(status)}
+        ${may('monitor')
+            ? [pollError('The status could not be updated', failure), status ? overview(status, history) : loading()]
+            : html`<div class="card">${missingRight('monitor', 'see the cluster')}</div>`}`, root);
+
+    const refresh = poll(async () => {
+        if (may('monitor')) {
+            [status, history] = await Promise.all([fetchStatus(signal), fetchElections(1, signal)]);
+            failure = undefined;
+            traffic.add(status.members, Date.now());
+            draw();
+        }
+    }, { everyMs: 500, signal, onError: (error) => { failure = error; draw(); } });
+
+    identity.onChange(() => { draw(); refresh(); }, signal);
+    connection.onChange(() => { failure = undefined; draw(); }, signal);
+    draw();
     return {};
+}
+
+/** @param {Status | undefined} status */
+function header(status) {
+    const ready = connection.value === 'ready';
+    return html`
+        <div class="page-header">
+            <div class="row">
+                <h1>Cluster</h1>
+                ${status?.clusterId
+                    ? html`<span class="badge mono" title="Cluster ID ${status.clusterId}">${text(status.clusterId.slice(0, 8))}</span>`
+                    : nothing}
+            </div>
+            <div class="row">
+                ${may('admin') && status && status.quorum.voters > 1 ? html`
+                    <button class="button" ?disabled=${!ready || successors(status).length === 0}
+                        @click=${() => transferLeadership(status)}>${icon('transfer')}Transfer leadership</button>` : nothing}
+                ${may('backup') ? html`
+                    <button class="button" ?disabled=${!ready}
+                        @click=${() => downloadBackup(status)}>${icon('download')}Download backup</button>` : nothing}
+            </div>
+        </div>`;
+}
+
+/**
+ * @param {Status} status
+ * @param {import('../elections/history.js').History | undefined} history
+ */
+function overview(status, history) {
+    return html`
+        ${verdict(status)}
+        ${alarms(status)}
+        <div class="overview live">
+            <section class="card topology" aria-label="Members and links">
+                ${picture(status)}
+                ${history ? latestElection(history) : nothing}
+            </section>
+            ${charts(traffic)}
+        </div>
+        ${membersTable(status)}`;
 }

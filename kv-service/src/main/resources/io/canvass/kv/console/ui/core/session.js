@@ -7,19 +7,26 @@ const CHECK_TIMEOUT_MS = 4000;
 
 /** @typedef {'read' | 'write' | 'lock' | 'monitor' | 'backup' | 'admin'} Right */
 /** @typedef {{right: Right, prefix?: string, prefix64?: string}} Grant */
-/** @typedef {{principal: string, authentication: boolean, rights: Grant[]}} Identity */
+/** @typedef {{node: string, principal: string, authentication: boolean, rights: Grant[]}} Identity */
 
 /**
  * The last accepted identity. It stays when its token is revoked, so that pages keep what they show.
  *
  * @type {State<Identity>}
  */
-export const identity = new State(/** @type {Identity} */ ({ principal: '', authentication: false, rights: [] }));
+export const identity = new State(/** @type {Identity} */ ({ node: '', principal: '', authentication: false, rights: [] }));
 
 /** @typedef {'connecting' | 'ready' | 'gone' | 'needs-token' | 'token-rejected'} Connection */
 
 /** @type {State<Connection>} */
 export const connection = new State(/** @type {Connection} */ ('connecting'));
+
+let answeredAt = 0;
+
+/** When the node last accepted the user, in epoch milliseconds. */
+export function lastAnswerAt() {
+    return answeredAt;
+}
 
 /**
  * @param {Right} right
@@ -66,8 +73,7 @@ export async function signIn(secret) {
     const found = await whoAmI({ Authorization: `Bearer ${secret}` });
     if (found) {
         token.set(secret);
-        identity.set(found);
-        connection.set('ready');
+        accept(found);
     }
     return found !== undefined;
 }
@@ -78,6 +84,13 @@ export function signOut() {
     location.reload();
 }
 
+/** @param {Identity} found */
+function accept(found) {
+    answeredAt = Date.now();
+    identity.set(found);
+    connection.set('ready');
+}
+
 async function check() {
     const sent = token.get();
     try {
@@ -86,9 +99,14 @@ async function check() {
             return;
         }
         if (found) {
-            identity.set(found);
+            accept(found);
+        } else if (sent !== null) {
+            // Each further request with this token would be audited as a denial.
+            token.clear();
+            connection.set('token-rejected');
+        } else if (connection.value !== 'token-rejected') {
+            connection.set('needs-token');
         }
-        connection.set(found ? 'ready' : sent === null ? 'needs-token' : 'token-rejected');
     } catch (error) {
         // Any other error, such as a rate limit, comes from a node that is running.
         if (error instanceof ApiError && ['unreachable', 'starting', 'draining'].includes(error.type)) {
@@ -102,12 +120,7 @@ async function check() {
  * @returns {Promise<Identity | undefined>}
  */
 async function whoAmI(headers) {
-    try {
-        return await requestJson('v1/auth/whoami', { headers, timeoutMs: CHECK_TIMEOUT_MS });
-    } catch (error) {
-        if (error instanceof ApiError && error.status === 401) {
-            return undefined;
-        }
-        throw error;
-    }
+    /** @type {Identity & {accepted: boolean}} */
+    const answer = await requestJson('v1/auth/check', { headers, timeoutMs: CHECK_TIMEOUT_MS });
+    return answer.accepted ? answer : undefined;
 }

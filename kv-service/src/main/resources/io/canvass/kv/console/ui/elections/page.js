@@ -1,8 +1,70 @@
-import { render } from '../core/html.js';
-import { loading } from '../parts/states.js';
+import { count, list } from '../core/format.js';
+import { html, nothing, render, repeat } from '../core/html.js';
+import { poll } from '../core/poll.js';
+import { connection, identity, may } from '../core/session.js';
+import { empty, loading, missingRight, pollError } from '../parts/states.js';
+import { text } from '../parts/text.js';
+import { entry } from './entry.js';
+import { guide } from './guide.js';
+import { fetchElections } from './history.js';
 
-/** @param {HTMLElement} root */
-export function mount(root) {
-    render(loading(), root);
+/** @typedef {import('./history.js').History} History */
+
+const LIMIT = 50;
+
+/**
+ * @param {HTMLElement} root
+ * @param {import('../core/router.js').PageContext} context
+ */
+export function mount(root, { signal }) {
+    /** @type {History | undefined} */
+    let history;
+    /** @type {unknown} */
+    let failure;
+    /** @type {Set<string>} an entry opens when it arrives as the newest, and only the user closes it */
+    const opened = new Set();
+
+    const draw = () => render(html`
+        <div class="page-header">
+            <div><h1>Elections</h1><p>Every change of leader, and every election that Pre-Vote prevented.</p></div>
+        </div>
+        ${may('monitor') ? html`
+            ${pollError('The elections could not be updated', failure)}
+            <div class="elections">${history ? timeline(history, opened) : loading()}${guide(history)}</div>`
+        : html`<div class="card">${missingRight('monitor', 'see elections')}</div>`}`, root);
+
+    const refresh = poll(async () => {
+        if (may('monitor')) {
+            history = await fetchElections(LIMIT, signal);
+            failure = undefined;
+            history.items.slice(0, 1).forEach(({ id }) => opened.add(id));
+            draw();
+        }
+    }, { everyMs: 1000, signal, onError: (error) => { failure = error; draw(); } });
+
+    identity.onChange(() => { draw(); refresh(); }, signal);
+    connection.onChange(() => { failure = undefined; draw(); }, signal);
+    draw();
     return {};
+}
+
+/**
+ * @param {History} history
+ * @param {Set<string>} opened
+ */
+function timeline({ items, more, silent, time }, opened) {
+    const now = Date.parse(time);
+    return html`
+        <section class="stack live" aria-label="Timeline">
+            ${repeat(items, ({ id }) => id, (election) => entry(election, now, opened))}
+            ${items.length > 0 ? nothing : html`
+                <div class="card">
+                    ${empty('crown', 'No elections recorded', 'Transfer leadership or stop the leader, and the election appears here.')}
+                </div>`}
+            <p class="hint">
+                ${more ? `These are the latest ${count(items.length, 'entry', 'entries')}.` : nothing}
+                Members remember elections until they restart.
+                ${silent.length === 0 ? nothing : html`The records of ${text(list(silent.map(({ node }) => node)))} are not available.`}
+            </p>
+        </section>`;
 }

@@ -1,4 +1,5 @@
-import { html, render } from '../core/html.js';
+import { html } from '../core/html.js';
+import { createDialog } from './dialog.js';
 
 /**
  * Asks before an action. The focus starts on Cancel, and Escape cancels.
@@ -8,24 +9,14 @@ import { html, render } from '../core/html.js';
  * @returns {Promise<boolean>}
  */
 export function confirm({ title, body, action, tone = 'primary' }) {
-    const dialog = createDialog();
-    render(html`
-        <form method="dialog">
-            <h2 id="dialog-title">${title}</h2>
-            <div class="stack">${body}</div>
-            <footer>
-                <button class="button" autofocus>Cancel</button>
-                <button class="button ${tone}" value="yes">${action}</button>
-            </footer>
-        </form>`, dialog);
-    dialog.showModal();
-    return new Promise((resolve) => dialog.addEventListener('close', () => resolve(dialog.returnValue === 'yes')));
-}
-
-/** Adds a dialog that removes itself when it closes. Its heading must have the ID `dialog-title`. */
-export function createDialog() {
-    const dialog = document.body.appendChild(document.createElement('dialog'));
-    dialog.setAttribute('aria-labelledby', 'dialog-title');
-    dialog.addEventListener('close', () => dialog.remove());
-    return dialog;
+    const dialog = createDialog(title);
+    let confirmed = false;
+    const accept = () => {
+        confirmed = true;
+        dialog.close();
+    };
+    dialog.show(body, html`
+        <button class="button" autofocus @click=${dialog.close}>Cancel</button>
+        <button class="button ${tone}" @click=${accept}>${action}</button>`);
+    return new Promise((resolve) => dialog.signal.addEventListener('abort', () => resolve(confirmed)));
 }

@@ -1,7 +1,7 @@
 // What a page shows in place of data, or above it.
 import { ApiError } from '../core/api.js';
 import { html, nothing } from '../core/html.js';
-import { identity } from '../core/session.js';
+import { connection, identity } from '../core/session.js';
 import { icon } from './icons.js';
 import { text } from './text.js';
 
@@ -29,6 +29,16 @@ export function errorBanner(title, error) {
     return banner(unknown ? 'warn' : 'danger', title, html`
         ${text(error instanceof Error ? error.message : String(error))}
         ${unknown ? 'The change may have been applied. Check before you try again.' : nothing}`);
+}
+
+/**
+ * Like {@link errorBanner}, for a poll. It shows nothing for the errors that the shell explains.
+ *
+ * @param {unknown} title
+ * @param {unknown} error undefined if the last run succeeded
+ */
+export function pollError(title, error) {
+    return error === undefined || connection.value !== 'ready' ? nothing : errorBanner(title, error);
 }
 
 /**

@@ -1,30 +1,51 @@
 // Everything around the page: the header, the notices and the token prompt.
 import { token } from '../core/api.js';
+import { fetchStatus, neighbours } from '../core/cluster.js';
 import { find, html, nothing, render } from '../core/html.js';
+import { poll } from '../core/poll.js';
 import { currentPage } from '../core/router.js';
-import { connection, identity, signOut } from '../core/session.js';
+import { connection, identity, may, signOut } from '../core/session.js';
+import { icon } from '../parts/icons.js';
 import { text } from '../parts/text.js';
+import { notice } from './notice.js';
+import { startSignIn } from './sign-in.js';
+
+const NEIGHBOURS_EVERY_MS = 30_000;
 
 /** @param {import('../core/router.js').Page[]} pages */
 export function startFrame(pages) {
+    const openSignIn = startSignIn();
     const draw = () => {
         document.body.dataset['connection'] = connection.value;
         render(header(pages), find(document, '#header', HTMLElement));
+        render(notice(openSignIn), find(document, '#notices', HTMLElement));
     };
-    [connection, identity, currentPage].forEach((state) => state.onChange(draw));
+    [connection, identity, currentPage, neighbours].forEach((state) => state.onChange(draw));
+    addEventListener('hashchange', draw);
     draw();
+
+    const { signal } = new AbortController();
+    poll(async () => {
+        if (may('monitor')) {
+            await fetchStatus(signal);
+        }
+    }, { everyMs: NEIGHBOURS_EVERY_MS, signal, onError: () => { /* The last known members remain. */ } });
 }
 
 /** @param {import('../core/router.js').Page[]} pages */
 function header(pages) {
+    const { node } = identity.value;
     return html`
-        <a class="brand" href="#/cluster"><img src="icon.svg" alt="" width="22" height="22">Canvass</a>
+        <span class="brand"><img src="icon.svg" alt="" width="22" height="22">Canvass</span>
         <nav aria-label="Pages">
             ${pages.map(({ name, title }) => html`
                 <a href="#/${name}" aria-current=${name === currentPage.value ? 'page' : nothing}>${title}</a>`)}
         </nav>
         <div class="account">
-            ${identity.value.authentication ? text(identity.value.principal) : nothing}
+            ${node ? html`<span title="The node that serves this console">${icon('server')}${text(node)}</span>` : nothing}
+            ${identity.value.authentication
+                ? html`<span class="principal" title="Signed in">${icon('user')}${text(identity.value.principal)}</span>`
+                : nothing}
             ${token.get() === null ? nothing : html`<button class="button small" @click=${signOut}>Sign out</button>`}
         </div>`;
 }

@@ -1,0 +1,113 @@
+// The members on a ring, with their links. Positions are percentages, so that text keeps its size on any screen.
+import { number } from '../core/format.js';
+import { html, nothing, svg } from '../core/html.js';
+import { iconPath } from '../parts/icons.js';
+import { plainText } from '../parts/text.js';
+import { linkBetween, pairs, roleOf } from './roles.js';
+
+/** @typedef {import('../core/cluster.js').Status} Status */
+/** @typedef {{member: import('../core/cluster.js').Member, x: number, y: number}} Place x in percent, y in pixels */
+
+const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
+const MIN_HEIGHT = 280;
+const ROW_HEIGHT = 92;
+const MARGIN = 60;
+const MAX_NAME_LENGTH = 12;
+// A larger ring shows only the leader's links and the broken links between running members.
+const MAX_FULL_MESH = 5;
+
+/** @param {Status} status */
+export function picture(status) {
+    const lastRow = Math.floor(status.members.length / 2);
+    const height = Math.max(MIN_HEIGHT, lastRow * ROW_HEIGHT + 2 * MARGIN);
+    const places = ring(status.members, height);
+    const summary = status.members.map((member) => `${member.id}: ${roleOf(member, status).label}`).join(', ');
+    return html`
+        <div class="card-header">
+            <h2>Topology</h2>
+            <div class="legend" aria-hidden="true">
+                ${[['leading', 'Replicating'], ['up', 'Connected'], ['silent', 'Silent'], ['down', 'Down']].map(([kind, label]) => html`
+                    <span><svg width="18" height="4" class="link ${kind}"><line x2="18" y1="2" y2="2"></line></svg>${label}</span>`)}
+            </div>
+        </div>
+        <div class="canvas">
+            <svg width="100%" height=${height} role="img" aria-label=${plainText(summary)}>
+                ${pairs(places).map(([one, other]) => link(one, other, status))}
+                ${places.map((place) => card(place, status))}
+            </svg>
+        </div>`;
+}
+
+/**
+ * Members keep their places when roles change. Rows are evenly spaced, so that cards never overlap.
+ *
+ * @param {Status['members']} members
+ * @param {number} height
+ * @returns {Place[]}
+ */
+function ring(members, height) {
+    const size = members.length;
+    return members.map((member, index) => {
+        if (size <= 2) {
+            return { member, x: size === 1 ? 50 : 22 + 56 * index, y: height / 2 };
+        }
+        const row = Math.min(index, size - index);
+        const side = row === 0 || 2 * row === size ? 0 : Math.sign(size / 2 - index);
+        const x = 50 + side * Math.max(19, 31 * Math.sin((2 * Math.PI * row) / size));
+        return { member, x, y: MARGIN + (row / Math.floor(size / 2)) * (height - 2 * MARGIN) };
+    });
+}
+
+/**
+ * @param {Place} one
+ * @param {Place} other
+ * @param {Status} status
+ */
+function link(one, other, { leader, members }) {
+    const state = linkBetween(one.member, other.member);
+    const ends = [one.member, other.member];
+    const leads = ends.some(({ id }) => id === leader);
+    const surprising = state !== 'up' && ends.every((member) => member.state !== 'unreachable');
+    if (!state || !(leads || surprising || members.length <= MAX_FULL_MESH)) {
+        return nothing;
+    }
+    return svg`
+        <g class="link ${leads && state === 'up' ? 'leading' : state}">
+            <title>${plainText(`${one.member.id} and ${other.member.id}: ${state}`)}</title>
+            <line x1="${one.x}%" y1=${one.y} x2="${other.x}%" y2=${other.y}></line>
+            ${state === 'up' ? nothing : svg`
+                <svg x="${(one.x + other.x) / 2}%" y=${(one.y + other.y) / 2}>
+                    <circle r="9"></circle>
+                    <path class="icon" transform="scale(.75) translate(-8 -8)" d=${iconPath(state === 'down' ? 'cross' : 'minus')}></path>
+                </svg>`}
+        </g>`;
+}
+
+/**
+ * @param {Place} place
+ * @param {Status} status
+ */
+function card({ member, x, y }, status) {
+    const role = roleOf(member, status);
+    const name = plainText(member.id);
+    const facts = [
+        member.epoch === undefined ? '' : `epoch ${number(member.epoch)}`,
+        member.lag === undefined ? '' : `lag ${COMPACT.format(member.lag)}`,
+    ];
+    return svg`
+        <svg x="${x}%" y=${y} class="node ${role.tone} ${member.state} ${member.voter ? '' : 'observer'}">
+            <title>${name}</title>
+            <g>
+                <rect x="-59" y="-31" width="118" height="62" rx="8"></rect>
+                <text class="node-name" x="-49" y="-12">${shortened(name)}</text>
+                <path class="icon" transform="translate(-50 -5.5) scale(.72)" d=${iconPath(role.icon)}></path>
+                <text class="node-role" x="-35" y="4">${plainText(role.label)}</text>
+                <text class="node-facts" x="-49" y="21">${facts.filter(Boolean).join(' · ')}</text>
+            </g>
+        </svg>`;
+}
+
+/** @param {string} name names in a cluster mostly differ at their end */
+function shortened(name) {
+    return name.length <= MAX_NAME_LENGTH ? name : `${name.slice(0, 5)}…${name.slice(6 - MAX_NAME_LENGTH)}`;
+}

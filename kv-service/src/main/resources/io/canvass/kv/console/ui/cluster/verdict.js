@@ -1,0 +1,118 @@
+// What an operator must know first: whether the cluster works, what it survives, and what to do.
+import { count, list, number } from '../core/format.js';
+import { html, nothing } from '../core/html.js';
+import { connection } from '../core/session.js';
+import { icon } from '../parts/icons.js';
+import { text } from '../parts/text.js';
+import { linkBetween, pairs } from './roles.js';
+
+/** @typedef {import('../core/cluster.js').Status} Status */
+/** @typedef {{tone: import('../parts/states.js').Tone, title: string, detail: string, remedy?: unknown}} Verdict */
+
+/** @param {Status} status */
+export function verdict(status) {
+    const known = judge(status);
+    const current = connection.value === 'ready';
+    const { tone, title, detail, remedy } = current
+        ? known
+        : { tone: 'neutral', title: 'State unknown', detail: `Last known state: ${known.title}.`, remedy: undefined };
+    const { reachable, voters } = status.quorum;
+    return html`
+        <section class="card verdict ${tone}" aria-label="Verdict">
+            <span class="verdict-icon">${icon(current ? known.tone : 'clock')}</span>
+            <div class="verdict-text">
+                <h2 aria-live="polite">${text(title)}</h2>
+                <p>${text(detail)}</p>
+                ${remedy ? html`<p class="remedy">${remedy}</p>` : nothing}
+            </div>
+            <dl class="facts live">
+                <div><dt>Leader</dt><dd>${status.leader === null ? 'None' : text(status.leader)}</dd></div>
+                <div><dt>Epoch</dt><dd>${number(status.epoch)}</dd></div>
+                <div><dt>Voters up</dt><dd>${reachable} of ${voters}</dd></div>
+                <div><dt>Can lose</dt><dd>${count(Math.max(status.failureTolerance, 0), 'voter')}</dd></div>
+            </dl>
+        </section>`;
+}
+
+/** @param {Status} status */
+export function alarms(status) {
+    return status.alarms.length === 0 ? nothing : html`
+        <section class="card alarms live" aria-label="Alarms">
+            ${status.alarms.map((alarm) => html`
+                <div class="alarm">
+                    <h3 class="row"><span class="badge warn">${icon('warn')}${text(alarm.code)}</span>${text(alarm.node)}</h3>
+                    <div>
+                        <p class="muted">${text(alarm.detail)}</p>
+                        <p><b>What to do:</b> ${text(alarm.remedy)}
+                            ${alarm.runbook ? html`See <code>${text(alarm.runbook)}</code>.` : nothing}</p>
+                    </div>
+                </div>`)}
+        </section>`;
+}
+
+/**
+ * @param {Status} status
+ * @returns {Verdict}
+ */
+function judge(status) {
+    if (status.failureTolerance < 0) {
+        return lostMajority(status);
+    }
+    if (status.leader === null) {
+        return { tone: 'danger', title: 'No leader', detail: `${status.noLeader ?? ''} Writes wait until one is elected.`.trim() };
+    }
+    const [title, ...others] = troubles(status);
+    const detail = [...others.map((trouble) => `${trouble}.`), tolerance(status)].join(' ');
+    return title === undefined ? { tone: 'ok', title: 'Healthy', detail } : { tone: 'warn', title, detail };
+}
+
+/**
+ * @param {Status} status
+ * @returns {Verdict}
+ */
+function lostMajority({ leader, noLeader, members, node, quorum, failureTolerance }) {
+    const missing = members.filter(({ voter, state }) => voter && state === 'unreachable').map(({ id }) => id);
+    return {
+        tone: 'danger',
+        title: leader === null ? 'No leader: the majority is lost' : 'The majority is lost',
+        detail: `Writes need ${quorum.needed} of the ${quorum.voters} voters. ${noLeader ?? ''}`.trim(),
+        remedy: html`
+            <b>What to do:</b> Bring back ${count(-failureTolerance, 'voter')}.
+            ${missing.length > 0 ? html`Check ${text(list(missing))}, and the network of ${text(node)}.` : nothing}
+            If they cannot return, see <code>docs/runbooks/lost-majority.md</code>.`,
+    };
+}
+
+/**
+ * @param {Status} status
+ * @returns {string[]} the most serious first
+ */
+function troubles({ members, alarms: raised }) {
+    const running = members.filter(({ state }) => state !== 'unreachable');
+    const broken = pairs(running).filter(([one, other]) => (linkBetween(one, other) ?? 'up') !== 'up');
+    return [
+        are(members.filter(({ state }) => state === 'unreachable'), 'unreachable'),
+        raised.length > 0 ? `${count(raised.length, 'alarm needs', 'alarms need')} attention` : '',
+        are(running.filter(({ notReady }) => notReady), 'not ready'),
+        broken.length > 0 ? `${count(broken.length, 'link is', 'links are')} broken` : '',
+    ].filter(Boolean);
+}
+
+/**
+ * @param {{id: string}[]} members
+ * @param {string} state
+ */
+function are(members, state) {
+    return members.length === 0 ? '' : `${list(members.map(({ id }) => id))} ${members.length === 1 ? 'is' : 'are'} ${state}`;
+}
+
+/** @param {Status} status */
+function tolerance({ failureTolerance, quorum }) {
+    if (failureTolerance > 0) {
+        const more = quorum.reachable < quorum.voters ? 'more ' : '';
+        return `The cluster survives ${count(failureTolerance, `${more}failure`)}.`;
+    }
+    return quorum.voters < 3
+        ? `With ${count(quorum.voters, 'voter')}, the cluster survives no failure. That takes three voters.`
+        : 'The cluster has a leader, but it survives no further failure.';
+}

@@ -1,0 +1,63 @@
+// The cluster's status, as GET /v1/cluster/status reports it.
+import { requestJson } from './api.js';
+import { State } from './state.js';
+
+/**
+ * @typedef {object} Status
+ * @property {string | null} clusterId
+ * @property {string} node the node that answered
+ * @property {string} time
+ * @property {string | null} leader
+ * @property {string} [noLeader] why there is no leader
+ * @property {number} epoch
+ * @property {{voters: number, observers: number, needed: number, reachable: number}} quorum
+ * @property {number} failureTolerance negative if the majority is lost
+ * @property {Member[]} members
+ * @property {Alarm[]} alarms
+ */
+
+/**
+ * @typedef {object} Member only a reporting member has the fields from `role` on
+ * @property {string} id
+ * @property {boolean} voter
+ * @property {string} address
+ * @property {string | null} url
+ * @property {'reporting' | 'not-reporting' | 'unreachable'} state
+ * @property {string} [detail]
+ * @property {number} [lag]
+ * @property {string} [role]
+ * @property {number} [epoch]
+ * @property {string} [notReady]
+ * @property {string} [version]
+ * @property {string} [startedAt]
+ * @property {{freeBytes: number, totalBytes: number, usedBytes: number, low: boolean}} [disk]
+ * @property {Link[]} [links]
+ * @property {Counters} [requests]
+ */
+
+/** @typedef {{to: string, state: 'up' | 'silent' | 'down', detail?: string}} Link */
+/** @typedef {{node: string, code: string, detail: string, remedy: string, runbook?: string}} Alarm */
+/** @typedef {{count: number, sumMs: number, buckets: {leMs: number, count: number}[]}} Latency buckets are cumulative */
+/** @typedef {{atMs: number, total: number, failed: number, latency: Latency}} Counters */
+
+/** The other members' consoles, as last reported. They are needed once this node is gone. */
+export const neighbours = new State(/** @type {{id: string, url: string}[]} */ ([]));
+
+/** @param {AbortSignal} signal */
+export async function fetchStatus(signal) {
+    /** @type {Status} */
+    const status = await requestJson('v1/cluster/status', { signal });
+    neighbours.set(status.members.flatMap((member) => {
+        const url = consoleUrl(member);
+        return url && member.id !== status.node ? [{ id: member.id, url }] : [];
+    }));
+    return status;
+}
+
+/**
+ * @param {Member} member
+ * @returns {string | undefined} always an HTTP URL, so it is safe in a link
+ */
+export function consoleUrl({ url }) {
+    return url !== null && /^https?:\/\//.test(url) ? `${url}/ui/` : undefined;
+}

@@ -1,0 +1,125 @@
+// One election: a summary that opens into its steps.
+import { ago, count, duration, number, time } from '../core/format.js';
+import { html, nothing } from '../core/html.js';
+import { icon } from '../parts/icons.js';
+import { text } from '../parts/text.js';
+import { cause, headline, outcome } from './wording.js';
+
+/** @typedef {import('./history.js').Election} Election */
+/** @typedef {import('./history.js').Round} Round */
+
+/**
+ * @param {Election} election
+ * @param {number} now the node's time
+ * @param {Set<string>} opened
+ */
+export function entry(election, now, opened) {
+    const { title, cost, tone, icon: iconName } = headline(election);
+    const { startedAt, endedAt, rounds, omittedRounds, reason } = election;
+    return html`
+        <details class="card election" ?open=${opened.has(election.id)}>
+            <summary>
+                <span class="election-icon ${tone}">${icon(iconName)}</span>
+                <span class="election-title">
+                    <h2>${text(title)}</h2>
+                    <span class="muted">${text([cause(election), cost].filter(Boolean).join(' · '))}</span>
+                </span>
+                <span class="election-time">
+                    <time datetime=${startedAt}>${time(startedAt)}</time>
+                    <span class="muted">${endedAt ? ago(now - Date.parse(endedAt)) : 'in progress'}</span>
+                </span>
+                ${icon('chevron')}
+            </summary>
+            <div class="election-body">
+                ${leadership(election)}
+                <ol class="steps">
+                    ${step('', 'neutral', html`<h3>${text(cause(election))}</h3>${reason ? html`<p>${text(reason)}</p>` : nothing}`)}
+                    ${rounds.map(round)}
+                    ${omittedRounds > 0 ? step('', 'neutral', html`<p>${count(omittedRounds, 'more round')} not recorded.</p>`) : nothing}
+                    ${result(election, tone)}
+                </ol>
+            </div>
+        </details>`;
+}
+
+/**
+ * Who led before, during and after. A prevented election leaves the bar unbroken.
+ *
+ * @param {Election} election
+ */
+function leadership({ kind, leader, epoch, formerLeader, formerEpoch = 0, leaderlessMs }) {
+    const term = (/** @type {string} */ style, /** @type {string} */ name, /** @type {string} */ note) =>
+        html`<div class=${style}><b>${text(name)}</b> <span>${note}</span></div>`;
+    if (kind === 'prevented') {
+        return leader ? html`<div class="leadership">${term('ok', `${leader} leads`, `epoch ${number(epoch)}, without a break`)}</div>` : nothing;
+    }
+    return html`
+        <div class="leadership">
+            ${formerLeader ? term('neutral', `${formerLeader} led`, `epoch ${number(formerEpoch)}`) : nothing}
+            ${term('warn gap', 'No leader', leaderlessMs === undefined ? '' : duration(leaderlessMs))}
+            ${leader ? term('info', `${leader} leads`, `epoch ${number(epoch)}`) : nothing}
+        </div>`;
+}
+
+/**
+ * @param {string} offset
+ * @param {string} tone
+ * @param {unknown} content
+ */
+function step(offset, tone, content) {
+    return html`<li><span class="offset">${offset}</span><span class="dot ${tone}"></span><div>${content}</div></li>`;
+}
+
+/** @param {Round} one */
+function round(one) {
+    const { phase, candidate, epoch, needed, answers } = one;
+    const tone = one.outcome === 'WON' ? 'ok' : 'neutral';
+    const granted = answers.filter(({ answer, late }) => answer === 'granted' && !late).length;
+    return step(`+${duration(one.afterMs)}`, tone, html`
+        <div class="row">
+            <h3>${phase === 'PRE_VOTE' ? 'Pre-vote' : 'Vote'}</h3>
+            <span class="badge ${tone}">${text(outcome(one))}</span>
+            <span class="hint">
+                ${needed === undefined || one.source === 'voters' ? nothing : `${granted} yes, ${needed} needed`}
+                ${one.count > 1 ? `(${number(one.count)} rounds like this)` : nothing}
+            </span>
+        </div>
+        <p>
+            ${text(candidate)} asked: ${phase === 'PRE_VOTE' ? '“Would you vote for me?”' : `“Vote for me in epoch ${number(epoch)}.”`}
+            ${one.source === 'voters' ? 'Only the voters’ records of this round are available.' : nothing}
+        </p>
+        <ul class="answers">${answers.map((answer) => ballot(answer, candidate))}</ul>`);
+}
+
+/**
+ * @param {import('./history.js').Answer} answer
+ * @param {string} candidate
+ */
+function ballot({ voter, answer, detail, late }, candidate) {
+    const [tone, mark, word] = answer === 'granted' ? ['ok', icon('check'), 'Yes']
+        : answer === 'refused' ? ['danger', icon('cross'), 'No']
+        : ['neutral', icon('minus'), 'No answer'];
+    const notes = [detail, voter === candidate ? 'Its own vote.' : '', late ? 'Not received in time.' : ''].filter(Boolean);
+    return html`
+        <li class="${tone} ${answer}">
+            <b>${text(voter)}</b> <span class="toned">${mark} ${word}</span>
+            ${notes.length > 0 ? html`<span class="hint">${text(notes.join(' '))}</span>` : nothing}
+        </li>`;
+}
+
+/**
+ * @param {Election} election
+ * @param {string} tone
+ */
+function result({ kind, leader, candidate = '', epoch, startedAt, endedAt, refusals }, tone) {
+    const offset = endedAt ? `+${duration(Date.parse(endedAt) - Date.parse(startedAt))}` : 'now';
+    if (kind === 'prevented') {
+        return step(offset, tone, html`
+            <h3>The epoch stayed at ${number(epoch)}</h3>
+            ${refusals.map(({ voter, count: times, detail }) => html`<p>${text(`${voter} refused ${count(times, 'time')}: ${detail}`)}</p>`)}
+            <p>Without Pre-Vote, ${text(candidate)} would have raised the epoch and forced an election.</p>`);
+    }
+    return step(offset, tone, leader
+        ? html`<h3>${text(leader)} became the leader of epoch ${number(epoch)}</h3>`
+        : html`<h3>Waiting for a majority</h3><p>A failed pre-vote changes nothing, so the nodes keep asking.</p>`);
+}

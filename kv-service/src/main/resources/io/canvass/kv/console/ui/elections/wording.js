@@ -1,0 +1,67 @@
+// The API's codes in plain words. A code of a later release is shown as it is.
+import { count, duration } from '../core/format.js';
+
+/** @typedef {import('./history.js').Election} Election */
+
+const CAUSES = new Map([
+    ['STARTED', 'A node started'],
+    ['LEADER_SILENT', 'The leader fell silent'],
+    ['LEADER_GONE', 'The leader’s process ended'],
+    ['LEADER_RESIGNED', 'The leader resigned'],
+    ['TRANSFER_ORDERED', 'Leadership was transferred'],
+    ['OTHER_TAKES_OVER', 'Leadership was transferred'],
+    ['OTHER_CAMPAIGNS', 'Another node asked for votes'],
+    ['OTHER_LEADS', 'Another node became leader'],
+    ['HIGHER_EPOCH', 'A node had a higher epoch'],
+    ['QUORUM_LOST', 'The leader lost its majority'],
+    ['DISK_STALLED', 'The leader’s disk stalled'],
+    ['STORAGE_FAILED', 'The leader’s storage failed'],
+    ['RESIGNED', 'The leader resigned'],
+    ['REMOVED', 'The leader was removed'],
+]);
+
+const OUTCOMES = new Map([
+    ['WON', 'Won'],
+    ['LOST', 'Lost'],
+    ['TIMED_OUT', 'No majority in time'],
+    ['ENDED_BY_LEADER_CONTACT', 'Ended: the leader was heard'],
+    ['HIGHER_EPOCH', 'Ended: a higher epoch exists'],
+    ['GUARD_REFUSED', 'Ended: the answers were outdated'],
+    ['UNSUPPORTED_VERSION', 'Skipped: a voter has no Pre-Vote'],
+    ['VOTED_FOR_OTHER', 'Ended: it voted for another node'],
+    ['LEADER_NAMED', 'Ended: a voter named the leader'],
+    ['TRANSFER', 'Ended by a transfer'],
+    ['UNKNOWN', 'Outcome not recorded'],
+]);
+
+/** @param {Election} election */
+export function cause({ kind, cause: code, candidate }) {
+    if (kind === 'prevented' && (code === 'LEADER_SILENT' || code === 'LEADER_GONE')) {
+        return `${candidate} lost contact with the leader`;
+    }
+    return code === undefined ? 'The cause was not recorded' : (CAUSES.get(code) ?? code);
+}
+
+/** @param {import('./history.js').Round} round */
+export function outcome({ outcome: code }) {
+    return OUTCOMES.get(code) ?? code;
+}
+
+/**
+ * @param {Election} election
+ * @returns {{title: string, cost: string, tone: string, icon: import('../parts/icons.js').IconName}}
+ */
+export function headline({ kind, leader, formerLeader, candidate, leaderlessMs, count: attempts = 1 }) {
+    if (kind === 'prevented') {
+        const title = `Election prevented${leader ? `: ${leader} stayed leader` : ''}`;
+        return { title, cost: `${count(attempts, 'pre-vote')} of ${candidate} failed`, tone: 'ok', icon: 'shield' };
+    }
+    const cost = leaderlessMs === undefined ? '' : `${duration(leaderlessMs)} without a leader`;
+    if (!leader) {
+        return { title: 'No leader elected yet', cost, tone: 'warn', icon: 'clock' };
+    }
+    const title = !formerLeader ? `${leader} was elected`
+        : formerLeader === leader ? `${leader} was elected again`
+        : `${leader} took over from ${formerLeader}`;
+    return { title, cost, tone: 'info', icon: 'crown' };
+}

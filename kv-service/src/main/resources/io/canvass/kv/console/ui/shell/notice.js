@@ -1,0 +1,40 @@
+// The banner that explains why the page is no longer updated.
+import { neighbours } from '../core/cluster.js';
+import { time } from '../core/format.js';
+import { html, nothing } from '../core/html.js';
+import { currentPage } from '../core/router.js';
+import { connection, identity, lastAnswerAt } from '../core/session.js';
+import { icon } from '../parts/icons.js';
+import { banner } from '../parts/states.js';
+import { text } from '../parts/text.js';
+
+/** @param {() => void} openSignIn */
+export function notice(openSignIn) {
+    if (connection.value === 'gone') {
+        return nodeGone();
+    }
+    if (connection.value === 'ready' || !currentPage.value) {
+        return nothing;
+    }
+    return banner('warn', 'You are signed out', html`
+        This page is no longer updated. Text that you typed is kept.
+        <div class="row"><button class="button" @click=${openSignIn}>Sign in again</button></div>`);
+}
+
+function nodeGone() {
+    const { node } = identity.value;
+    const others = neighbours.value;
+    const advice = others.length === 0
+        ? 'If the cluster has other members, each of them serves this console too.'
+        : `The other members may still be running${identity.value.authentication ? ', and will ask for your token' : ''}.`;
+    return banner('danger', html`${node ? text(node) : 'The node'}, which serves this console, is not answering`, html`
+        ${currentPage.value ? `The data below is from ${time(lastAnswerAt())}.` : nothing}
+        This tab reconnects by itself. ${advice}
+        ${others.length === 0 ? nothing : html`
+            <div class="row">
+                ${others.map(({ id, url }) => html`
+                    <a class="button" href=${url + location.hash} target="_blank" rel="noreferrer">
+                        <span>Continue on ${text(id)}</span>${icon('external')}
+                    </a>`)}
+            </div>`}`);
+}
