@@ -19,15 +19,15 @@ export function charts(traffic) {
         <section class="card chart" aria-labelledby="requests-title">
             <h2 id="requests-title">Requests</h2>
             <p class="row spread">
-                <span><b>${last ? decimal(last.rate) : '–'}</b> per second</span>
-                ${anyFailed ? html`<span class="danger toned">┄ ${decimal(last?.failedRate ?? 0)} failing</span>` : nothing}
+                <span>${last ? html`<b>${decimal(last.rate)}</b> per second` : 'Measuring…'}</span>
+                ${anyFailed ? html`<span class="danger toned">${decimal(last?.failedRate ?? 0)} failing (dotted)</span>` : nothing}
             </p>
             ${plot(rates, anyFailed ? failures : [], end, decimal)}
         </section>
         <section class="card chart" aria-labelledby="latency-title">
             <h2 id="latency-title">Latency</h2>
             <p class="row spread">
-                <span><b>${mean ? duration(mean.value) : '–'}</b> ${mean ? 'mean' : 'no requests'}</span>
+                <span>${mean ? html`<b>${duration(mean.value)}</b> mean` : 'No requests measured yet'}</span>
                 ${p99Ms === undefined ? nothing : html`<span>99% within ${duration(p99Ms)}</span>`}
             </p>
             ${plot(means, [], end, duration)}

@@ -34,9 +34,10 @@ export function mount(root, { signal }) {
 
     const draw = () => render(html`
         ${header(status)}
-        ${may('monitor')
-            ? [pollError('The status could not be updated', failure), status ? overview(status, history) : loading()]
-            : html`<div class="card">${missingRight('monitor', 'see the cluster')}</div>`}`, root);
+        ${may('monitor') ? html`
+            ${pollError('The status could not be updated', failure)}
+            ${status ? [verdict(status, failure), overview(status, history)] : failure ? nothing : loading()}`
+        : html`<div class="card">${missingRight('monitor', 'see the cluster')}</div>`}`, root);
 
     const refresh = poll(async () => {
         if (may('monitor')) {
@@ -81,7 +82,6 @@ function header(status) {
  */
 function overview(status, history) {
     return html`
-        ${verdict(status)}
         ${alarms(status)}
         <div class="overview live">
             <section class="card topology" aria-label="Members and links">

@@ -6,14 +6,15 @@ import { plainText } from '../parts/text.js';
 import { linkBetween, pairs, roleOf } from './roles.js';
 
 /** @typedef {import('../core/cluster.js').Status} Status */
-/** @typedef {{member: import('../core/cluster.js').Member, x: number, y: number}} Place x in percent, y in pixels */
+/** @typedef {{x: number, y: number}} Point x in percent, y in pixels */
+/** @typedef {Point & {member: import('../core/cluster.js').Member}} Place */
 
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
-const MIN_HEIGHT = 280;
+const MIN_HEIGHT = 290;
 const ROW_HEIGHT = 92;
-const MARGIN = 60;
+const MARGIN = 64;
 const MAX_NAME_LENGTH = 12;
-// A larger ring shows only the leader's links and the broken links between running members.
+// A larger ring bundles the leader's links at its centre. Of the others, it shows only those that tell something.
 const MAX_FULL_MESH = 5;
 
 /** @param {Status} status */
@@ -32,7 +33,7 @@ export function picture(status) {
         </div>
         <div class="canvas">
             <svg width="100%" height=${height} role="img" aria-label=${plainText(summary)}>
-                ${pairs(places).map(([one, other]) => link(one, other, status))}
+                ${links(places, status, { x: 50, y: height / 2 })}
                 ${places.map((place) => card(place, status))}
             </svg>
         </div>`;
@@ -53,33 +54,48 @@ function ring(members, height) {
         }
         const row = Math.min(index, size - index);
         const side = row === 0 || 2 * row === size ? 0 : Math.sign(size / 2 - index);
-        const x = 50 + side * Math.max(19, 31 * Math.sin((2 * Math.PI * row) / size));
+        const x = 50 + side * Math.max(22, 32 * Math.sin((2 * Math.PI * row) / size));
         return { member, x, y: MARGIN + (row / Math.floor(size / 2)) * (height - 2 * MARGIN) };
     });
 }
 
 /**
- * @param {Place} one
- * @param {Place} other
+ * @param {Place[]} places
  * @param {Status} status
+ * @param {Point} centre
  */
-function link(one, other, { leader, members }) {
-    const state = linkBetween(one.member, other.member);
-    const ends = [one.member, other.member];
-    const leads = ends.some(({ id }) => id === leader);
-    const surprising = state !== 'up' && ends.every((member) => member.state !== 'unreachable');
-    if (!state || !(leads || surprising || members.length <= MAX_FULL_MESH)) {
-        return nothing;
-    }
+function links(places, { leader }, centre) {
+    const bundled = places.length > MAX_FULL_MESH;
+    const head = places.find(({ member }) => member.id === leader);
+    const lines = pairs(places).map(([one, other]) => {
+        const state = linkBetween(one.member, other.member);
+        const leads = one === head || other === head;
+        const running = one.member.state !== 'unreachable' && other.member.state !== 'unreachable';
+        if (!state || (bundled && !leads && !(running && (state !== 'up' || !head)))) {
+            return nothing;
+        }
+        const [from, to] = bundled && leads ? [centre, one === head ? other : one] : [one, other];
+        return line(from, to, leads && state === 'up' ? 'leading' : state, `${one.member.id} and ${other.member.id}: ${state}`);
+    });
+    return [lines, bundled && head ? line(head, centre, 'leading trunk', head.member.id) : nothing];
+}
+
+/**
+ * @param {Point} from
+ * @param {Point} to
+ * @param {string} kind
+ * @param {string} title
+ */
+function line(from, to, kind, title) {
     return svg`
-        <g class="link ${leads && state === 'up' ? 'leading' : state}">
-            <title>${plainText(`${one.member.id} and ${other.member.id}: ${state}`)}</title>
-            <line x1="${one.x}%" y1=${one.y} x2="${other.x}%" y2=${other.y}></line>
-            ${state === 'up' ? nothing : svg`
-                <svg x="${(one.x + other.x) / 2}%" y=${(one.y + other.y) / 2}>
+        <g class="link ${kind}">
+            <title>${plainText(title)}</title>
+            <line x1="${from.x}%" y1=${from.y} x2="${to.x}%" y2=${to.y}></line>
+            ${kind === 'down' || kind === 'silent' ? svg`
+                <svg x="${(from.x + to.x) / 2}%" y=${(from.y + to.y) / 2}>
                     <circle r="9"></circle>
-                    <path class="icon" transform="scale(.75) translate(-8 -8)" d=${iconPath(state === 'down' ? 'cross' : 'minus')}></path>
-                </svg>`}
+                    <path class="icon" transform="scale(.75) translate(-8 -8)" d=${iconPath(kind === 'down' ? 'cross' : 'minus')}></path>
+                </svg>` : nothing}
         </g>`;
 }
 

@@ -9,10 +9,13 @@ import { linkBetween, pairs } from './roles.js';
 /** @typedef {import('../core/cluster.js').Status} Status */
 /** @typedef {{tone: import('../parts/states.js').Tone, title: string, detail: string, remedy?: unknown}} Verdict */
 
-/** @param {Status} status */
-export function verdict(status) {
+/**
+ * @param {Status} status
+ * @param {unknown} failure why the status could not be updated, if it is outdated
+ */
+export function verdict(status, failure) {
     const known = judge(status);
-    const current = connection.value === 'ready';
+    const current = connection.value === 'ready' && failure === undefined;
     const { tone, title, detail, remedy } = current
         ? known
         : { tone: 'neutral', title: 'State unknown', detail: `Last known state: ${known.title}.`, remedy: undefined };

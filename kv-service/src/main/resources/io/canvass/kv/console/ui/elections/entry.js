@@ -51,13 +51,14 @@ function leadership({ kind, leader, epoch, formerLeader, formerEpoch = 0, leader
     const term = (/** @type {string} */ style, /** @type {string} */ name, /** @type {string} */ note) =>
         html`<div class=${style}><b>${text(name)}</b> <span>${note}</span></div>`;
     if (kind === 'prevented') {
-        return leader ? html`<div class="leadership">${term('ok', `${leader} leads`, `epoch ${number(epoch)}, without a break`)}</div>` : nothing;
+        const note = `leader of epoch ${number(epoch)}, without a break`;
+        return leader ? html`<div class="leadership">${term('info', leader, note)}</div>` : nothing;
     }
     return html`
         <div class="leadership">
-            ${formerLeader ? term('neutral', `${formerLeader} led`, `epoch ${number(formerEpoch)}`) : nothing}
+            ${formerLeader ? term('neutral', formerLeader, `leader of epoch ${number(formerEpoch)}`) : nothing}
             ${term('warn gap', 'No leader', leaderlessMs === undefined ? '' : duration(leaderlessMs))}
-            ${leader ? term('info', `${leader} leads`, `epoch ${number(epoch)}`) : nothing}
+            ${leader ? term('info', leader, `leader of epoch ${number(epoch)}`) : nothing}
         </div>`;
 }
 
@@ -99,10 +100,11 @@ function ballot({ voter, answer, detail, late }, candidate) {
     const [tone, mark, word] = answer === 'granted' ? ['ok', icon('check'), 'Yes']
         : answer === 'refused' ? ['danger', icon('cross'), 'No']
         : ['neutral', icon('minus'), 'No answer'];
-    const notes = [detail, voter === candidate ? 'Its own vote.' : '', late ? 'Not received in time.' : ''].filter(Boolean);
+    const notes = [detail, late ? 'Not received in time.' : ''].filter(Boolean);
     return html`
         <li class="${tone} ${answer}">
-            <b>${text(voter)}</b> <span class="toned">${mark} ${word}</span>
+            <span><b>${text(voter)}</b> ${voter === candidate ? html`<span class="muted">itself</span>` : nothing}</span>
+            <span class="toned">${mark} ${word}</span>
             ${notes.length > 0 ? html`<span class="hint">${text(notes.join(' '))}</span>` : nothing}
         </li>`;
 }

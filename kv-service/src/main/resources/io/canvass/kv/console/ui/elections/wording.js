@@ -54,7 +54,7 @@ export function outcome({ outcome: code }) {
 export function headline({ kind, leader, formerLeader, candidate, leaderlessMs, count: attempts = 1 }) {
     if (kind === 'prevented') {
         const title = `Election prevented${leader ? `: ${leader} stayed leader` : ''}`;
-        return { title, cost: `${count(attempts, 'pre-vote')} of ${candidate} failed`, tone: 'ok', icon: 'shield' };
+        return { title, cost: `${candidate} failed ${count(attempts, 'pre-vote')}`, tone: 'ok', icon: 'shield' };
     }
     const cost = leaderlessMs === undefined ? '' : `${duration(leaderlessMs)} without a leader`;
     if (!leader) {

@@ -24,17 +24,15 @@ export function notice(openSignIn) {
 function nodeGone() {
     const { node } = identity.value;
     const others = neighbours.value;
-    const advice = others.length === 0
-        ? 'If the cluster has other members, each of them serves this console too.'
-        : `The other members may still be running${identity.value.authentication ? ', and will ask for your token' : ''}.`;
     return banner('danger', html`${node ? text(node) : 'The node'}, which serves this console, is not answering`, html`
         ${currentPage.value ? `The data below is from ${time(lastAnswerAt())}.` : nothing}
-        This tab reconnects by itself. ${advice}
-        ${others.length === 0 ? nothing : html`
+        This tab reconnects by itself. The cluster keeps working while a majority of its voters is running.
+        ${others.length === 0 ? 'Every member serves this console.' : html`
             <div class="row">
                 ${others.map(({ id, url }) => html`
                     <a class="button" href=${url + location.hash} target="_blank" rel="noreferrer">
                         <span>Continue on ${text(id)}</span>${icon('external')}
                     </a>`)}
+                ${identity.value.authentication ? html`<span class="hint">You sign in again there.</span>` : nothing}
             </div>`}`);
 }

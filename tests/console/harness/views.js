@@ -1,0 +1,11 @@
+// Parts of the Cluster page that several tests look at.
+
+/** @param {import('playwright-core').Page} page @param {string} title */
+export function verdict(page, title) {
+    return page.getByRole('region', { name: 'Verdict' }).getByRole('heading', { name: title, exact: true });
+}
+
+/** @param {import('playwright-core').Page} page @param {number} node */
+export function member(page, node) {
+    return page.getByRole('row').filter({ has: page.getByRole('rowheader', { name: `kv-${node}` }) });
+}

@@ -1,0 +1,85 @@
+import assert from 'node:assert/strict';
+import { test, until } from '../harness/index.js';
+import { member, verdict } from '../harness/views.js';
+
+test('when the leader is killed, the other consoles show the election, and its own console waits for it', async ({ cluster, open, errors }) => {
+    const old = await cluster.leader();
+    const [other] = await cluster.followers();
+    const own = await open('#/cluster', { node: old });
+    const page = await open('#/cluster', { node: other });
+    const elections = await open('#/elections', { node: other });
+    await verdict(own, 'Healthy').waitFor();
+    await member(page, old).getByText('Leader', { exact: true }).waitFor();
+
+    errors.expect(/net::ERR_/, new RegExp(`^${cluster.url(old)}/v1/(auth/check|cluster/(status|elections))`));
+    await cluster.kill(old);
+    const leader = await cluster.leader();
+
+    await verdict(page, `kv-${old} is unreachable`).waitFor();
+    await page.getByText('survives no further failure').waitFor();
+    await page.getByRole('img', { name: `kv-${leader}: Leader` }).waitFor();
+    await member(page, old).getByText('Unreachable', { exact: true }).waitFor();
+    await page.getByRole('link', { name: `kv-${leader} took over from kv-${old}` }).waitFor();
+
+    const latest = elections.locator('details').first();
+    await latest.getByRole('heading', { name: `kv-${leader} took over from kv-${old}` }).waitFor();
+    await latest.getByText(/\d m?s without a leader/).waitFor();
+    for (const phase of ['Pre-vote', 'Vote']) {
+        const round = latest.locator('.steps > li', { has: elections.getByRole('heading', { name: phase, exact: true }) }).last();
+        await until(async () => {
+            assert.match(await round.innerText(), /Won\s+2 yes, 2 needed/);
+            assert.match(await round.getByRole('listitem').filter({ hasText: `kv-${old}` }).innerText(), /No answer/);
+        });
+    }
+
+    await page.getByRole('button', { name: `Safe to stop kv-${other}?` }).click();
+    await page.getByRole('dialog').getByText('No, do not stop it now').waitFor();
+
+    const notice = own.getByRole('alert').filter({ hasText: `kv-${old}, which serves this console, is not answering` });
+    await verdict(own, 'State unknown').waitFor();
+    assert.equal(await notice.getByRole('link', { name: `Continue on kv-${other}` }).getAttribute('href'), `${cluster.url(other)}/ui/#/cluster`);
+    assert.ok(await own.getByRole('button', { name: 'Download backup' }).isDisabled());
+
+    errors.allow(503, new RegExp(`^${cluster.url(old)}/v1/auth/check`));
+    await Promise.all([page.close(), elections.close(), cluster.restart(old)]);
+    await verdict(own, 'Healthy').waitFor();
+    await member(own, old).getByText('Follower', { exact: true }).waitFor();
+    assert.equal(await notice.count(), 0);
+});
+
+test('without a majority, the page says what to do and still offers a backup', async ({ cluster, open }) => {
+    const node = await cluster.leader();
+    const followers = await cluster.followers();
+    const page = await open('#/cluster', { node });
+    await verdict(page, 'Healthy').waitFor();
+
+    await cluster.pause(...followers);
+    await verdict(page, 'No leader: the majority is lost').waitFor();
+    await page.getByText(`Bring back 1 voter. Check kv-${followers[0]} and kv-${followers[1]}`).waitFor();
+    assert.ok(await page.getByRole('button', { name: 'Transfer leadership' }).isDisabled());
+
+    await page.getByRole('button', { name: 'Download backup' }).click();
+    await page.getByText('may lack the latest writes').waitFor();
+    await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download', exact: true }).click()]);
+
+    await page.getByRole('link', { name: 'Elections', exact: true }).click();
+    await page.locator('details').first().getByRole('heading', { name: 'No leader elected yet' }).waitFor();
+
+    await cluster.resume(...followers);
+    await page.getByRole('link', { name: 'Cluster', exact: true }).click();
+    await verdict(page, 'Healthy').waitFor();
+});
+
+test('the charts show requests, and the pages fit a narrow screen', async ({ cluster, open, prefix }) => {
+    const page = await open('#/cluster', { viewport: { width: 360, height: 740 } });
+    const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
+    await until(async () => {
+        await cluster.call('PUT', `/v1/kv/${prefix}load`, { body: 'x' });
+        assert.ok(parseFloat(await page.getByRole('region', { name: 'Requests' }).locator('b').innerText({ timeout: 100 })) > 0);
+        assert.match(await page.getByRole('region', { name: 'Latency' }).innerText(), /\d m?s mean/);
+    });
+    assert.equal(await overflow(), 0);
+    await page.getByRole('link', { name: 'Elections', exact: true }).click();
+    await page.getByRole('region', { name: 'Timeline' }).waitFor();
+    assert.equal(await overflow(), 0);
+});
