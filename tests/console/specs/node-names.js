@@ -4,8 +4,9 @@ import { signIn, test } from '../harness/index.js';
 const MARKUP = '<img src=x class=injected>';
 
 test('a node refuses markup in a member’s ID and address, and a script as its URL', async ({ cluster }) => {
-    const valid = { id: 'kv-9', address: '127.0.0.1:9', url: 'http://127.0.0.1:9' };
-    for (const change of [{ id: MARKUP }, { address: `${MARKUP}:9` }, { url: 'javascript:alert(1)' }, { url: `${valid.url}/${MARKUP}` }]) {
+    const { address, url } = await cluster.call('GET', '/v1/cluster/members/kv-1');
+    const valid = { id: 'kv-9', address, url };
+    for (const change of [{ id: MARKUP }, { address: `${MARKUP}:9` }, { url: 'javascript:alert(1)' }, { url: `${url}/${MARKUP}` }]) {
         const response = await cluster.fetch('POST', '/v1/cluster/members?dry-run=true', { json: { ...valid, ...change } });
         assert.equal(response.status, 400);
         assert.match((await response.json()).detail, new RegExp(`'${Object.keys(change)[0]}'`));

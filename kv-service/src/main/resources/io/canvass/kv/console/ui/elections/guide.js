@@ -1,13 +1,7 @@
 import { html } from '../core/html.js';
 
-/**
- * Explains Pre-Vote, and how to cause an election.
- *
- * @param {import('./history.js').History | undefined} history
- */
-export function guide(history) {
-    // bin/cluster names its nodes kv-1 to kv-9.
-    const leader = /^kv-([1-9])$/.exec(history?.items.at(0)?.leader ?? '')?.[1] ?? 'N';
+/** Explains Pre-Vote, and how to cause an election. */
+export function guide() {
     return html`
         <aside class="guide" aria-label="Guide">
             <section class="stack">
@@ -22,8 +16,8 @@ export function guide(history) {
             <section class="stack">
                 <h2>Try it on a local cluster</h2>
                 <p>Kill the leader, watch this page, and start the node again:</p>
-                <pre>bin/cluster kill ${leader}\nbin/cluster start ${leader}</pre>
-                <p><code>bin/demo</code> isolates a node of its own cluster, with and without Pre-Vote.</p>
+                <pre>bin/cluster kill leader\nbin/cluster start</pre>
+                <p><code>bin/demo</code> shows a prevented election in the terminal, on a cluster of its own.</p>
             </section>
         </aside>`;
 }

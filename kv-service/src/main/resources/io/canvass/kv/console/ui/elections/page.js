@@ -30,7 +30,10 @@ export function mount(root, { signal }) {
         </div>
         ${may('monitor') ? html`
             ${pollError('The elections could not be updated', failure)}
-            <div class="elections">${history ? timeline(history, opened) : loading()}${guide(history)}</div>`
+            <div class="elections">
+                ${history ? timeline(history, opened) : html`<div>${failure ? nothing : loading()}</div>`}
+                ${guide()}
+            </div>`
         : html`<div class="card">${missingRight('monitor', 'see elections')}</div>`}`, root);
 
     const refresh = poll(async () => {
