@@ -78,9 +78,9 @@ export async function signIn(secret) {
     return found !== undefined;
 }
 
-/** Loads the console again, so that nothing of this token's data stays in memory. */
+/** Forgets the token and unsaved edits. Loads the console again, so that none of this token's data stays in memory. */
 export function signOut() {
-    token.clear();
+    sessionStorage.clear();
     location.reload();
 }
 

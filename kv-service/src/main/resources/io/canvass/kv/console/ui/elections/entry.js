@@ -100,7 +100,7 @@ function ballot({ voter, answer, detail, late }, candidate) {
     const [tone, mark, word] = answer === 'granted' ? ['ok', icon('check'), 'Yes']
         : answer === 'refused' ? ['danger', icon('cross'), 'No']
         : ['neutral', icon('minus'), 'No answer'];
-    const notes = [detail, late ? 'Not received in time.' : ''].filter(Boolean);
+    const notes = [detail, late ? 'Arrived after the round had ended.' : ''].filter(Boolean);
     return html`
         <li class="${tone} ${answer}">
             <span><b>${text(voter)}</b> ${voter === candidate ? html`<span class="muted">itself</span>` : nothing}</span>
