@@ -180,6 +180,24 @@ final class LocalNode implements AutoCloseable {
                 .sum();
     }
 
+    /** How often the living threads have blocked. Preemptions are left out, because they depend on the machine's load. Linux only. */
+    long voluntarySwitches() throws IOException {
+        long switches = 0;
+        try (var threads = Files.newDirectoryStream(Path.of("/proc", Long.toString(running().pid()), "task"))) {
+            for (Path thread : threads) {
+                try {
+                    switches += Files.readAllLines(thread.resolve("status")).stream()
+                            .filter(line -> line.startsWith("voluntary_ctxt_switches:"))
+                            .mapToLong(line -> Long.parseLong(line.replaceAll("[^0-9]", "")))
+                            .sum();
+                } catch (IOException _) {
+                    // The thread has just ended.
+                }
+            }
+        }
+        return switches;
+    }
+
     boolean isLive() {
         return http.get(url() + "/livez").status() == 200;
     }

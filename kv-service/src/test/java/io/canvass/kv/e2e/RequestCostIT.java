@@ -17,7 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Guards performance by counting the leader's work under a fixed load. Nothing here is timed. */
+/** Guards performance by counting the nodes' work under a fixed load. Nothing here is timed. */
 @EnabledOnOs(OS.LINUX)
 @Tag("promise")
 class RequestCostIT {
@@ -28,8 +28,14 @@ class RequestCostIT {
     @RegisterExtension
     final LocalCluster cluster = LocalCluster.of(3);
 
-    /** @param calls system calls that read or write */
-    private record Cost(double allocatedBytes, double calls, double syncs, double fastShare) {}
+    /**
+     * The first four are the leader's.
+     *
+     * @param calls system calls that read or write
+     * @param followerCalls the same on both followers, where most of them pass a message to a socket or to another thread
+     * @param switches voluntary context switches of all nodes
+     */
+    private record Cost(double allocatedBytes, double calls, double syncs, double fastShare, double followerCalls, double switches) {}
 
     @Test
     void aRequestStaysWithinItsBudget() throws IOException {
@@ -42,13 +48,17 @@ class RequestCostIT {
         assertThat(put.allocatedBytes()).isBetween(256.0, 24_000.0);
         assertThat(put.calls()).isBetween(2.0, 6.0);
         assertThat(1 / put.syncs()).as("entries per sync").isBetween(3.0, (double) CONNECTIONS);
+        assertThat(put.followerCalls()).isStrictlyBetween(0.0, 5.0);
+        assertThat(put.switches()).isLessThan(15);
         assertThat(get.fastShare()).isGreaterThan(0.9);
         assertThat(get.allocatedBytes()).isBetween(256.0, 16_000.0);
         assertThat(get.calls()).isBetween(2.0, 6.0);
         assertThat(get.syncs()).isLessThan(0.01);
+        assertThat(get.followerCalls()).isStrictlyBetween(0.0, 3.0);
+        assertThat(get.switches()).isLessThan(10);
     }
 
-    private static Cost measure(LocalNode node, String method, String body) throws IOException {
+    private Cost measure(LocalNode node, String method, String body) throws IOException {
         // Warm up first, so that class loading is not counted.
         load(node, method, body, 2);
         totals(node);
@@ -59,7 +69,9 @@ class RequestCostIT {
                 (after.allocatedBytes() - before.allocatedBytes()) / REQUESTS,
                 (after.calls() - before.calls()) / REQUESTS,
                 (after.syncs() - before.syncs()) / REQUESTS,
-                (after.fastShare() - before.fastShare()) / REQUESTS);
+                (after.fastShare() - before.fastShare()) / REQUESTS,
+                (after.followerCalls() - before.followerCalls()) / REQUESTS,
+                (after.switches() - before.switches()) / REQUESTS);
     }
 
     private static void load(LocalNode node, String method, String body, int rounds) throws IOException {
@@ -85,13 +97,21 @@ class RequestCostIT {
     }
 
     /** The JVM reports allocations at each young collection, which adds an error of up to 4 KB per request. */
-    private static Cost totals(LocalNode node) throws IOException {
+    private Cost totals(LocalNode node) throws IOException {
         String metrics = node.http().get(node.url() + "/actuator/prometheus").body();
+        long followerCalls = 0;
+        long switches = 0;
+        for (LocalNode each : cluster.nodes()) {
+            followerCalls += each.url().equals(node.url()) ? 0 : each.readAndWriteCalls();
+            switches += each.voluntarySwitches();
+        }
         return new Cost(
                 value(metrics, "jvm_gc_memory_allocated_bytes_total"),
                 (double) node.readAndWriteCalls(),
                 value(metrics, "kv_raft_append_fsync_seconds_count"),
-                value(metrics, "kv_http_fast_requests_total"));
+                value(metrics, "kv_http_fast_requests_total"),
+                (double) followerCalls,
+                (double) switches);
     }
 
     private static double value(String metrics, String name) {
