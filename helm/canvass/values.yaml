@@ -60,6 +60,9 @@ service:
     enabled: true
     annotations: {}
 
+console:
+  enabled: true
+
 etcd:
   enabled: false
   port: 2379

@@ -7,6 +7,11 @@
 {{- end -}}
 {{- end -}}
 
+{{/* Not empty if the console is on. With --reuse-values, a release may lack the default. */}}
+{{- define "canvass.console" -}}
+{{- if ne (toString (.Values.console).enabled) "false" }}on{{ end -}}
+{{- end -}}
+
 {{/* The settings that the chart manages. */}}
 {{- define "canvass.ownSettings" -}}
 server.address: "0.0.0.0"
@@ -25,6 +30,10 @@ kv.peer.tls.bundle: "canvass"
 kv.peer.tls.mode: {{ .Values.tls.peerMode | quote }}
 kv.peer.tls.identity: {{ printf "dns:{id}.%s" (include "canvass.podDomain" .) | quote }}
 {{- end }}
+{{- end }}
+{{- /* Only if it is off, because images of earlier releases reject the name. */}}
+{{- if not (include "canvass.console" .) }}
+kv.console.enabled: "false"
 {{- end }}
 {{- if .Values.auth.insecure }}
 kv.security.insecure: "true"
@@ -59,7 +68,7 @@ kv.security.admin-token-file: "/etc/canvass/admin/token"
 {{- if not (regexMatch "^[a-z][a-z0-9-]*(\\.[A-Za-z0-9_\\[\\]-]+)+$" $name) }}
 {{- fail (printf "config: %s is not the full name of a setting. Use a name such as kv.raft.election-timeout. Nothing was changed." $name) }}
 {{- end }}
-{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "kv.etcd.port" "kv.etcd.url" "server.port" "server.ssl." "server.address" "spring.ssl." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
+{{- range $own := list "kv.node." "kv.data-dir" "kv.cluster.voters" "kv.peer.advertise" "kv.peer.port" "kv.peer.host" "kv.peer.tls." "kv.console.enabled" "kv.etcd.port" "kv.etcd.url" "server.port" "server.ssl." "server.address" "spring.ssl." "kv.security.insecure" "kv.security.authentication" "kv.security.admin-token-file" }}
 {{- if hasPrefix $own $name }}
 {{- fail (printf "config: %s is set by the chart itself. Remove it from config and use the matching value ('helm show readme' lists them). Nothing was changed." $name) }}
 {{- end }}
