@@ -1,5 +1,9 @@
 package io.canvass.kv.admin;
 
+import java.util.List;
+import java.util.UUID;
+import java.util.function.Function;
+
 import io.canvass.kv.replica.NodeAlarms;
 import io.canvass.kv.replica.Reporter;
 import io.canvass.kv.replica.ServiceGate;
@@ -8,9 +12,6 @@ import io.canvass.proto.kv.v1.AlarmsGrpc;
 import io.canvass.proto.kv.v1.AlarmsRequest;
 import io.canvass.proto.kv.v1.AlarmsResponse;
 import io.grpc.stub.StreamObserver;
-import java.util.List;
-import java.util.UUID;
-import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

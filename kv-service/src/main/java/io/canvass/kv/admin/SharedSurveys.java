@@ -94,31 +94,36 @@ final class SharedSurveys implements Surveys {
             Optional<Survey.Answer> previous = Optional.ofNullable(last)
                     .filter(query -> now - query.startNanos() < times.standIn().toNanos())
                     .map(query -> query.answer().join());
-            current.put(id, new Query(now, send(id, status.self().nodeId(), request), previous));
+            current.put(id, new Query(now, send(id, status, request), previous));
         }
         queries.put(topic, current);
         return current;
     }
 
-    private CompletableFuture<Survey.Answer> send(String id, String self, AlarmsRequest request) {
+    private CompletableFuture<Survey.Answer> send(String id, RaftStatus status, AlarmsRequest request) {
         long askedMillis = System.currentTimeMillis();
-        CompletableFuture<PeerReply<AlarmsResponse>> reply = id.equals(self)
+        CompletableFuture<PeerReply<AlarmsResponse>> reply = id.equals(status.self().nodeId())
                 ? CompletableFuture.completedFuture(new PeerReply.Answered<>(here.apply(request)))
                 : peers.ask(id, AlarmsGrpc.getTellMethod(), request, times.timeout()).reply();
         return reply.thenApply(ended -> switch (ended) {
             case PeerReply.Answered<AlarmsResponse> answered ->
                 new Survey.Answer(answered.response(), "", askedMillis, System.currentTimeMillis());
             case PeerReply.Failed<AlarmsResponse> failed ->
-                new Survey.Answer(AlarmsResponse.getDefaultInstance(), failure(failed), askedMillis, System.currentTimeMillis());
+                new Survey.Answer(AlarmsResponse.getDefaultInstance(), failure(id, status, failed), askedMillis, System.currentTimeMillis());
         });
     }
 
     /** Empty for a release that lacks the service, because that member did answer. */
-    private static String failure(PeerReply.Failed<AlarmsResponse> failed) {
+    private static String failure(String id, RaftStatus status, PeerReply.Failed<AlarmsResponse> failed) {
+        // The transport knows why a connection failed, where gRPC says only "io exception".
+        Optional<String> link = status.peers().stream()
+                .filter(peer -> peer.key().nodeId().equals(id) && !peer.detail().isEmpty())
+                .map(RaftStatus.Peer::detail)
+                .findFirst();
         return switch (failed.status().getCode()) {
             case UNIMPLEMENTED -> "";
             case DEADLINE_EXCEEDED -> "it did not answer in time";
-            default -> "it cannot be reached (" + failed.why() + ")";
+            default -> "it cannot be reached (" + link.orElseGet(failed::why) + ")";
         };
     }
 

@@ -85,6 +85,13 @@ final class Journals {
         return nowMillis;
     }
 
+    Optional<String> leaderOf(long epoch) {
+        return sightings.stream()
+                .filter(sighting -> sighting.isOver() && sighting.election().getEpoch() == epoch)
+                .map(sighting -> sighting.election().getLeader())
+                .findFirst();
+    }
+
     /** Whether any member is in contact with a leader. */
     boolean hasLeader() {
         return hasLeader;

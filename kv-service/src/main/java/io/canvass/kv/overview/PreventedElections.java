@@ -90,9 +90,8 @@ final class PreventedElections {
     }
 
     private static Timeline.Item item(Series series, Journals journals, LongFunction<Optional<String>> leaderAt) {
-        Optional<Sighting> sighting = Optional.ofNullable(series.sighting);
         boolean lasts = (series.campaigning && journals.hasLeader()) || journals.nowMillis() - series.lastMillis < QUIET_MILLIS;
-        String leader = leaderAt.apply(series.lastMillis).or(() -> sighting.map(seen -> seen.election().getLeader())).orElse("");
+        String leader = leaderAt.apply(series.lastMillis).or(() -> journals.leaderOf(series.epoch)).orElse("");
         Rounds.Listed rounds = series.rounds.list(journals.replies(), _ -> false);
         List<Timeline.Refusal> refusals = refusals(series.rounds.replies());
         Map<String, Long> byVoter = new TreeMap<>();
@@ -100,7 +99,7 @@ final class PreventedElections {
         return new Timeline.Prevented(
                 new Timeline.Course("prevented-" + series.candidate + "-" + series.firstRound, series.firstMillis,
                         lasts ? OptionalLong.empty() : OptionalLong.of(series.lastMillis), series.epoch, leader,
-                        sighting.flatMap(Sighting::cause), rounds.rounds(), rounds.omitted()),
+                        Optional.ofNullable(series.sighting).flatMap(Sighting::cause), rounds.rounds(), rounds.omitted()),
                 series.candidate,
                 byVoter.values().stream().reduce(series.rounds.count(), Math::max),
                 refusals);

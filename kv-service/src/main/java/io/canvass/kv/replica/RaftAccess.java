@@ -1,5 +1,11 @@
 package io.canvass.kv.replica;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
@@ -12,11 +18,6 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.runtime.ReplicaQueues;
 import io.canvass.raft.runtime.RoundOutcome;
 import io.canvass.raft.runtime.VoteAnswer;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 
 /** The service's view of its replica. Thread-safe. Only {@link #close} blocks. */
 public interface RaftAccess extends AutoCloseable {

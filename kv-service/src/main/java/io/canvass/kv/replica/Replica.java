@@ -1,5 +1,16 @@
 package io.canvass.kv.replica;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.ClusterPlan;
 import io.canvass.kv.config.DataPaths;
@@ -37,16 +48,6 @@ import io.canvass.raft.transport.TransportConfig;
 import io.canvass.raft.transport.TransportException;
 import io.grpc.BindableService;
 import io.grpc.Channel;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.time.Duration;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 
 /** This node's replica with its stores and transport. If startup fails, the parts already opened are closed. */
 public final class Replica implements RaftAccess, PeerAccess {

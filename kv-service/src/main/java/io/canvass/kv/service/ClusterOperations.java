@@ -1,5 +1,8 @@
 package io.canvass.kv.service;
 
+import java.time.Duration;
+import java.util.List;
+
 import io.canvass.kv.admin.ClusterAdmin;
 import io.canvass.kv.admin.ClusterAlarms;
 import io.canvass.kv.config.KvProperties;
@@ -13,8 +16,6 @@ import io.canvass.kv.service.ClusterRefusals.Attempt;
 import io.canvass.proto.kv.v1.AdminReply;
 import io.canvass.proto.kv.v1.AdminRequest;
 import io.canvass.proto.kv.v1.ClusterDescription;
-import java.time.Duration;
-import java.util.List;
 import org.springframework.stereotype.Component;
 
 /**

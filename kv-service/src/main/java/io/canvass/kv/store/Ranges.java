@@ -1,13 +1,14 @@
 package io.canvass.kv.store;
 
-import com.google.protobuf.ByteString;
-import io.canvass.kv.store.RangeQuery.Content;
-import io.canvass.kv.store.RangeQuery.Order;
-import io.canvass.raft.core.Bytes;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+
+import com.google.protobuf.ByteString;
+import io.canvass.kv.store.RangeQuery.Content;
+import io.canvass.kv.store.RangeQuery.Order;
+import io.canvass.raft.core.Bytes;
 
 /** Reads one page of a {@link RangeQuery}. Not thread-safe. */
 final class Ranges {

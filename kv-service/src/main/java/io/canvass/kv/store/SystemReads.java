@@ -1,5 +1,12 @@
 package io.canvass.kv.store;
 
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.Predicate;
+
 import io.canvass.kv.store.KvQueries.LeasePage;
 import io.canvass.kv.store.KvQueries.LockPage;
 import io.canvass.kv.store.KvQueries.LockQueue;
@@ -8,12 +15,6 @@ import io.canvass.proto.kv.v1.LeaseInfo;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.function.Function;
-import java.util.function.Predicate;
 import org.rocksdb.ReadOptions;
 
 /** Reads leases, locks and time samples. */

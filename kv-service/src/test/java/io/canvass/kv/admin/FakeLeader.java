@@ -1,5 +1,15 @@
 package io.canvass.kv.admin;
 
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.replica.RaftAccess;
 import io.canvass.proto.kv.v1.Result;
@@ -15,15 +25,6 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.canvass.raft.runtime.ReplicaQueues;
 import io.canvass.raft.runtime.RoundOutcome;
 import io.canvass.raft.runtime.VoteAnswer;
-import java.time.Duration;
-import java.util.ArrayDeque;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.OptionalDouble;
-import java.util.Queue;
-import java.util.concurrent.CompletableFuture;
 
 /** A leader that records membership changes, and accepts them unless a failure is scripted. */
 final class FakeLeader implements RaftAccess {

@@ -1,5 +1,11 @@
 package io.canvass.kv.admin;
 
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+
 import io.canvass.kv.admin.ClusterAlarms.Member;
 import io.canvass.kv.overview.Surveys;
 import io.canvass.kv.replica.LoopbackPeers;
@@ -11,11 +17,6 @@ import io.canvass.proto.kv.v1.AlarmsResponse;
 import io.canvass.proto.kv.v1.ElectionsReport;
 import io.canvass.proto.kv.v1.StatusReport;
 import io.canvass.raft.transport.PeerSecurity;
-import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.UUID;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;

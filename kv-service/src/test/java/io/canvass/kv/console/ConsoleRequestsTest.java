@@ -1,6 +1,9 @@
 package io.canvass.kv.console;
 
-import static org.assertj.core.api.Assertions.assertThat;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
 
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
@@ -8,6 +11,8 @@ import io.canvass.kv.api.Wire;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
 
 /** The console's files and their headers. The pages have browser tests in {@code tests/console}. */
 class ConsoleRequestsTest extends ApiTest {
@@ -21,6 +26,16 @@ class ConsoleRequestsTest extends ApiTest {
         assertThat(reply.status()).isEqualTo(200);
         assertThat(reply.header("Content-Type").orElseThrow()).startsWith("text/javascript");
         assertThat(reply.text()).containsPattern("export ?\\{");
+    }
+
+    @Test
+    void everyFileOfTheConsoleIsServed() throws IOException {
+        Path folder = Path.of("src/main/resources/io/canvass/kv/console/ui");
+        try (Stream<Path> files = Files.walk(folder)) {
+            assertThat(files.filter(Files::isRegularFile)).isNotEmpty().allSatisfy(file ->
+                    assertThat(http.get("/ui/" + folder.relativize(file)).body().array()).isEqualTo(Files.readAllBytes(file)));
+        }
+        assertThat(http.get("/ui/").header("Content-Type").orElseThrow()).startsWith("text/html");
     }
 
     @Test

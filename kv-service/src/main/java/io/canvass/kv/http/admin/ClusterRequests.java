@@ -1,5 +1,9 @@
 package io.canvass.kv.http.admin;
 
+import java.io.IOException;
+import java.util.List;
+import java.util.Optional;
+
 import io.canvass.kv.http.calls.Replies;
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.http.problem.Excerpt;
@@ -23,9 +27,6 @@ import io.canvass.proto.kv.v1.RemoveMember;
 import io.canvass.proto.kv.v1.SafeToStop;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import java.util.List;
-import java.util.Optional;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 

@@ -1,5 +1,11 @@
 package io.canvass.kv.http.keys;
 
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.http.calls.ReadParameters;
 import io.canvass.kv.http.calls.Replies;
@@ -25,11 +31,6 @@ import io.canvass.kv.store.Right;
 import io.canvass.raft.core.Bytes;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletResponse;
-import java.io.IOException;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
 import org.springframework.http.MediaType;
 import org.springframework.stereotype.Component;
 import tools.jackson.core.JsonGenerator;

@@ -1,12 +1,13 @@
 package io.canvass.kv.http.lease;
 
+import java.util.Map;
+import java.util.Optional;
+
 import io.canvass.kv.http.json.KvJson;
 import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.LockQueue;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
-import java.util.Map;
-import java.util.Optional;
 import tools.jackson.core.JsonGenerator;
 
 /** Writes locks and elections as JSON. */
