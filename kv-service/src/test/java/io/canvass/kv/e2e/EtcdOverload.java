@@ -43,6 +43,7 @@ class EtcdOverload {
     private static final Duration TIME = Duration.ofSeconds(Long.getLong("canvass.overload.seconds", 60));
     private static final ByteString LARGE = ByteString.copyFrom(new byte[1_500_000]);
     private static final byte[] WATCH = Http2.message(0, 9, "\n\7\n\5large".getBytes(StandardCharsets.US_ASCII));
+    private static final byte[] QUIET_WATCH = Http2.message(0, 9, "\n\7\n\5quiet".getBytes(StandardCharsets.US_ASCII));
 
     @RegisterExtension
     private final LocalCluster cluster = OverloadRun.cluster("--kv.etcd.port=0", "--kv.raft.election-timeout=5s");
@@ -63,7 +64,12 @@ class EtcdOverload {
         Matcher line = Pattern.compile("etcd API on port (\\d+)").matcher(await().until(leader::log, log -> log.contains("etcd API on")));
         assertThat(line.find()).isTrue();
 
-        flood(Integer.parseInt(line.group(1)));
+        int port = Integer.parseInt(line.group(1));
+        flood(port);
+        fillWithBusyConnections(leader, port);
+        for (AutoCloseable client : open) {
+            client.close();
+        }
 
         System.out.println(outcomes + "\n" + metrics(leader, "kv_limit_refusals"));
         assertThat(NodeLog.complaints(leader.log())).isEmpty();
@@ -102,8 +108,14 @@ class EtcdOverload {
         for (Thread client : clients) {
             client.join();
         }
-        for (AutoCloseable client : open) {
-            client.close();
+    }
+
+    /** Idle connections make room for new ones, so only connections with a call reach the limit. */
+    private void fillWithBusyConnections(LocalNode leader, int port) {
+        for (int round = 0; round < 50 && !metrics(leader, "kv_limit_refusals").toString().contains("kv.etcd.max-connections"); round++) {
+            for (int i = 0; i < 100; i++) {
+                outcomes.merge("busy: " + attempt(() -> calls(port, "Watch/Watch", 1, 0, QUIET_WATCH)), 1, Integer::sum);
+            }
         }
     }
 
