@@ -42,7 +42,7 @@ test('a monitor may only look and check, and its revocation brings the prompt ba
     const table = await page.getByRole('table').elementHandle();
     const { principal } = await cluster.call('GET', '/v1/auth/whoami', { token });
     errors.allow(401, /\/v1\/cluster\/(status|elections)/);
-    await cluster.call('DELETE', `/v1/auth/tokens/${principal}`);
+    await cluster.call('DELETE', `/v1/auth/tokens/${principal.replace('token:', '')}`);
     await page.getByText('Your token is no longer accepted').waitFor();
     await page.getByRole('button', { name: 'Not now' }).click();
     await verdict(page, 'State unknown').waitFor();
