@@ -70,5 +70,5 @@ export function press(page, name) {
 
 /** @param {Page} page */
 export async function assertFitsWidth(page) {
-    assert.equal(await page.evaluate(() => Math.max(0, document.documentElement.scrollWidth - innerWidth)), 0, 'the page scrolls sideways');
+    assert.equal(await page.evaluate(() => Math.max(0, document.documentElement.scrollWidth - document.documentElement.clientWidth)), 0, 'the page scrolls sideways');
 }

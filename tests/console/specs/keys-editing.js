@@ -125,7 +125,7 @@ test('typed text outlasts navigation, a reload, a deletion and the token prompt'
     await page.getByText('This key was deleted while you were editing').waitFor();
     errors.allow(401, /\/v1\//);
     const { principal } = await cluster.call('GET', '/v1/auth/whoami', { token });
-    await cluster.call('DELETE', `/v1/auth/tokens/${principal}`);
+    await cluster.call('DELETE', `/v1/auth/tokens/${principal.replace('token:', '')}`);
     await signIn(page, cluster.adminToken);
     await expectTyped(page, 'typed');
 

@@ -32,20 +32,15 @@ test('folders are browsed, searched and paged, and every page follows changes', 
     await expectTexts(page.locator(ROWS), ['added', 'color', 'eu/', 'many/']);
 });
 
-test('a flood of changes is not read in full, and the page ends up current', async ({ cluster, open, prefix }) => {
+test('a flood of changed bytes is not read in full, and the page ends up current', async ({ cluster, open, prefix }) => {
     const page = await open(`#/keys/${prefix}`);
     await page.getByText('Live', { exact: true }).waitFor();
-    const writing = new AbortController();
-    const flood = (async () => {
-        while (!writing.signal.aborted) {
-            await Promise.all(['a', 'b'].map((key) => put(cluster, prefix + key, Buffer.alloc(400_000, 1))));
-        }
-    })();
-    await page.getByText('Some changes may be missing').waitFor().finally(() => writing.abort());
-    await flood;
+    // In JSON, each of these bytes takes six, so the change exceeds what the page reads at a time.
+    await put(cluster, `${prefix}a`, Buffer.alloc(1 << 20, 1));
+    await page.getByText('Some changes may be missing').waitFor();
 
     await put(cluster, `${prefix}last`, 'x');
-    await expectTexts(page.locator(ROWS), ['a', 'b', 'last']);
+    await expectTexts(page.locator(ROWS), ['a', 'last']);
 });
 
 test('odd keys and markup stay text, and each link opens its own key', async ({ cluster, open, prefix }) => {

@@ -13,8 +13,11 @@ const TONES = { created: 'ok', changed: 'info', deleted: 'danger' };
  * @param {import('./address.js').Address} address
  */
 export function recentChanges(watch, { folder, search }) {
+    const gap = watch?.interrupted ? html`
+        <p class="pager hint">Some changes may be missing here: they came too fast, or the page was not connected.</p>` : nothing;
     if (!watch || watch.changes.length === 0) {
-        return empty('eye', 'Select a key to see its value', watch ? 'Until then, changes in this folder appear here as they happen.' : '');
+        const promise = watch ? 'Until then, changes in this folder appear here as they happen.' : '';
+        return html`${empty('eye', 'Select a key to see its value', promise)}${gap}`;
     }
     return html`
         <div class="card-header"><h2>Recent changes</h2></div>
@@ -31,6 +34,5 @@ export function recentChanges(watch, { folder, search }) {
                 </tbody>
             </table>
         </div>
-        ${watch.interrupted ? html`
-            <p class="pager hint">Some changes may be missing here: they came too fast, or the page was not connected.</p>` : nothing}`;
+        ${gap}`;
 }

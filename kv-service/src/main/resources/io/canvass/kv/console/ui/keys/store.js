@@ -100,6 +100,23 @@ export function isSameVersion(a, b) {
  * @returns {Promise<{versions: Version[], more: boolean}>} newest first
  */
 export async function history(key, before, signal) {
+    const page = await historyPage(key, before, signal);
+    const [only, second] = page.versions;
+    if (!only || second || !page.more) {
+        return page;
+    }
+    // One large value fills a response, but a comparison needs two.
+    const older = await historyPage(key, String(only.revision), signal);
+    return { versions: [only, ...older.versions], more: older.more };
+}
+
+/**
+ * @param {Bytes} key
+ * @param {string | undefined} before
+ * @param {AbortSignal} signal
+ * @returns {Promise<{versions: Version[], more: boolean}>}
+ */
+async function historyPage(key, before, signal) {
     try {
         /** @type {Items} */
         const { items, more } = await read(pathOf(key), { history: true, before, limit: VERSIONS_PER_PAGE }, signal);

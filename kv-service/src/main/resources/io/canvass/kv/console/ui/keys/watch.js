@@ -82,7 +82,7 @@ export class Watch {
 }
 
 /**
- * Ends when the lines arrive too fast, and aborts the request when none arrives for too long.
+ * Ends when the lines arrive too fast or one is too long, and aborts the request when none arrives for too long.
  *
  * @param {Response} response
  * @param {AbortController} request
@@ -91,7 +91,7 @@ async function* linesOf(response, request) {
     const reader = response.body?.pipeThrough(new TextDecoderStream()).getReader();
     let rest = '';
     let window = { since: performance.now(), chars: 0 };
-    while (reader && window.chars < MAX_WINDOW_CHARS) {
+    while (reader && Math.max(window.chars, rest.length) < MAX_WINDOW_CHARS) {
         const silence = setTimeout(() => request.abort(), 3 * PROGRESS_SECONDS * 1000);
         const { value } = await reader.read().finally(() => clearTimeout(silence));
         if (value === undefined) {

@@ -14,6 +14,13 @@ export function remaining(expiresInMs, readAt) {
     return seconds < 1 ? html`<span class="warn toned">under 1 s</span>` : duration(seconds * 1000);
 }
 
+/** @param {string} ttl as the API writes it, such as `30m` or `127997ms` */
+export function timeToLive(ttl) {
+    const [, amount, unit = ''] = /^(\d+)(ms|[smhd])$/.exec(ttl) ?? [];
+    const unitMs = { ms: 1, s: 1000, m: 60_000, h: 3_600_000, d: 86_400_000 }[unit];
+    return unitMs ? duration(Number(amount) * unitMs).replace(/ 0 \w+$/, '') : ttl;
+}
+
 /** @param {string} id */
 export function leaseLink(id) {
     return html`<a class="mono" href="#/locks/leases?lease=${id}">${id}</a>`;

@@ -9,7 +9,7 @@ import { icon } from '../parts/icons.js';
 import { empty } from '../parts/states.js';
 import { name, Pages, whenRead } from '../parts/store.js';
 import { text } from '../parts/text.js';
-import { leaseLink, remaining } from './cells.js';
+import { leaseLink, remaining, timeToLive } from './cells.js';
 
 const PER_PAGE = 50;
 
@@ -49,7 +49,7 @@ export class Leases {
                                 <td>${leaseLink(lease.id)}</td>
                                 <td class="muted">${originOf(lease)}</td>
                                 <td class="numeric">${number(lease.attached)}</td>
-                                <td class="numeric">${lease.ttl}</td>
+                                <td class="numeric">${timeToLive(lease.ttl)}</td>
                                 <td class="numeric">${expiry(lease, readAt)}</td>
                             </tr>`)}
                         </tbody>
@@ -108,7 +108,7 @@ export class OneLease {
         const keys = lease.keys.map(({ key, key64 }) => fromJson(key, key64));
         return html`
             <dl class="facts card-body">
-                <div><dt>TTL</dt><dd>${lease.ttl}</dd></div>
+                <div><dt>TTL</dt><dd>${timeToLive(lease.ttl)}</dd></div>
                 <div><dt>Keys and locks</dt><dd>${number(lease.attached)}</dd></div>
                 <div><dt>Origin</dt><dd>${originOf(lease)}</dd></div>
                 <div><dt>Expires in</dt><dd>${expiry(lease, lease.readAt)}</dd></div>
