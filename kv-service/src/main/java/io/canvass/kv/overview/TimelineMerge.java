@@ -85,8 +85,22 @@ final class TimelineMerge {
         return sighting.node().equals(sighting.election().getLeader());
     }
 
+    /**
+     * The former leader knows best when it stopped leading. Followers that were paused notice that late, because they first read
+     * its queued heartbeats.
+     */
+    private static Sighting witness(List<Sighting> sightings) {
+        Sighting other = winnerOrLastToNotice(sightings);
+        return sightings.stream()
+                .filter(sighting -> sighting.node().equals(sighting.election().getFormerLeader())
+                        && sighting.election().getFormerEpoch() >= other.election().getFormerEpoch()
+                        && sighting.startedMillis() < other.startedMillis() - SLACK_MILLIS)
+                .findFirst()
+                .orElse(other);
+    }
+
     /** The winner knows the cause best, unless another member had the former leader for much longer. */
-    private Sighting witness(List<Sighting> sightings) {
+    private static Sighting winnerOrLastToNotice(List<Sighting> sightings) {
         List<Sighting> hadLeader = sightings.stream().filter(sighting -> sighting.election().hasLeaderlessBeforeMillis()).toList();
         if (hadLeader.isEmpty()) {
             return sightings.stream().min(Comparator.comparingLong(Sighting::startedMillis)).orElseThrow();

@@ -99,6 +99,19 @@ class TimelineTest {
         assertThat(rounds(items.getFirst())).containsExactly("12x kv-1 pre TIMED_OUT, kv-1 GRANTED, kv-2 SILENT");
     }
 
+    @Test
+    void aLeaderWhoseFollowersWerePausedKnowsHowLongThereWasNoLeader() {
+        ElectionsReport.Election.Builder resigned = lost(2000).setCause("QUORUM_LOST").setTookMillis(3045).setLeader("kv-2").setEpoch(7)
+                .addRounds(round(1, 3000, "TIMED_OUT"));
+
+        List<Timeline.Item> items = items(member(1, following("kv-2").addElections(resigned)), member(2, winner()));
+
+        assertThat(items).hasSize(1);
+        assertThat(((Timeline.Election) items.getFirst()).leaderlessMillis()).hasValue(4045);
+        assertThat(items.getFirst().course().cause()).map(Timeline.Cause::code).contains("QUORUM_LOST");
+        assertThat(rounds(items.getFirst())).hasSize(3).first().isEqualTo("1x kv-1 pre TIMED_OUT");
+    }
+
     /** The candidate is told of the leader each time, so each attempt is a record of its own, and it forgets the early ones. */
     @Test
     void endlessRefusalsAreOneItemWithTheVotersCount() {
