@@ -72,11 +72,11 @@ async function showElections() {
     const load = new AbortController();
     const clients = Array.from({ length: CLIENTS }, (_, id) => client(id, load.signal));
     await go('Cluster');
-    // The charts cover one minute.
-    await setTimeout(48_000);
+    // The charts cover one minute, and leave out the warm-up.
+    await setTimeout(54_000);
     await cluster.kill(leader);
     await verdict(page, `kv-${leader} is unreachable`).waitFor();
-    await setTimeout(11_000);
+    await setTimeout(12_000);
     await save('console');
     load.abort();
     await Promise.all(clients);
@@ -93,7 +93,7 @@ async function client(id, signal) {
             ? cluster.fetch('PUT', `/v1/kv/shop/sessions/${id}`, { body: String(turn), node })
             : cluster.fetch('GET', '/v1/kv/shop/config/log-level', { node }));
         await response.arrayBuffer();
-        await setTimeout(20);
+        await setTimeout(40);
     }
 }
 

@@ -1,4 +1,4 @@
-// Parts of the Cluster page that several tests look at.
+// Parts of the Cluster and Elections pages that several tests look at.
 
 /** @param {import('playwright-core').Page} page @param {string} title */
 export function verdict(page, title) {
@@ -8,4 +8,9 @@ export function verdict(page, title) {
 /** @param {import('playwright-core').Page} page @param {number} node */
 export function member(page, node) {
     return page.getByRole('row').filter({ has: page.getByRole('rowheader', { name: `kv-${node}` }) });
+}
+
+/** @param {import('playwright-core').Page} page */
+export function latestElection(page) {
+    return page.locator('details').filter({ hasNotText: 'Election prevented' }).first();
 }

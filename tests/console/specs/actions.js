@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { readFile } from 'node:fs/promises';
 import { test } from '../harness/index.js';
-import { member, verdict } from '../harness/views.js';
+import { latestElection, member, verdict } from '../harness/views.js';
 
 /**
  * Presses Tab until an element has the focus, and checks that the focus is visible.
@@ -44,7 +44,7 @@ test('leadership is transferred by keyboard, and only after a confirmation', asy
 
     await tabTo(page.getByRole('link', { name: `kv-${chosen} took over from kv-${old}` }));
     await page.keyboard.press('Enter');
-    const latest = page.locator('details').first();
+    const latest = latestElection(page);
     await latest.getByRole('heading', { name: 'Leadership was transferred' }).waitFor();
     await tabTo(latest.locator('summary'));
     await page.keyboard.press('Enter');

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test, until } from '../harness/index.js';
-import { member, verdict } from '../harness/views.js';
+import { latestElection, member, verdict } from '../harness/views.js';
 
 test('when the leader is killed, the other consoles show the election, and its own console waits for it', async ({ cluster, open, errors }) => {
     const old = await cluster.leader();
@@ -21,7 +21,7 @@ test('when the leader is killed, the other consoles show the election, and its o
     await member(page, old).getByText('Unreachable', { exact: true }).waitFor();
     await page.getByRole('link', { name: `kv-${leader} took over from kv-${old}` }).waitFor();
 
-    const latest = elections.locator('details').first();
+    const latest = latestElection(elections);
     await latest.getByRole('heading', { name: `kv-${leader} took over from kv-${old}` }).waitFor();
     await latest.getByText(/\d m?s without a leader/).waitFor();
     for (const phase of ['Pre-vote', 'Vote']) {
@@ -63,7 +63,7 @@ test('without a majority, the page says what to do and still offers a backup', a
     await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download', exact: true }).click()]);
 
     await page.getByRole('link', { name: 'Elections', exact: true }).click();
-    await page.locator('details').first().getByRole('heading', { name: 'No leader elected yet' }).waitFor();
+    await latestElection(page).getByRole('heading', { name: 'No leader elected yet' }).waitFor();
 
     await cluster.resume(...followers);
     await page.getByRole('link', { name: 'Cluster', exact: true }).click();
@@ -82,4 +82,22 @@ test('the charts show requests, and the pages fit a narrow screen', async ({ clu
     await page.getByRole('link', { name: 'Elections', exact: true }).click();
     await page.getByRole('region', { name: 'Timeline' }).waitFor();
     assert.equal(await overflow(), 0);
+});
+
+test('the charts add up the members’ rates, and skip a restart and a pause', async ({ open }) => {
+    const page = await open('', { token: null });
+    const { rates, p99Ms } = await page.evaluate(async (module) => {
+        const traffic = new (await import(module)).Traffic();
+        const counted = (/** @type {string} */ id, /** @type {number} */ atMs, /** @type {number} */ total, startedAt = 'first') => {
+            const buckets = [{ leMs: 1, count: 0.98 * total }, { leMs: 5, count: total }, { leMs: 10, count: total }];
+            return { id, startedAt, requests: { atMs, total, failed: 0, latency: { count: total, sumMs: total, buckets } } };
+        };
+        traffic.add([counted('a', 0, 100), counted('b', 0, 500)], 100_000);
+        traffic.add([counted('a', 2000, 300), counted('b', 2000, 600)], 102_000);
+        traffic.add([counted('a', 3000, 350), counted('b', 2500, 0, 'second')], 103_000);
+        traffic.add([counted('a', 33_000, 9000)], 133_000);
+        return { rates: traffic.samples.map((/** @type {{rate: number}} */ { rate }) => rate), p99Ms: traffic.p99Ms() };
+    }, './cluster/traffic.js');
+    assert.deepEqual(rates, [150, 50]);
+    assert.equal(p99Ms, 5);
 });

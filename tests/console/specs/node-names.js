@@ -41,7 +41,7 @@ test('markup in node names, alarms and reasons stays text, and a script URL is n
 
     await page.keyboard.press('Escape');
     await page.getByRole('link', { name: 'Elections', exact: true }).click();
-    await page.locator('.answers').getByText(name).first().waitFor();
+    await page.locator('summary').getByRole('heading').getByText(MARKUP).first().waitFor();
     await assertOnlyText();
     await page.unrouteAll({ behavior: 'wait' });
 });

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { signIn, test } from '../harness/index.js';
 import { verdict } from '../harness/views.js';
 
-test('a wrong token is refused, a right one lasts for the tab, and signing out forgets it', async ({ cluster, open }) => {
+test('a wrong token is refused, a right one lasts for the tab, and signing out asks before it discards an edit', async ({ cluster, open }) => {
     const page = await open('#/cluster', { token: null });
     const field = page.getByLabel('Token', { exact: true });
     for (const [token, message] of [['wrong', 'This token is not accepted'], ['tökén €', 'ASCII characters']]) {
@@ -16,7 +16,10 @@ test('a wrong token is refused, a right one lasts for the tab, and signing out f
     await page.reload();
     await verdict(page, 'Healthy').waitFor();
 
-    await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Sign out' }).click()]);
+    await page.evaluate(() => { location.hash = '#/keys/?view=new'; });
+    await page.locator('.editor textarea').fill('unsaved');
+    await page.getByRole('button', { name: 'Sign out' }).click();
+    await Promise.all([page.waitForEvent('load'), page.getByRole('button', { name: 'Discard and sign out' }).click()]);
     await field.waitFor();
     assert.equal(await page.locator('main').innerText(), '');
     assert.equal(await page.evaluate(() => sessionStorage.length), 0);

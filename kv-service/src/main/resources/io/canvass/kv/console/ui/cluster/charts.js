@@ -1,4 +1,4 @@
-import { decimal, duration } from '../core/format.js';
+import { decimal, duration, number } from '../core/format.js';
 import { html, nothing, svg } from '../core/html.js';
 import { GAP_MS, WINDOW_MS } from './traffic.js';
 
@@ -9,8 +9,8 @@ export function charts(traffic) {
     const { samples } = traffic;
     const last = samples.at(-1);
     const rates = samples.map(({ at, rate }) => ({ at, value: rate }));
-    const failures = samples.map(({ at, failedRate }) => ({ at, value: failedRate }));
-    const anyFailed = failures.some(({ value }) => value > 0);
+    const failures = samples.filter(({ failed }) => failed > 0).map(({ at, failedRate }) => ({ at, value: failedRate }));
+    const failedTotal = samples.reduce((total, { failed }) => total + failed, 0);
     const means = samples.filter(({ timed }) => timed > 0).map(({ at, timed, sumMs }) => ({ at, value: sumMs / timed }));
     const mean = means.at(-1);
     const p99Ms = traffic.p99Ms();
@@ -20,9 +20,9 @@ export function charts(traffic) {
             <h2 id="requests-title">Requests</h2>
             <p class="row spread">
                 <span>${last ? html`<b>${decimal(last.rate)}</b> per second` : 'Measuring…'}</span>
-                ${anyFailed ? html`<span class="danger toned">${decimal(last?.failedRate ?? 0)} failing (dotted)</span>` : nothing}
+                ${failedTotal > 0 ? html`<span class="danger toned">• ${number(failedTotal)} failed</span>` : nothing}
             </p>
-            ${plot(rates, anyFailed ? failures : [], end, decimal)}
+            ${plot(rates, failures, end, decimal)}
         </section>
         <section class="card chart" aria-labelledby="latency-title">
             <h2 id="latency-title">Latency</h2>
@@ -52,7 +52,7 @@ function plot(points, failures, end, format) {
                 ${runs(points).map((run) => svg`
                     <path class="area" d="${line(run)}V100H${x(run[0])}z"></path>
                     <path class="line" d=${line(run)}></path>`)}
-                ${runs(failures).map((run) => svg`<path class="line failures" d=${line(run)}></path>`)}
+                ${failures.map((point) => svg`<path class="line failure" d=${line([point])}></path>`)}
             </svg>
             <div class="row spread"><span>1 min ago</span><span>now</span></div>
         </div>`;

@@ -17,6 +17,8 @@ import { alarms, verdict } from './verdict.js';
 
 /** @typedef {import('../core/cluster.js').Status} Status */
 
+const RECENT_ELECTIONS = 5;
+
 // Outlives the page, so that the charts continue after a visit to another page.
 const traffic = new Traffic();
 
@@ -41,7 +43,7 @@ export function mount(root, { signal }) {
 
     const refresh = poll(async () => {
         if (may('monitor')) {
-            [status, history] = await Promise.all([fetchStatus(signal), fetchElections(1, signal)]);
+            [status, history] = await Promise.all([fetchStatus(signal), fetchElections(RECENT_ELECTIONS, signal)]);
             failure = undefined;
             traffic.add(status.members, Date.now());
             draw();

@@ -12,6 +12,7 @@ import { linkBetween, pairs, roleOf } from './roles.js';
 const COMPACT = new Intl.NumberFormat('en', { notation: 'compact' });
 const MIN_HEIGHT = 290;
 const ROW_HEIGHT = 92;
+const MESH_ROW_HEIGHT = 130;
 const MARGIN = 64;
 const MAX_NAME_LENGTH = 12;
 // A larger ring bundles the leader's links at its centre. Of the others, it shows only those that tell something.
@@ -20,7 +21,8 @@ const MAX_FULL_MESH = 5;
 /** @param {Status} status */
 export function picture(status) {
     const lastRow = Math.floor(status.members.length / 2);
-    const height = Math.max(MIN_HEIGHT, lastRow * ROW_HEIGHT + 2 * MARGIN);
+    const rowHeight = status.members.length > MAX_FULL_MESH ? ROW_HEIGHT : MESH_ROW_HEIGHT;
+    const height = Math.max(MIN_HEIGHT, lastRow * rowHeight + 2 * MARGIN);
     const places = ring(status.members, height);
     const summary = status.members.map((member) => `${member.id}: ${roleOf(member, status).label}`).join(', ');
     return html`
@@ -54,7 +56,7 @@ function ring(members, height) {
         }
         const row = Math.min(index, size - index);
         const side = row === 0 || 2 * row === size ? 0 : Math.sign(size / 2 - index);
-        const x = 50 + side * Math.max(22, 32 * Math.sin((2 * Math.PI * row) / size));
+        const x = 50 + side * Math.max(22, 30 * Math.sin((2 * Math.PI * row) / size));
         return { member, x, y: MARGIN + (row / Math.floor(size / 2)) * (height - 2 * MARGIN) };
     });
 }
@@ -107,7 +109,7 @@ function card({ member, x, y }, status) {
     const role = roleOf(member, status);
     const name = plainText(member.id);
     const facts = [
-        member.epoch === undefined ? '' : `epoch ${number(member.epoch)}`,
+        member.state === 'unreachable' ? 'no answer' : member.epoch === undefined ? '' : `epoch ${number(member.epoch)}`,
         member.lag === undefined ? '' : `lag ${COMPACT.format(member.lag)}`,
     ];
     return svg`

@@ -7,6 +7,7 @@
  * @typedef {object} Sample
  * @property {number} at epoch milliseconds
  * @property {number} rate requests per second
+ * @property {number} failed the number of requests that ended with a server error
  * @property {number} failedRate
  * @property {number} timed the number of requests whose latency was measured
  * @property {number} sumMs
@@ -37,7 +38,7 @@ export class Traffic {
         this.samples = this.samples.filter((sample) => sample.at >= at - WINDOW_MS && sample.at < at);
         if (elapsed > 0 && elapsed <= GAP_MS) {
             /** @type {Sample} */
-            const sample = { at, rate: 0, failedRate: 0, timed: 0, sumMs: 0, within: new Map() };
+            const sample = { at, rate: 0, failed: 0, failedRate: 0, timed: 0, sumMs: 0, within: new Map() };
             for (const { id, startedAt, requests } of members) {
                 // A restart resets a member's counters.
                 const before = this.#before.find((member) => member.id === id && member.startedAt === startedAt)?.requests;
@@ -68,6 +69,7 @@ export class Traffic {
 function addDifference(sample, before, now) {
     const seconds = (now.atMs - before.atMs) / 1000;
     sample.rate += (now.total - before.total) / seconds;
+    sample.failed += now.failed - before.failed;
     sample.failedRate += (now.failed - before.failed) / seconds;
     sample.timed += now.latency.count - before.latency.count;
     sample.sumMs += now.latency.sumMs - before.latency.sumMs;

@@ -78,7 +78,7 @@ export async function signIn(secret) {
     return found !== undefined;
 }
 
-/** Forgets the token and unsaved edits. Loads the console again, so that none of this token's data stays in memory. */
+/** Forgets the token. Loads the console again, so that none of this token's data stays in memory. */
 export function signOut() {
     sessionStorage.clear();
     location.reload();

@@ -10,7 +10,8 @@ import { headline } from './wording.js';
  * @param {import('./history.js').History} history
  */
 export function latestElection({ items, time }) {
-    const election = items.at(0);
+    // A past prevented election changed nothing, so it does not hide the latest change of leader.
+    const election = items.find(({ kind, over }) => kind === 'election' || !over) ?? items.at(0);
     if (!election) {
         return nothing;
     }

@@ -21,7 +21,7 @@ export function mount(root, { signal }) {
     let history;
     /** @type {unknown} */
     let failure;
-    /** @type {Set<string>} an entry opens when it arrives as the newest, and only the user closes it */
+    /** @type {Set<string>} the newest entry and the newest real election open by themselves; only the user closes them */
     const opened = new Set();
 
     const draw = () => render(html`
@@ -40,7 +40,7 @@ export function mount(root, { signal }) {
         if (may('monitor')) {
             history = await fetchElections(LIMIT, signal);
             failure = undefined;
-            history.items.slice(0, 1).forEach(({ id }) => opened.add(id));
+            [history.items.at(0), history.items.find(({ kind }) => kind === 'election')].forEach((item) => item && opened.add(item.id));
             draw();
         }
     }, { everyMs: 1000, signal, onError: (error) => { failure = error; draw(); } });

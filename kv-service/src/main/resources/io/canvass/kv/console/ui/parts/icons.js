@@ -14,7 +14,6 @@ const PATHS = {
     minus: 'M4 8h8',
     plus: 'M3 8h10M8 3v10',
     chevron: 'm6 3.5 4.5 4.5L6 12.5',
-    arrow: 'M2.5 8h11M9.5 4l4 4-4 4',
     transfer: 'M2.5 5h11M11 2.5 13.5 5 11 7.5M13.5 11h-11M5 8.5 2.5 11 5 13.5',
     download: 'M8 2v8M4.8 7 8 10.2 11.2 7M2.5 11v2.5h11V11',
     external: 'M5 11l6.5-6.5M6 4.5h5.5V10',

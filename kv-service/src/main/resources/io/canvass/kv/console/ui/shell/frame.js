@@ -5,6 +5,8 @@ import { find, html, nothing, render } from '../core/html.js';
 import { poll } from '../core/poll.js';
 import { currentPage } from '../core/router.js';
 import { connection, identity, may, signOut } from '../core/session.js';
+import { drafts } from '../keys/drafts.js';
+import { confirm } from '../parts/confirm.js';
 import { icon } from '../parts/icons.js';
 import { text } from '../parts/text.js';
 import { notice } from './notice.js';
@@ -46,6 +48,14 @@ function header(pages) {
             ${identity.value.authentication
                 ? html`<span class="principal" title="Signed in">${icon('user')}${text(identity.value.principal)}</span>`
                 : nothing}
-            ${token.get() === null ? nothing : html`<button class="button small" @click=${signOut}>Sign out</button>`}
+            ${token.get() === null ? nothing : html`<button class="button small" @click=${askToSignOut}>Sign out</button>`}
         </div>`;
+}
+
+async function askToSignOut() {
+    const body = 'You have unsaved changes to keys. Signing out discards them.';
+    if (drafts.all().length === 0 || await confirm({ title: 'Sign out?', body, action: 'Discard and sign out', tone: 'danger' })) {
+        drafts.all().forEach((draft) => drafts.drop(draft));
+        signOut();
+    }
 }
