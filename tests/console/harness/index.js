@@ -24,6 +24,12 @@ const declared = [];
 // Lets the exit handlers stop the nodes and the browser.
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP']) process.once(signal, () => process.exit(1));
 
+/** @returns {NonNullable<typeof shared>} */
+async function start() {
+    // In this order, no browser keeps the process alive when the nodes do not start.
+    return [await Cluster.start(), await launchBrowser()];
+}
+
 /** What one test works with. Its methods may be called without the object. */
 export class Session {
     errors = new BrowserErrors();
@@ -33,10 +39,11 @@ export class Session {
     pages = [];
     #browser;
 
-    /** Waits until all three nodes are ready. */
+    /** Waits until all three nodes are ready and agree on a leader. */
     static async begin() {
-        const [cluster, browser] = await (shared ??= Promise.all([Cluster.start(), launchBrowser()]));
+        const [cluster, browser] = await (shared ??= start());
         await cluster.restore();
+        await cluster.leader();
         return new Session(cluster, browser);
     }
 
