@@ -19,13 +19,15 @@ test('when the leader is killed, the other consoles show the election, and its o
     await page.getByText('survives no further failure').waitFor();
     await page.getByRole('img', { name: `kv-${leader}: Leader` }).waitFor();
     await member(page, old).getByText('Unreachable', { exact: true }).waitFor();
+    await member(page, old).getByText('Its peer port refuses connections.').waitFor();
     await page.getByRole('link', { name: `kv-${leader} took over from kv-${old}` }).waitFor();
 
     const latest = latestElection(elections);
     await latest.getByRole('heading', { name: `kv-${leader} took over from kv-${old}` }).waitFor();
     await latest.getByText(/\d m?s without a leader/).waitFor();
     for (const phase of ['Pre-vote', 'Vote']) {
-        const round = latest.locator('.steps > li', { has: elections.getByRole('heading', { name: phase, exact: true }) }).last();
+        const round = latest.locator('.steps > li', { has: elections.getByRole('heading', { name: phase, exact: true }) })
+            .filter({ hasText: 'Won' }).last();
         await until(async () => {
             assert.match(await round.innerText(), /Won\s+2 yes, 2 needed/);
             assert.match(await round.getByRole('listitem').filter({ hasText: `kv-${old}` }).innerText(), /No answer/);

@@ -116,14 +116,15 @@ final class SharedSurveys implements Surveys {
     /** Empty for a release that lacks the service, because that member did answer. */
     private static String failure(String id, RaftStatus status, PeerReply.Failed<AlarmsResponse> failed) {
         // The transport knows why a connection failed, where gRPC says only "io exception".
-        Optional<String> link = status.peers().stream()
+        String why = status.peers().stream()
                 .filter(peer -> peer.key().nodeId().equals(id) && !peer.detail().isEmpty())
                 .map(RaftStatus.Peer::detail)
-                .findFirst();
+                .findFirst()
+                .orElseGet(failed::why);
         return switch (failed.status().getCode()) {
             case UNIMPLEMENTED -> "";
             case DEADLINE_EXCEEDED -> "it did not answer in time";
-            default -> "it cannot be reached (" + link.orElseGet(failed::why) + ")";
+            default -> why.contains("Connection refused") ? "its peer port refuses connections" : "it cannot be reached (" + why + ")";
         };
     }
 
