@@ -5,6 +5,8 @@ import { ROOT } from './cluster.js';
 
 const SOURCES = join(ROOT, 'kv-service/src/main/resources/io/canvass/kv/console/ui');
 const PACKAGES = join(ROOT, 'tests/console/node_modules');
+/** A name of the loopback address that browsers do not treat as a secure context. */
+export const INSECURE_HOST = 'console.test';
 
 /** Starts the Chromium that CHROMIUM names, or else the one on the PATH. */
 export function launchBrowser() {
@@ -21,7 +23,8 @@ export function launchBrowser() {
             '--disable-background-networking',
             '--disable-component-update',
             '--disable-sync',
-            '--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE 127.0.0.1',
+            '--no-proxy-server',
+            `--host-resolver-rules=MAP ${INSECURE_HOST} 127.0.0.1, MAP * ~NOTFOUND, EXCLUDE 127.0.0.1`,
         ],
         handleSIGINT: false,
         handleSIGTERM: false,

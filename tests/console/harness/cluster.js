@@ -53,14 +53,15 @@ export class Cluster {
      * Sends a request, by default as the admin and to the first node that is running.
      * @param {string} method
      * @param {string} path
-     * @param {{body?: BodyInit, json?: unknown, headers?: Record<string, string>, token?: string, node?: number}} [options]
+     * @param {{body?: BodyInit, json?: unknown, headers?: Record<string, string>, token?: string, node?: number,
+     *     signal?: AbortSignal}} [options]
      */
-    fetch(method, path, { body, json, headers, token = this.adminToken, node } = {}) {
+    fetch(method, path, { body, json, headers, token = this.adminToken, node, signal = AbortSignal.timeout(WAIT_MILLIS) } = {}) {
         return fetch(this.url(node ?? NODES.find((n) => !this.#absent.has(n)) ?? 1) + path, {
             method,
             body: json === undefined ? body : JSON.stringify(json),
             headers: { Authorization: `Bearer ${token}`, ...(json === undefined ? {} : { 'Content-Type': 'application/json' }), ...headers },
-            signal: AbortSignal.timeout(WAIT_MILLIS),
+            signal,
         });
     }
 

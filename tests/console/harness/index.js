@@ -12,7 +12,7 @@ export { until };
 
 /**
  * @typedef {import('playwright-core').Page} Page
- * @typedef {import('playwright-core').BrowserContextOptions & {node?: number, token?: string | null}} OpenOptions
+ * @typedef {import('playwright-core').BrowserContextOptions & {node?: number, host?: string, token?: string | null}} OpenOptions
  *   `node` is 1 by default. `token` is the admin's by default; with null, the page stays at the token prompt.
  */
 
@@ -58,8 +58,9 @@ export class Session {
      * @param {string} fragment such as `#/keys`
      * @param {OpenOptions} [options]
      */
-    open = async (fragment, { node = 1, token = this.cluster.adminToken, ...options } = {}) => {
-        const origin = this.cluster.url(node);
+    open = async (fragment, { node = 1, host = '127.0.0.1', token = this.cluster.adminToken, ...options } = {}) => {
+        // Chromium keeps an insecure page from calling the node, unless the page came from that node itself.
+        const origin = this.cluster.url(node).replace('127.0.0.1', process.env.CANVASS_CONSOLE_SOURCES ? '127.0.0.1' : host);
         const context = await this.#browser.newContext({ viewport: { width: 1280, height: 800 }, locale: 'en-US', ...options });
         context.setDefaultTimeout(WAIT_MILLIS);
         await this.errors.observe(context, origin);

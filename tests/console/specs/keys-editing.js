@@ -1,5 +1,6 @@
 // Changing keys. Nothing is overwritten unseen, and no typed text is lost.
 import assert from 'node:assert/strict';
+import { INSECURE_HOST } from '../harness/browser.js';
 import { signIn, test, until } from '../harness/index.js';
 import { expectTexts, goTo, linkTo, pathOf, press, put, stored, WRITES } from '../harness/keys.js';
 
@@ -10,10 +11,17 @@ function expectTyped(page, text) {
     return until(async () => assert.equal(await page.locator('textarea').inputValue(), text));
 }
 
+/** @param {import('../harness/cluster.js').Cluster} cluster @param {string} token */
+async function revoke(cluster, token) {
+    const { principal } = await cluster.call('GET', '/v1/auth/whoami', { token });
+    await cluster.call('DELETE', `/v1/auth/tokens/${principal.replace('token:', '')}`);
+}
+
 test('an edit that meets a concurrent change shows both, and overwrites nothing unseen', async ({ cluster, open, prefix, errors }) => {
     const key = `${prefix}color`;
     await put(cluster, key, 'green');
-    const page = await open(linkTo(key));
+    const page = await open(linkTo(key), { host: INSECURE_HOST });
+    assert.equal(await page.evaluate(() => isSecureContext), Boolean(process.env.CANVASS_CONSOLE_SOURCES));
     await press(page, 'Edit');
     await page.locator('textarea').fill('mine');
 
@@ -43,8 +51,24 @@ test('an edit that meets a concurrent change shows both, and overwrites nothing 
     await press(page, 'Delete');
     await put(cluster, key, 'kept');
     await press(page, 'Delete');
-    await page.getByText('Nothing was deleted').waitFor();
+    await page.getByText(`${key} was not deleted`).waitFor();
     assert.equal((await stored(cluster, key))?.text, 'kept');
+
+    // The response to a delete is lost, and the first repeat is turned away.
+    await expectTexts(page.locator(CONTENT), ['kept']);
+    await page.route(WRITES, (route) => route.fetch({ url: route.request().url().replace(INSECURE_HOST, '127.0.0.1') })
+        .then(() => route.abort('connectionreset')), { times: 1 });
+    errors.expect(/ERR_CONNECTION_RESET/, WRITES);
+    await press(page, 'Delete');
+    await press(page, 'Delete');
+    await page.getByText(`It is not known whether ${key} was deleted`).waitFor();
+    const busy = JSON.stringify({ type: '/problems/overloaded', detail: 'The node is busy.', outcome: 'not-applied' });
+    await page.route(WRITES, (route) => route.fulfill({ status: 503, contentType: 'application/problem+json', body: busy }), { times: 1 });
+    errors.expect(503, WRITES);
+    await press(page, 'Delete again');
+    await page.getByText('The node is busy.').waitFor();
+    await press(page, 'Delete again');
+    await page.getByText(`Deleted ${key}`).waitFor();
 });
 
 test('a new key replaces no existing one, and bad input is explained and kept', async ({ cluster, open, prefix, errors }) => {
@@ -105,9 +129,9 @@ test('an edit keeps the lease, line ends, a byte order mark and bytes that are n
     assert.deepEqual([saved?.bytes, saved?.lease], [file, null]);
 });
 
-test('typed text outlasts navigation, a reload, a deletion and the token prompt', async ({ cluster, open, prefix, errors }) => {
+test('typed text outlasts navigation, a reload, a deletion and the token prompt, and is hidden from others', async ({ cluster, open, prefix, errors }) => {
     const key = `${prefix}notes`;
-    await put(cluster, key, 'old');
+    await put(cluster, key, 'old', '?ttl=10m');
     const token = await cluster.token(['read', 'write'].map((right) => ({ right, prefix })));
     const page = await open(linkTo(key), { token });
     await press(page, 'Edit');
@@ -124,12 +148,17 @@ test('typed text outlasts navigation, a reload, a deletion and the token prompt'
     await cluster.call('DELETE', pathOf(key));
     await page.getByText('This key was deleted while you were editing').waitFor();
     errors.allow(401, /\/v1\//);
-    const { principal } = await cluster.call('GET', '/v1/auth/whoami', { token });
-    await cluster.call('DELETE', `/v1/auth/tokens/${principal.replace('token:', '')}`);
+    const stranger = await cluster.token([{ right: 'read', prefix: `${prefix}other/` }]);
+    await revoke(cluster, token);
+    await signIn(page, stranger);
+    await page.getByText('You need the read right to see this key').waitFor();
+    assert.equal(await page.locator('textarea').count(), 0);
+    await revoke(cluster, stranger);
     await signIn(page, cluster.adminToken);
     await expectTyped(page, 'typed');
 
     await press(page, 'Create it again…');
+    await page.getByText('It will have no lease and will not expire').waitFor();
     await press(page, 'Create');
     await expectTexts(page.locator(CONTENT), ['typed']);
 });

@@ -141,11 +141,28 @@ test('without a majority the keys are still shown, with a warning', async ({ clu
     errors.allow(503, /\/v1\/kv\?/);
     await cluster.pause(...others);
     await goTo(page, linkTo(`${prefix}color`));
-    await page.getByText('This node knows no leader').waitFor();
+    await page.getByText('No leader confirms this data').waitFor();
     await expectTexts(page.locator(CONTENT), ['green']);
 
     await cluster.resume(...others);
-    await page.getByText('This node knows no leader').waitFor({ state: 'hidden' });
+    await page.getByText('No leader confirms this data').waitFor({ state: 'hidden' });
+});
+
+test('a failed read is repeated, and the node’s own copy is marked as unconfirmed', async ({ cluster, open, prefix, errors }) => {
+    const { revision } = await put(cluster, `${prefix}color`, 'green');
+    const page = await open(linkTo(`${prefix}color`));
+    await expectTexts(page.locator(CONTENT), ['green']);
+    await press(page, 'Pause');
+
+    // A proxy fails, while the node runs and has a leader.
+    let failing = /history=true/;
+    await page.route(/history=true/, (route) => failing.test(route.request().url()) ? route.fulfill({ status: 502 }) : route.fallback());
+    errors.expect(502, /history=true/);
+    await goTo(page, `${linkTo(`${prefix}color`)}&revision=${revision}`);
+    await page.getByText('This version could not be read').waitFor();
+    failing = /^(?!.*consistency=local)/;
+    await page.getByText(`This is the version of revision`).waitFor();
+    await page.getByText('No leader confirms this data').waitFor();
 });
 
 test('keys are opened and edited by keyboard alone, on a narrow screen', async ({ cluster, open, prefix }) => {

@@ -12,7 +12,7 @@ const OWNERS = '.owner > :last-child';
  * @param {string} [query]
  */
 function take(cluster, name, owner, query = '') {
-    return cluster.call('PUT', `${pathOf(name)}${query}`, { json: { owner, ttl: '10m' } });
+    return cluster.call('PUT', `${pathOf(name)}${query}`, { json: { owner, ttl: '10m' }, signal: AbortSignal.timeout(600_000) });
 }
 
 /** @param {string} name */
@@ -27,7 +27,7 @@ test('a lock shows its holder, token and queue in order, follows a release, and 
     const waits = [];
     for (const [index, owner] of waiters.entries()) {
         // If the test fails, nothing awaits these requests.
-        waits.push(take(cluster, name, owner, '?wait=5m').catch(() => undefined));
+        waits.push(take(cluster, name, owner, '?wait=10m').catch(() => undefined));
         await until(async () => assert.equal((await cluster.call('GET', pathOf(name))).waiters, index + 1));
     }
     const page = await open('#/locks', { viewport: { width: 360, height: 640 } });

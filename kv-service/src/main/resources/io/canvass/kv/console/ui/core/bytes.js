@@ -12,7 +12,7 @@ const UTF8_OR_BYTE = new RegExp('((?:[\\0-\\x7f]|[\\xc2-\\xdf]_|\\xe0[\\xa0-\\xb
 export function fromArray(array) {
     let bytes = '';
     for (let at = 0; at < array.length; at += CHUNK) {
-        bytes += String.fromCharCode(...array.subarray(at, at + CHUNK));
+        bytes += Reflect.apply(String.fromCharCode, undefined, array.subarray(at, at + CHUNK));
     }
     return bytes;
 }

@@ -4,9 +4,12 @@ import { connection } from './session.js';
 import { State } from './state.js';
 
 const LEADER_TIMEOUT_MS = 3000;
+const RETRY_MS = 1000;
 
-/** Whether the node knows no leader, so that {@link read} returns its own copy, which may be out of date. */
-export const leaderless = new State(false);
+/** Whether the last {@link read} returned the node's own copy, which may be out of date. */
+export const unconfirmed = new State(false);
+/** While the node knows no leader, asking for a confirmation would only delay each read. */
+let leaderless = false;
 
 /**
  * Reads the latest state, or the node's own copy if no leader confirms the read in time.
@@ -15,35 +18,41 @@ export const leaderless = new State(false);
  * @param {string} path
  * @param {import('./api.js').Options['query']} query
  * @param {AbortSignal} signal
- * @returns {Promise<T & {clusterId: string}>}
+ * @returns {Promise<T & {clusterId: string, confirmed: boolean}>}
  */
 export async function read(path, query, signal) {
-    const confirmed = leaderless.value ? undefined : await request(path, { query, signal, timeoutMs: LEADER_TIMEOUT_MS })
-        .catch((error) => isUnconfirmed(error) ? undefined : Promise.reject(error));
+    const confirmed = leaderless ? undefined : await request(path, { query, signal, timeoutMs: LEADER_TIMEOUT_MS })
+        .catch((error) => isTemporary(error) ? undefined : Promise.reject(error));
     const { headers, bytes } = confirmed ?? await request(path, { query: { ...query, consistency: 'local' }, signal });
-    leaderless.set(!confirmed && !headers.has('Kv-Leader'));
-    return { ...JSON.parse(new TextDecoder().decode(bytes)), clusterId: headers.get('Kv-Cluster-Id') ?? '' };
+    const leaderIsBack = leaderless && headers.has('Kv-Leader');
+    leaderless = !confirmed && !headers.has('Kv-Leader');
+    if (leaderIsBack) {
+        return read(path, query, signal);
+    }
+    unconfirmed.set(!confirmed);
+    return { ...JSON.parse(new TextDecoder().decode(bytes)), clusterId: headers.get('Kv-Cluster-Id') ?? '', confirmed: Boolean(confirmed) };
 }
 
 /** @param {unknown} error */
-function isUnconfirmed(error) {
+function isTemporary(error) {
     return error instanceof ApiError && (error.status >= 500 || error.type === 'unreachable');
 }
 
 /**
- * The last result of a read. It is read again on request, and when the node is back.
+ * The last result of a read. It is read again on request, after a temporary failure, and when the node is back.
  *
  * @template T
  */
 export class Remote {
     /** @type {T | undefined} */
     value;
-    /** @type {unknown} why the last read failed, unless the frame already shows it */
+    /** @type {unknown} why the last read failed */
     error;
     #load;
     #scope;
     #running = false;
     #wanted = false;
+    #retry = 0;
 
     /**
      * @param {(last: T | undefined) => Promise<T>} load
@@ -66,14 +75,19 @@ export class Remote {
 
     async #run() {
         this.#running = true;
+        clearTimeout(this.#retry);
         while (this.#wanted && connection.value === 'ready' && !this.#scope.signal.aborted) {
             this.#wanted = false;
             try {
                 this.value = await this.#load(this.value);
                 this.error = undefined;
+                this.#retry = 0;
             } catch (error) {
-                const shown = error instanceof ApiError && (error.type === 'unreachable' || error.status === 401);
-                this.error = shown ? undefined : error;
+                const temporary = isTemporary(error) || (error instanceof ApiError && [401, 429].includes(error.status));
+                // One such failure is not shown, because the frame may be about to explain it.
+                this.error = temporary && !this.#retry ? undefined : error;
+                clearTimeout(this.#retry);
+                this.#retry = temporary ? window.setTimeout(() => this.refresh(), RETRY_MS) : 0;
             }
             this.#scope.draw();
         }

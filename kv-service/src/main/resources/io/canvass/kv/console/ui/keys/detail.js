@@ -4,12 +4,11 @@ import { number } from '../core/format.js';
 import { html, keyed, nothing } from '../core/html.js';
 import { Remote, Slot } from '../core/remote.js';
 import { may } from '../core/session.js';
-import { confirm } from '../parts/confirm.js';
 import { icon } from '../parts/icons.js';
-import { banner, empty, errorBanner, missingRight } from '../parts/states.js';
+import { banner, empty, missingRight } from '../parts/states.js';
 import { name, whenRead } from '../parts/store.js';
-import { toast } from '../parts/toast.js';
 import { link } from './address.js';
+import { askToDelete } from './deletion.js';
 import { drafts } from './drafts.js';
 import { draftOf, Editor } from './editor.js';
 import { History } from './history.js';
@@ -23,8 +22,6 @@ import { ValueView } from './value.js';
 export class Detail {
     /** @type {Editor | undefined} */
     #editor;
-    /** @type {{error: unknown, condition: store.Condition} | undefined} */
-    #failedDelete;
     /** @type {Slot<History>} */
     #history;
     /** @type {Slot<Remote<store.Entry>>} */
@@ -74,7 +71,7 @@ export class Detail {
                     ${this.#may('read') && !this.#may('write') ? html`<span class="badge">Read only</span>` : nothing}
                     ${editable ? html`
                         <button class="button small edit" @click=${() => this.#edit(entry)}>${icon('edit')}Edit</button>
-                        <button class="button small" @click=${() => this.#askToDelete(entry)}>${icon('trash')}Delete</button>` : nothing}
+                        <button class="button small" @click=${() => this.#delete(entry)}>${icon('trash')}Delete</button>` : nothing}
                 </div>
                 ${closeLink(address)}
             </div>
@@ -97,7 +94,6 @@ export class Detail {
                 <a href=${link(here)} aria-current=${history ? nothing : 'true'}>Value</a>
                 <a href=${link({ ...here, view: 'history' })} aria-current=${history ? 'true' : nothing}>History</a>
             </nav>
-            ${this.#failedDelete ? html`<div class="card-body">${this.#deleteNotice(this.#failedDelete)}</div>` : nothing}
             ${history ? history.view((old) => link({ ...here, revision: old }))
                 : past ? whenRead(past, 'This version could not be read', (old) => this.#version(old, html`
                     ${banner('info', `This is the version of revision ${number(old.revision)}`, html`<a href=${link(here)}>Show the current value</a>`)}`))
@@ -136,7 +132,6 @@ export class Detail {
 
     /** @param {store.Entry} entry */
     #edit(entry) {
-        this.#failedDelete = undefined;
         this.#editor = this.#editorOf(draftOf(this.#key, entry));
         this.#host.focus('.editor :is(textarea, [type=file])');
     }
@@ -161,41 +156,13 @@ export class Detail {
     }
 
     /** @param {store.Entry} entry */
-    async #askToDelete({ revision, clusterId }) {
-        const body = html`
-            <p class="mono">${name(this.#key)}</p>
-            <p>This deletes revision ${number(revision)}. If the key changes first, nothing is deleted. The value stays in the history
-                until that is compacted.</p>`;
-        if (await confirm({ title: 'Delete this key?', body, action: 'Delete', tone: 'danger' })) {
-            await this.#delete({ revision, clusterId, attempt: store.newAttempt() });
+    async #delete(entry) {
+        if (await askToDelete(this.#key, entry)) {
+            this.#host.changed();
+            if (!this.#scope.signal.aborted) {
+                this.#host.focus('.detail h2');
+            }
         }
-    }
-
-    /** @param {store.Condition} condition */
-    async #delete(condition) {
-        try {
-            await store.remove(this.#key, condition);
-            this.#failedDelete = undefined;
-            toast(html`Deleted ${name(this.#key)}`);
-        } catch (error) {
-            this.#failedDelete = { error, condition };
-        }
-        this.#host.changed();
-        if (!this.#scope.signal.aborted) {
-            this.#host.focus('.detail h2');
-        }
-    }
-
-    /** @param {{error: unknown, condition: store.Condition}} failure */
-    #deleteNotice({ error, condition }) {
-        if (store.isOutcomeUnknown(error)) {
-            return banner('warn', 'It is not known whether the key was deleted', html`
-                No confirmation arrived. Trying again is safe: it deletes only revision ${number(condition.revision)}.
-                <div class="row"><button class="button small" @click=${() => this.#delete(condition)}>Delete again</button></div>`);
-        }
-        return store.isConflict(error)
-            ? banner('warn', 'Nothing was deleted', `The key has changed since revision ${number(condition.revision)}.`)
-            : errorBanner('Nothing was deleted', error);
     }
 }
 

@@ -1,11 +1,14 @@
 // Unsaved edits. They outlast navigation and a reload, and end with the tab.
+import { fromText, toArray } from '../core/bytes.js';
+import { identity, may } from '../core/session.js';
 
-const STORED = 'canvass.drafts';
+const STORED = 'canvass.draft ';
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
 
 /**
  * @typedef {object} Draft
+ * @property {string} principal who began it
  * @property {Bytes} key empty for a new key
  * @property {import('./typing.js').Typed} [name] of a new key
  * @property {import('./typing.js').Typed} [typed] absent if the value can only be replaced by a file
@@ -18,35 +21,40 @@ const STORED = 'canvass.drafts';
  * @property {boolean} [unsure] whether a save was sent and may have been applied
  */
 
-/** @type {Map<Bytes, Draft>} */
-const byKey = new Map(JSON.parse(sessionStorage.getItem(STORED) ?? '[]'));
+/** @type {Map<string, Draft>} by the name of their item in the storage */
+const kept = new Map(Object.entries(sessionStorage).filter(([item]) => item.startsWith(STORED)).map(([item, json]) => [item, JSON.parse(json)]));
+/** @type {WeakSet<Draft>} */
+const tooLarge = new WeakSet();
 
 export const drafts = {
-    /** False if the drafts exceed the browser's storage, so that a reload would lose the latest changes. */
-    stored: true,
-    all: () => [...byKey.values()],
+    /** A draft contains the key's value, so another principal sees it only with the right to read that key. */
+    all: () => [...kept.values()].filter(({ principal, key, name }) => principal === identity.value.principal
+        || may('read', toArray(name ? fromText(name.text) : key))),
     /** @param {Bytes} key */
-    get: (key) => byKey.get(key),
+    get: (key) => drafts.all().findLast((draft) => draft.key === key),
+    /** @param {Draft} draft whether it exceeds the browser's storage, so that a reload would lose its latest changes */
+    isTooLarge: (draft) => tooLarge.has(draft),
     /** @param {Draft} draft */
     keep(draft) {
-        byKey.set(draft.key, draft);
-        store();
+        kept.set(itemOf(draft), draft);
+        try {
+            sessionStorage.setItem(itemOf(draft), JSON.stringify(draft));
+            tooLarge.delete(draft);
+        } catch {
+            tooLarge.add(draft);
+        }
     },
     /** @param {Draft} draft */
     drop(draft) {
-        byKey.delete(draft.key);
-        store();
+        kept.delete(itemOf(draft));
+        sessionStorage.removeItem(itemOf(draft));
     },
 };
 
-function store() {
-    try {
-        sessionStorage.setItem(STORED, JSON.stringify([...byKey]));
-        drafts.stored = true;
-    } catch {
-        drafts.stored = false;
-    }
+/** @param {Draft} draft */
+function itemOf({ principal, key }) {
+    return STORED + JSON.stringify([principal, key]);
 }
 
 // On every page of the console, because drafts stay when the user leaves this one.
-addEventListener('beforeunload', (event) => byKey.size > 0 && event.preventDefault());
+addEventListener('beforeunload', (event) => drafts.all().length > 0 && event.preventDefault());

@@ -3,7 +3,7 @@ import { ApiError } from '../core/api.js';
 import { fromArray, toArray } from '../core/bytes.js';
 import { bytes, number } from '../core/format.js';
 import { guard, html, nothing } from '../core/html.js';
-import { connection, may } from '../core/session.js';
+import { connection, identity, may } from '../core/session.js';
 import { confirm } from '../parts/confirm.js';
 import { icon } from '../parts/icons.js';
 import { banner, errorBanner } from '../parts/states.js';
@@ -21,6 +21,7 @@ const MAX_KEY_BYTES = 1024;
 // The highest setting of kv.value.max-size. The node checks its own.
 const MAX_FILE_BYTES = 8 * 1024 * 1024;
 const MAX_ESCAPED_BYTES = 64 * 1024;
+const COMPARE_AFTER_MS = 250;
 const ESCAPES = html`Write a byte as <code>\\xFF</code>, a carriage return as <code>\\r</code> and a backslash as <code>\\\\</code>.`;
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
@@ -33,7 +34,7 @@ const ESCAPES = html`Write a byte as <code>\\xFF</code>, a carriage return as <c
  */
 export function draftOf(key, { value, revision, clusterId, lease }) {
     const typed = asPlainText(value) ?? (value.length <= MAX_ESCAPED_BYTES ? asEscapedText(value) : undefined);
-    return { key, typed, revision, clusterId, lease };
+    return { principal: identity.value.principal, key, typed, revision, clusterId, lease };
 }
 
 /**
@@ -41,13 +42,16 @@ export function draftOf(key, { value, revision, clusterId, lease }) {
  * @returns {Draft}
  */
 export function newDraft(folder) {
-    return { key: '', name: asLine(folder), typed: { text: '' }, revision: 0, clusterId: '' };
+    return { principal: identity.value.principal, key: '', name: asLine(folder), typed: { text: '' }, revision: 0, clusterId: '' };
 }
 
 export class Editor {
     /** @type {unknown} */
     #error;
     #saving = false;
+    /** Counts the pauses in typing. Comparing a large value takes too long to do it for each keystroke. */
+    #pauses = 0;
+    #pauseTimer = 0;
     /** @type {store.Entry | undefined} the key that a new key's name turned out to belong to */
     #taken;
     #theirs;
@@ -91,7 +95,7 @@ export class Editor {
                             ${this.#theirs.view(conflict.value)}
                         </section>` : nothing}
                 </div>
-                ${conflict?.revision ? this.#wouldChange(conflict) : nothing}
+                ${conflict?.revision ? guard([conflict, this.#pauses], () => this.#wouldChange(conflict)) : nothing}
                 ${this.#leaseField((conflict ?? draft).lease)}
                 <div class="row spread">
                     <div class="row">
@@ -115,7 +119,8 @@ export class Editor {
         const draft = this.#draft;
         // After a lost response, the change may be the user's own. Repeating the save finds that out.
         const mayBeOwn = draft.unsure && draft.attempt !== undefined && latest?.value === this.#valueIfValid();
-        return latest && !store.isSameVersion(latest, draft) && !mayBeOwn ? latest : undefined;
+        const outdated = latest && !latest.confirmed && latest.revision < draft.revision;
+        return latest && !store.isSameVersion(latest, draft) && !outdated && !mayBeOwn ? latest : undefined;
     }
 
     /** @param {store.Entry | undefined} conflict */
@@ -129,7 +134,7 @@ export class Editor {
             unsure ? banner('warn', 'It is not known whether the key was saved', html`
                 No confirmation arrived. Saving again is safe: the change is applied at most once.`) : nothing,
             this.#error && !refused ? errorBanner(this.#draft.unsure ? 'The last try failed' : 'The key was not saved', this.#error) : nothing,
-            drafts.stored ? nothing : banner('warn', 'This change is too large to survive a reload', 'Save it before you reload.'),
+            !drafts.isTooLarge(this.#draft) ? nothing : banner('warn', 'This change is too large to survive a reload', 'Save it before you reload.'),
         ];
     }
 
@@ -213,6 +218,11 @@ export class Editor {
     /** @param {Partial<Draft>} change */
     #change(change) {
         drafts.keep(Object.assign(this.#draft, { attempt: undefined }, change));
+        clearTimeout(this.#pauseTimer);
+        this.#pauseTimer = window.setTimeout(() => {
+            this.#pauses++;
+            this.#scope.draw();
+        }, COMPARE_AFTER_MS);
         this.#scope.draw();
     }
 
@@ -259,10 +269,11 @@ export class Editor {
 
     /** @param {store.Entry} conflict */
     async #confirmOver({ revision, clusterId, lease }) {
+        const expiry = this.#draft.lease && !lease ? html`<p><b>It will have no lease and will not expire.</b></p>` : nothing;
         const agreed = await confirm(revision === 0
-            ? { title: 'Create the key again?', body: 'It was deleted. It will be created with your text.', action: 'Create' }
+            ? { title: 'Create the key again?', body: html`<p>It was deleted. It will be created with your text.</p>${expiry}`, action: 'Create' }
             : { title: `Replace revision ${number(revision)}?`, action: 'Replace', tone: 'danger', body: html`<p>
-                Your text replaces the current value, which stays in the history. If the key changes again first, nothing is saved.</p>` });
+                Your text replaces the current value, which stays in the history. If the key changes again first, nothing is saved.</p>${expiry}` });
         if (agreed) {
             this.#change({ revision, clusterId, lease, unsure: false });
         }

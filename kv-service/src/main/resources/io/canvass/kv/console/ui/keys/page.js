@@ -1,13 +1,14 @@
 // The page Keys: a list on one side, and a key, a new key or the recent changes on the other.
 import { fromText, toArray } from '../core/bytes.js';
 import { find, html, keyed, nothing, render } from '../core/html.js';
-import { leaderless, Slot } from '../core/remote.js';
+import { Slot, unconfirmed } from '../core/remote.js';
 import { connection, identity, may } from '../core/session.js';
 import { icon } from '../parts/icons.js';
 import { banner, errorBanner } from '../parts/states.js';
-import { leaderlessBanner, name } from '../parts/store.js';
+import { name, unconfirmedBanner } from '../parts/store.js';
 import { link, linkToKey, parse } from './address.js';
 import { recentChanges } from './changes.js';
+import { deletionBanners, failedDeletions } from './deletion.js';
 import { closeLink, Detail } from './detail.js';
 import { drafts } from './drafts.js';
 import { Editor, newDraft } from './editor.js';
@@ -52,7 +53,8 @@ class KeysPage {
         this.#newKey = new Slot(scope);
         this.#watch = new Slot(scope);
         connection.onChange(scope.draw, signal);
-        leaderless.onChange(scope.draw, signal);
+        unconfirmed.onChange(scope.draw, signal);
+        failedDeletions.onChange(() => this.#refresh(), signal);
         identity.onChange(() => this.#refresh(), signal);
         this.#draw();
         this.#searchField().value = address.search ?? '';
@@ -106,9 +108,9 @@ class KeysPage {
         const watched = this.#paused ? undefined : [folder, range.prefix, key].find((prefix) => prefix !== undefined && may('read', toArray(prefix)));
         const host = { changed: () => this.#refresh(), focus: (/** @type {string} */ selector) => this.#focus(selector) };
         this.#listing.show([range, identity.value], (scope) => new Listing(range, scope));
-        this.#detail.show(key, (scope) => key ? new Detail(key, scope, host) : undefined);
+        this.#detail.show([key, identity.value], (scope) => key ? new Detail(key, scope, host) : undefined);
         this.#watch.show([watched, identity.value], ({ signal }) => watched === undefined ? undefined : new Watch(watched, host.changed, signal));
-        this.#newKey.show(creating, (scope) => !creating ? undefined : new Editor(drafts.get('') ?? newDraft(folder), scope, {
+        this.#newKey.show([creating, identity.value], (scope) => !creating ? undefined : new Editor(drafts.get('') ?? newDraft(folder), scope, {
             refused: host.changed,
             closed: (saved) => {
                 this.#refresh();
@@ -132,7 +134,8 @@ class KeysPage {
                     ${may('write') ? html`<a class="button primary" href=${link({ folder, search, view: 'new' })}>${icon('plus')}New key</a>` : nothing}
                 </div>
             </div>
-            ${leaderlessBanner()}
+            ${unconfirmedBanner()}
+            ${deletionBanners()}
             ${refusal ? errorBanner('Changes cannot be followed live', refusal) : nothing}
             ${this.#otherDrafts()}
             ${breadcrumbs(folder)}
@@ -161,7 +164,7 @@ class KeysPage {
     }
 
     #liveControl() {
-        const live = this.#watch.content?.connected && connection.value === 'ready';
+        const live = this.#watch.content?.connected && connection.value === 'ready' && !unconfirmed.value;
         const toggle = () => {
             this.#paused = !this.#paused;
             this.#draw();

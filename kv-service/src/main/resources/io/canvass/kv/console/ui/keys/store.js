@@ -15,6 +15,7 @@ const VERSIONS_PER_PAGE = 10;
  * @property {number} revision 0 if the key does not exist
  * @property {Bytes} value
  * @property {string} clusterId
+ * @property {boolean} confirmed false if it is the node's own copy, which may be old
  * @property {number} [createRevision]
  * @property {number} [version]
  * @property {string} [lease]
@@ -59,13 +60,13 @@ export async function list({ prefix, separator, after }, signal) {
  */
 export async function get(key, known, signal) {
     const range = { start64: toBase64Url(key), end64: toBase64Url(`${key}\0`), 'keys-only': known !== undefined };
-    /** @type {Items & {clusterId: string}} */
-    const { items: [item], clusterId } = await read('v1/kv', range, signal);
-    const entry = { ...item, revision: item?.revision ?? 0, value: fromJson(item?.value, item?.value64), clusterId };
+    /** @type {Items & {clusterId: string, confirmed: boolean}} */
+    const { items: [item], clusterId, confirmed } = await read('v1/kv', range, signal);
+    const entry = { ...item, revision: item?.revision ?? 0, value: fromJson(item?.value, item?.value64), clusterId, confirmed };
     if (known === undefined) {
         return entry;
     }
-    return isSameVersion(known, entry) ? known : get(key, undefined, signal);
+    return isSameVersion(known, entry) && (known.confirmed || !confirmed) ? known : get(key, undefined, signal);
 }
 
 /**
@@ -77,12 +78,12 @@ export async function get(key, known, signal) {
  * @returns {Promise<Entry>} without a version number if the change was a deletion
  */
 export async function getVersion(key, revision, signal) {
-    /** @type {Items & {clusterId: string}} */
-    const { items: [item], clusterId } = await read(pathOf(key), { history: true, before: revision + 1, limit: 1 }, signal);
+    /** @type {Items & {clusterId: string, confirmed: boolean}} */
+    const { items: [item], clusterId, confirmed } = await read(pathOf(key), { history: true, before: revision + 1, limit: 1 }, signal);
     if (item?.revision !== revision) {
         throw new RangeError(`The key has no version of revision ${revision}. It may have been compacted.`);
     }
-    return { ...item, value: fromJson(item.value, item.value64), clusterId };
+    return { ...item, value: fromJson(item.value, item.value64), clusterId, confirmed };
 }
 
 /**

@@ -11,7 +11,7 @@ import { asPlainText } from './typing.js';
 
 const CHARS_PER_PART = 50_000;
 const BYTES_PER_PART = 4096;
-const JSON_COLOURS = /("[^"\\\n]*(?:\\.[^"\\\n]*)*":?|(?<=[ \n])(?:-?\d[\d.eE+-]*|true|false|null))/;
+const JSON_COLOURS = /("[^"\\\n]*(?:\\.[^"\\\n]*)*"?:?|(?<=[ \n])(?:-?\d[\d.eE+-]*|true|false|null))/;
 
 /** @typedef {import('../core/bytes.js').Bytes} Bytes */
 /** @typedef {'Text' | 'JSON' | 'Bytes'} Format */

@@ -1,11 +1,11 @@
 // The page Locks and leases: #/locks, #/locks/elections and #/locks/leases?lease=ID.
 import { fromArray, fromText, toPieces } from '../core/bytes.js';
 import { find, html, live, nothing, render } from '../core/html.js';
-import { leaderless, Slot } from '../core/remote.js';
+import { Slot, unconfirmed } from '../core/remote.js';
 import { connection, grantedPrefixes, identity, may } from '../core/session.js';
 import { icon } from '../parts/icons.js';
 import { missingRight } from '../parts/states.js';
-import { leaderlessBanner } from '../parts/store.js';
+import { unconfirmedBanner } from '../parts/store.js';
 import { plainText } from '../parts/text.js';
 import { Leases, OneLease } from './leases.js';
 import { Queues } from './queues.js';
@@ -47,7 +47,8 @@ class LocksPage {
         this.#route = route;
         this.#list = new Slot(scope);
         this.#lease = new Slot(scope);
-        leaderless.onChange(scope.draw, signal);
+        unconfirmed.onChange(scope.draw, signal);
+        connection.onChange(scope.draw, signal);
         identity.onChange(scope.draw, signal);
         whileShown(() => [this.#list, this.#lease].forEach(({ content }) => content?.refresh()), READ_EVERY_MS, signal);
         whileShown(scope.draw, DRAW_EVERY_MS, signal);
@@ -80,7 +81,7 @@ class LocksPage {
                     <a href="#/locks/${path}" aria-current=${path === tab ? 'true' : nothing}>${title}</a>`)}
                 </nav>
             </div>
-            ${leaderlessBanner()}
+            ${unconfirmedBanner()}
             ${lease ? html`<section class="card live lease" aria-label="Lease">${lease.view()}</section>` : nothing}
             <section class="card">
                 ${list instanceof Queues ? this.#filter(base ? granted : []) : nothing}

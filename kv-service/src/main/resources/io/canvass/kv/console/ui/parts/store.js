@@ -1,7 +1,8 @@
 // Parts that the pages for keys and for locks share.
 import { hex, toPieces } from '../core/bytes.js';
 import { html, nothing } from '../core/html.js';
-import { leaderless } from '../core/remote.js';
+import { unconfirmed } from '../core/remote.js';
+import { connection } from '../core/session.js';
 import { banner, errorBanner, loading } from './states.js';
 import { text } from './text.js';
 
@@ -21,14 +22,16 @@ export function name(bytes) {
  * @param {(value: T) => unknown} show
  */
 export function whenRead(remote, failure, show) {
+    // Otherwise the frame says what is wrong.
+    const failed = Boolean(remote.error) && connection.value === 'ready';
     return html`
-        ${remote.error ? html`<div class="card-body">${errorBanner(failure, remote.error)}</div>` : nothing}
-        ${remote.value !== undefined ? show(remote.value) : remote.error ? nothing : loading()}`;
+        ${failed ? html`<div class="card-body">${errorBanner(failure, remote.error)}</div>` : nothing}
+        ${remote.value !== undefined ? show(remote.value) : failed ? nothing : loading()}`;
 }
 
-export function leaderlessBanner() {
-    return leaderless.value ? banner('warn', 'This node knows no leader', html`
-        You see its own copy of the data, which may be out of date. Changes need a leader.`) : nothing;
+export function unconfirmedBanner() {
+    return unconfirmed.value ? banner('warn', 'No leader confirms this data', html`
+        You see this node's own copy, which may be out of date. Changes need a leader.`) : nothing;
 }
 
 /**
