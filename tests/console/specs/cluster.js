@@ -27,7 +27,7 @@ test('when the leader is killed, the other consoles show the election, and its o
     await latest.getByText(/\d m?s without a leader/).waitFor();
     for (const phase of ['Pre-vote', 'Vote']) {
         const round = latest.locator('.steps > li', { has: elections.getByRole('heading', { name: phase, exact: true }) })
-            .filter({ hasText: 'Won' }).last();
+            .filter({ hasText: 'Won' }).filter({ hasText: `kv-${leader} asked` }).last();
         await until(async () => {
             assert.match(await round.innerText(), /Won\s+2 yes, 2 needed/);
             assert.match(await round.getByRole('listitem').filter({ hasText: `kv-${old}` }).innerText(), /No answer/);
@@ -56,13 +56,14 @@ test('without a majority, the page says what to do and still offers a backup', a
     await verdict(page, 'Healthy').waitFor();
 
     await cluster.pause(...followers);
-    await verdict(page, 'No leader: the majority is lost').waitFor();
-    await page.getByText(`Bring back 1 voter. Check kv-${followers[0]} and kv-${followers[1]}`).waitFor();
+    await verdict(page, `No leader: kv-${node} reaches no majority`).waitFor();
+    await page.getByText(`kv-${followers[0]} and kv-${followers[1]} may still have a leader`).waitFor();
+    await page.getByText('Bring back 1 voter').waitFor();
     assert.ok(await page.getByRole('button', { name: 'Transfer leadership' }).isDisabled());
 
     await page.getByRole('button', { name: 'Download backup' }).click();
     await page.getByText('may lack the latest writes').waitFor();
-    await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download', exact: true }).click()]);
+    await Promise.all([page.waitForEvent('download'), page.getByRole('button', { name: 'Download this node’s copy' }).click()]);
 
     await page.getByRole('link', { name: 'Elections', exact: true }).click();
     await latestElection(page).getByRole('heading', { name: 'No leader elected yet' }).waitFor();
@@ -77,7 +78,8 @@ test('the charts show requests, and the pages fit a narrow screen', async ({ clu
     const overflow = () => page.evaluate(() => document.documentElement.scrollWidth - document.documentElement.clientWidth);
     await until(async () => {
         await cluster.call('PUT', `/v1/kv/${prefix}load`, { body: 'x' });
-        assert.ok(parseFloat(await page.getByRole('region', { name: 'Requests' }).locator('b').innerText({ timeout: 100 })) > 0);
+        const [rate] = await page.getByRole('region', { name: 'Requests' }).locator('b').allInnerTexts();
+        assert.ok(parseFloat(rate) > 0);
         assert.match(await page.getByRole('region', { name: 'Latency' }).innerText(), /\d m?s mean/);
     });
     assert.equal(await overflow(), 0);

@@ -49,9 +49,21 @@ test('a monitor may only look and check, and its revocation brings the prompt ba
     await page.getByText('Your token is no longer accepted').waitFor();
     await page.getByRole('button', { name: 'Not now' }).click();
     await verdict(page, 'State unknown').waitFor();
+    await page.getByRole('button', { name: 'Sign out' }).waitFor();
 
     await page.getByRole('button', { name: 'Sign in again' }).click();
     await signIn(page, cluster.adminToken);
     await page.getByRole('button', { name: 'Transfer leadership' }).waitFor();
     assert.ok(await table?.evaluate((element) => element.isConnected), 'The page was mounted again');
+});
+
+test('if a proxy refuses the API, the console says so, and starts when that ends', async ({ open, errors }) => {
+    const page = await open('#/cluster');
+    await verdict(page, 'Healthy').waitFor();
+    errors.expect(403, /\/v1\/auth\/check/);
+    await page.route('**/v1/auth/check', (route) => route.fulfill({ status: 403, body: 'Forbidden' }));
+    await page.reload();
+    await page.getByRole('alert').filter({ hasText: 'The console cannot start' }).getByText('status 403').waitFor();
+    await page.unrouteAll({ behavior: 'wait' });
+    await verdict(page, 'Healthy').waitFor();
 });

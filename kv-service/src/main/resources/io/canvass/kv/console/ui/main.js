@@ -14,6 +14,11 @@ const pages = [
     { name: 'locks', title: 'Locks', mount: locks.mount },
 ];
 
-startFrame(pages);
-await startSession();
-startRouter(pages);
+// These are the newest features that the console needs.
+if ('any' in AbortSignal && CSS.supports('color', 'light-dark(red, red)')) {
+    startFrame(pages);
+    await startSession();
+    startRouter(pages);
+} else {
+    document.body.textContent = 'This browser is too old for the console. It needs Chrome 123, Firefox 124 or Safari 17.5.';
+}

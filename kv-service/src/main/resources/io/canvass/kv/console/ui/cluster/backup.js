@@ -1,4 +1,4 @@
-import { stream } from '../core/api.js';
+import { ApiError, stream } from '../core/api.js';
 import { bytes } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
 import { createDialog } from '../parts/dialog.js';
@@ -13,7 +13,7 @@ const KEEP_BLOB_MS = 60_000;
 /** @param {import('../core/cluster.js').Status | undefined} status unknown without the monitor right */
 export function downloadBackup(status) {
     const dialog = createDialog('Download a backup');
-    const local = status?.leader === null;
+    let local = status?.leader === null;
     let busy = false;
 
     async function download() {
@@ -32,6 +32,7 @@ export function downloadBackup(status) {
             toast(html`Downloaded ${text(name)} (${bytes(blob.size)})`);
         } catch (error) {
             busy = false;
+            local ||= error instanceof ApiError && error.type === 'no-quorum';
             draw(errorBanner('No backup was saved', error));
         }
     }
@@ -44,7 +45,9 @@ export function downloadBackup(status) {
             ${local ? banner('warn', 'There is no leader', 'The backup is this node’s own copy, and may lack the latest writes.') : nothing}
             ${state}`, html`
             <button class="button" autofocus @click=${dialog.close}>Cancel</button>
-            <button class="button primary" aria-disabled=${busy} @click=${() => busy || download()}>Download</button>`);
+            <button class="button primary" aria-disabled=${busy} @click=${() => busy || download()}>
+                ${local ? 'Download this node’s copy' : 'Download'}
+            </button>`);
     }
 
     draw(nothing);

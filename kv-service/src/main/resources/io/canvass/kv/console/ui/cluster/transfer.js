@@ -8,6 +8,8 @@ import { toast } from '../parts/toast.js';
 
 /** @typedef {import('../core/cluster.js').Status} Status */
 
+const TITLE = 'Transfer leadership';
+
 /**
  * @param {Status} status
  * @returns the voters that could take over, the most up to date first
@@ -20,7 +22,7 @@ export function successors({ leader, members }) {
 
 /** @param {Status} status */
 export function transferLeadership(status) {
-    const dialog = createDialog('Transfer leadership');
+    let dialog = createDialog(TITLE);
     const choices = successors(status);
     let to = choices[0].id;
     let busy = false;
@@ -35,6 +37,10 @@ export function transferLeadership(status) {
             toast(html`${text(leader?.id ?? to)} is now the leader`);
         } catch (error) {
             busy = false;
+            if (dialog.signal.aborted) {
+                // Closing the dialog did not stop the transfer, so its failure is still news.
+                dialog = createDialog(TITLE);
+            }
             draw(error);
         }
     }

@@ -75,14 +75,17 @@ function judge(status) {
  */
 function lostMajority({ leader, noLeader, members, node, quorum, failureTolerance }) {
     const missing = members.filter(({ voter, state }) => voter && state === 'unreachable').map(({ id }) => id);
+    // From one node, a partition looks the same as a failure of the others.
+    const elsewhere = html`
+        ${text(list(missing))} may still have a leader, if only ${text(node)}’s side is cut off. Check their consoles first.`;
     return {
         tone: 'danger',
-        title: leader === null ? 'No leader: the majority is lost' : 'The majority is lost',
-        detail: `Writes need ${quorum.needed} of the ${quorum.voters} voters. ${noLeader ?? ''}`.trim(),
+        title: `${leader === null ? 'No leader: ' : ''}${node} reaches no majority`,
+        detail: noLeader ?? `Writes need ${quorum.needed} of the ${quorum.voters} voters.`,
         remedy: html`
-            <b>What to do:</b> Bring back ${count(-failureTolerance, 'voter')}.
-            ${missing.length > 0 ? html`Check ${text(list(missing))}, and the network of ${text(node)}.` : nothing}
-            If they cannot return, see <code>docs/runbooks/lost-majority.md</code>.`,
+            <b>What to do:</b> ${missing.length >= quorum.needed ? elsewhere : nothing}
+            Bring back ${count(-failureTolerance, 'voter')}, or repair the network.
+            Only if the voters are lost permanently, see <code>docs/runbooks/lost-majority.md</code>.`,
     };
 }
 

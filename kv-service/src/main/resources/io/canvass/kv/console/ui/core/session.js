@@ -21,6 +21,9 @@ export const identity = new State(/** @type {Identity} */ ({ node: '', principal
 /** @type {State<Connection>} */
 export const connection = new State(/** @type {Connection} */ ('connecting'));
 
+/** Why the last check failed, if the console has not started yet. */
+export const startFailure = new State('');
+
 let answeredAt = 0;
 
 /** When the node last accepted the user, in epoch milliseconds. */
@@ -111,6 +114,9 @@ async function check() {
         // Any other error, such as a rate limit, comes from a node that is running.
         if (error instanceof ApiError && ['unreachable', 'starting', 'draining'].includes(error.type)) {
             connection.set('gone');
+        } else if (!identity.value.node) {
+            startFailure.set(error instanceof Error ? error.message : String(error));
+            connection.set('connecting');
         }
     }
 }

@@ -4,7 +4,7 @@ import { fetchStatus, neighbours } from '../core/cluster.js';
 import { find, html, nothing, render } from '../core/html.js';
 import { poll } from '../core/poll.js';
 import { currentPage } from '../core/router.js';
-import { connection, identity, may, signOut } from '../core/session.js';
+import { connection, identity, may, signOut, startFailure } from '../core/session.js';
 import { drafts } from '../keys/drafts.js';
 import { confirm } from '../parts/confirm.js';
 import { icon } from '../parts/icons.js';
@@ -22,7 +22,7 @@ export function startFrame(pages) {
         render(header(pages), find(document, '#header', HTMLElement));
         render(notice(openSignIn), find(document, '#notices', HTMLElement));
     };
-    [connection, identity, currentPage, neighbours].forEach((state) => state.onChange(draw));
+    [connection, identity, currentPage, neighbours, startFailure].forEach((state) => state.onChange(draw));
     addEventListener('hashchange', draw);
     draw();
 
@@ -48,7 +48,9 @@ function header(pages) {
             ${identity.value.authentication
                 ? html`<span class="principal" title="Signed in">${icon('user')}${text(identity.value.principal)}</span>`
                 : nothing}
-            ${token.get() === null ? nothing : html`<button class="button small" @click=${askToSignOut}>Sign out</button>`}
+            ${token.get() !== null || connection.value === 'token-rejected'
+                ? html`<button class="button small" @click=${askToSignOut}>Sign out</button>`
+                : nothing}
         </div>`;
 }
 

@@ -3,7 +3,7 @@ import { neighbours } from '../core/cluster.js';
 import { time } from '../core/format.js';
 import { html, nothing } from '../core/html.js';
 import { currentPage } from '../core/router.js';
-import { connection, identity, lastAnswerAt } from '../core/session.js';
+import { connection, identity, lastAnswerAt, startFailure } from '../core/session.js';
 import { icon } from '../parts/icons.js';
 import { banner } from '../parts/states.js';
 import { text } from '../parts/text.js';
@@ -12,6 +12,9 @@ import { text } from '../parts/text.js';
 export function notice(openSignIn) {
     if (connection.value === 'gone') {
         return nodeGone();
+    }
+    if (connection.value === 'connecting' && startFailure.value) {
+        return banner('danger', 'The console cannot start', html`${text(startFailure.value)} It keeps trying.`);
     }
     if (connection.value === 'ready' || !currentPage.value) {
         return nothing;
