@@ -49,6 +49,9 @@ install_tools() {
     has ss || missing+=(iproute2)
     has nft || has /usr/sbin/nft || missing+=(nftables)
     has prlimit || missing+=(util-linux)
+    has chromium || has google-chrome || missing+=(chromium)
+    has node || missing+=(nodejs)
+    has npm || missing+=(npm)
     find_java_home >/dev/null || missing+=("openjdk-$NEEDED_JAVA-jdk-headless")
     if [ ${#missing[@]} -gt 0 ]; then
         update_apt "${missing[@]}"

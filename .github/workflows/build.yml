@@ -31,3 +31,4 @@ jobs:
           path: |
             **/target/surefire-reports
             **/target/failsafe-reports
+            target/console
