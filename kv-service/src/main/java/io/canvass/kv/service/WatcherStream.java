@@ -71,11 +71,11 @@ public final class WatcherStream {
     }
 
     /**
-     * Adds a watcher, if {@link #requireAllowed} permits it.
+     * Adds a watcher, if {@link #requireAllowed} permits it. See {@link WatchGroup#add(long, Watcher.Options, long)}.
      *
      * @throws Refusal if there are too many watchers on this node, or it is stopping
      */
-    public synchronized WatchGroup.Added add(long id, Watcher.Options options) {
+    public synchronized WatchGroup.Added add(long id, Watcher.Options options, long askedAt) {
         if (closed) {
             throw Refusal.of(Refusal.Kind.DRAINING, "The stream has ended. The watch was not started.");
         }
@@ -83,7 +83,7 @@ public final class WatcherStream {
         requireAllowed(options);
         wantsProgress |= options.idle() == Watcher.Idle.PROGRESS;
         try {
-            return group.add(id, options);
+            return group.add(id, options, askedAt);
         } catch (WatchRefusedException e) {
             throw watches.refusal(e);
         }

@@ -56,7 +56,7 @@ public final class WatchGroup implements AutoCloseable {
     /** A revision from the queue, of which a watcher has got some changes in parts. */
     private record Unfinished(Watcher watcher, long revision, int sent) {}
 
-    /** A watcher, and the store's revision when it was added. */
+    /** A watcher, and the revision as of which it was added. */
     public record Added(Watcher watcher, long revision) {}
 
     WatchGroup(WatchHub hub, KvQueries queries, GroupQueue queue, Watch.Meter meter, long maxEventBytes) {
@@ -73,12 +73,17 @@ public final class WatchGroup implements AutoCloseable {
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      */
     public Added add(long id, Watcher.Options options) {
+        return add(id, options, Long.MAX_VALUE);
+    }
+
+    /** @param askedAt a watcher without a first revision starts after this one, if the store is past it and has its history */
+    public Added add(long id, Watcher.Options options, long askedAt) {
         int more = weightOf(options.span());
         hub.admit(places(weight + more) - places(weight));
         weight += more;
         Watcher watcher = new Watcher(id, options, queue);
         long compactRevision = queries.compactRevision();
-        long revision = hub.attach(watcher);
+        long revision = hub.attach(watcher, options.from().isEmpty() && askedAt >= compactRevision - 1 ? askedAt : Long.MAX_VALUE);
         watchers.add(watcher);
         index.add(watcher);
         if (watcher.next() < compactRevision) {

@@ -204,13 +204,13 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
     /**
      * Subscribes a watcher to the revisions that are not dispatched yet.
      *
-     * @return the store's revision
+     * @return the store's revision, or {@code latest} if that is lower
      */
-    long attach(Watcher watcher) {
+    long attach(Watcher watcher, long latest) {
         lock.lock();
         try {
             join(watcher);
-            long revision = queries.revision();
+            long revision = Math.min(queries.revision(), latest);
             watcher.begin(watcher.options().from().orElse(revision + 1), firstUndispatched());
             return revision;
         } finally {

@@ -30,11 +30,13 @@ final class WatchCall implements StreamObserver<WatchRequest> {
     private final Calls.Stream<WatchResponse> stream;
     private final Headers headers;
     private final WatcherStreams streams;
-    private final Queue<WatchRequest> requests = new ConcurrentLinkedQueue<>();
+    private final Queue<Arrived> requests = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
     /** Used only by steps. */
     private @Nullable Opened opened;
+
+    private record Arrived(WatchRequest request, long revision) {}
 
     private record Opened(WatcherStream watchers, WatchProtocol protocol) {}
 
@@ -51,7 +53,7 @@ final class WatchCall implements StreamObserver<WatchRequest> {
 
     @Override
     public void onNext(WatchRequest request) {
-        requests.add(request);
+        requests.add(new Arrived(request, headers.now().getRevision()));
         wake();
     }
 
@@ -85,9 +87,9 @@ final class WatchCall implements StreamObserver<WatchRequest> {
         Events events = new Events();
         long began = System.nanoTime();
         while (stream.isReady()) {
-            WatchRequest request = watchers.isInRevision() ? null : requests.poll();
-            if (request != null) {
-                Optional<WatchResponse> answer = protocol.answer(request);
+            Arrived next = watchers.isInRevision() ? null : requests.poll();
+            if (next != null) {
+                Optional<WatchResponse> answer = protocol.answer(next.request(), next.revision());
                 answer.ifPresent(stream::send);
                 stream.request(1);
                 if (!stream.isReady()) {

@@ -49,10 +49,15 @@ final class WatchProtocol {
         this.headers = headers;
     }
 
-    /** May block. Empty if the request has no answer, or a later one. */
-    Optional<WatchResponse> answer(WatchRequest request) {
+    /**
+     * May block. Empty if the request has no answer, or a later one.
+     *
+     * @param arrivedAt the node's revision when the request arrived. Clients write without waiting for "created", and this
+     *     call can run after such a write
+     */
+    Optional<WatchResponse> answer(WatchRequest request, long arrivedAt) {
         return switch (request.getRequestUnionCase()) {
-            case CREATE_REQUEST -> Optional.of(create(request.getCreateRequest()));
+            case CREATE_REQUEST -> Optional.of(create(request.getCreateRequest(), Math.max(1, arrivedAt)));
             case CANCEL_REQUEST -> cancel(request.getCancelRequest().getWatchId());
             case PROGRESS_REQUEST -> {
                 stream.requestProgress(headers.now().getRevision());
@@ -62,7 +67,7 @@ final class WatchProtocol {
         };
     }
 
-    private WatchResponse create(WatchCreateRequest request) {
+    private WatchResponse create(WatchCreateRequest request, long arrivedAt) {
         if (request.getStartRevision() < 0) {
             return refusal(textOf(EtcdError.COMPACTED));
         }
@@ -76,7 +81,9 @@ final class WatchProtocol {
             if (request.getWatchId() == NO_WATCHER) {
                 return refusal("canvass: The watch ID -1 is reserved for responses to all watchers. Choose another ID.");
             }
-            return request.getWatchId() != 0 && isInUse(request.getWatchId()) ? refusal(DUPLICATE_ID) : add(request.getWatchId(), options);
+            return request.getWatchId() != 0 && isInUse(request.getWatchId())
+                    ? refusal(DUPLICATE_ID)
+                    : add(request.getWatchId(), options, arrivedAt);
         } catch (DeniedException e) {
             return refusal(e.why() == DeniedException.Why.FORBIDDEN ? DENIED : INVALID_TOKEN);
         } catch (Refusal e) {
@@ -105,12 +112,12 @@ final class WatchProtocol {
     }
 
     /** @param chosen 0 for the next free ID */
-    private WatchResponse add(long chosen, Watcher.Options options) {
+    private WatchResponse add(long chosen, Watcher.Options options, long arrivedAt) {
         while (chosen == 0 && isInUse(nextId)) {
             nextId++;
         }
         long id = chosen == 0 ? nextId : chosen;
-        WatchGroup.Added added = stream.add(id, options);
+        WatchGroup.Added added = stream.add(id, options, arrivedAt);
         watchers.put(id, added.watcher());
         if (chosen == 0) {
             nextId++;

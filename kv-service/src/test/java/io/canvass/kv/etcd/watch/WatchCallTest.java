@@ -56,6 +56,7 @@ class WatchCallTest {
     private final Transport transport =
             new Transport(rights.token("reader", Rights.grant(Right.READ, "a"), Rights.grant(Right.READ, "b")));
     private Runnable whileAwaitingReturned = () -> {};
+    private long returned;
 
     @AfterEach
     void everythingIsGivenBack() {
@@ -178,7 +179,7 @@ class WatchCallTest {
 
         @Override
         public ResponseHeader now() {
-            return at(store.revision());
+            return at(Math.max(store.revision(), returned));
         }
 
         @Override
@@ -206,11 +207,29 @@ class WatchCallTest {
 
     @Test
     void aNewWatcherBeginsAfterEveryRevisionThatTheNodeHasReturned() {
+        returned = base + 1;
         whileAwaitingReturned = () -> put("a", "returned");
         transport.write(creating(key("a")));
         assertThat(transport.read(1)).containsExactly("0: created");
         put("a", "new");
         assertThat(transport.read(1)).containsExactly("0: 2=new");
+    }
+
+    @Test
+    void aNewWatcherSeesAWriteThatOvertookItsCreation() {
+        transport.write(creating(key("a")));
+        put("a", "early");
+        assertThat(transport.read(2)).containsExactly("0: created", "0: 1=early");
+    }
+
+    @Test
+    void aCompactionThatOvertookItsCreationDoesNotCancelANewWatcher() {
+        transport.write(creating(key("a")));
+        put("a", "x");
+        store.compact(put("a", "y"));
+        assertThat(transport.read(1)).containsExactly("0: created");
+        put("a", "new");
+        assertThat(transport.read(1)).containsExactly("0: 3=new");
     }
 
     @Test
