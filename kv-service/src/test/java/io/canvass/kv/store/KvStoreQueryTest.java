@@ -109,8 +109,12 @@ class KvStoreQueryTest {
             RangePage page = queries().range(next);
             assertThat(page.revision()).isEqualTo(revision);
             assertThat(page.count()).isLessThanOrEqualTo(limit);
-            page.items().forEach(item -> items.add(TestLog.hex(TestLog.string(item.key())) + " "
-                    + (content == Content.KEYS ? "" : item.value().toUtf8())));
+            for (int i = 0; i < page.items().size(); i++) {
+                StoredValue item = page.items().get(i);
+                // Every value consists of this letter, so its size says what it is.
+                String measured = content == Content.SIZES ? "v".repeat(page.valueBytes().get(i)) : "";
+                items.add(TestLog.hex(TestLog.string(item.key())) + " " + item.value().toUtf8() + measured);
+            }
             page.folders().forEach(folder -> folders.add(TestLog.hex(TestLog.string(folder)) + " folder"));
             count += page.count();
             if (!page.more()) {
