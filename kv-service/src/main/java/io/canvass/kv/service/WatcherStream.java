@@ -71,7 +71,7 @@ public final class WatcherStream {
     }
 
     /**
-     * Adds a watcher, if {@link #requireAllowed} permits it. See {@link WatchGroup#add(long, Watcher.Options, long)}.
+     * Adds a watcher, if {@link #requireAllowed} permits it. See {@link WatchGroup#add}.
      *
      * @throws Refusal if there are too many watchers on this node, or it is stopping
      */

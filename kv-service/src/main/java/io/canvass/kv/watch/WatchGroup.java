@@ -70,13 +70,9 @@ public final class WatchGroup implements AutoCloseable {
     /**
      * Adds a watcher. If its first revision is compacted, the next poll cancels it.
      *
+     * @param askedAt a watcher without a first revision starts after this one, if the store is past it and has its history
      * @throws WatchRefusedException if too many watches are open or the node is stopping
      */
-    public Added add(long id, Watcher.Options options) {
-        return add(id, options, Long.MAX_VALUE);
-    }
-
-    /** @param askedAt a watcher without a first revision starts after this one, if the store is past it and has its history */
     public Added add(long id, Watcher.Options options, long askedAt) {
         int more = weightOf(options.span());
         hub.admit(places(weight + more) - places(weight));

@@ -96,7 +96,7 @@ class WatchGroupConcurrencyTest {
     private void add(WatchGroup group) {
         int key = random.nextInt(KEYS);
         WatchGroup.Added added = group.add(key, new Watcher.Options(KeySpan.only(Bytes.ofUtf8("" + key)), OptionalLong.empty(),
-                Watch.Kind.OF_KEYS, Previous.WITH, Watcher.Large.WHOLE, Watcher.Idle.SILENT));
+                Watch.Kind.OF_KEYS, Previous.WITH, Watcher.Large.WHOLE, Watcher.Idle.SILENT), Long.MAX_VALUE);
         expected.put(added.watcher(), added.revision() + 1 + Math.floorMod(key - added.revision() - 1, KEYS));
         if (expected.size() > 5) {
             Watcher oldest = expected.keySet().iterator().next();

@@ -114,7 +114,7 @@ class WatchGroupModelTest {
         private void request(Client client, int dice) {
             List<Watcher> watchers = client.model.watchers();
             if (dice < 50 && watchers.size() < 8) {
-                WatchGroup.Added added = client.group.add(names++, options());
+                WatchGroup.Added added = client.group.add(names++, options(), Long.MAX_VALUE);
                 assertThat(added.revision()).isEqualTo(revision());
                 client.model.added(added.watcher(), revision());
             } else if (dice < 75 && !watchers.isEmpty()) {

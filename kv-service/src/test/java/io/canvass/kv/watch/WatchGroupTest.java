@@ -71,7 +71,8 @@ class WatchGroupTest {
     }
 
     private Watcher add(long id, KeySpan span, OptionalLong from, Previous previous, Watcher.Large large) {
-        return group.add(id, new Watcher.Options(span, from, Watch.Kind.OF_KEYS, previous, large, Watcher.Idle.SILENT)).watcher();
+        return group.add(id, new Watcher.Options(span, from, Watch.Kind.OF_KEYS, previous, large, Watcher.Idle.SILENT), Long.MAX_VALUE)
+                .watcher();
     }
 
     private void dispatch() {
