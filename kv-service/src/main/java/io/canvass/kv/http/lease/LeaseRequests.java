@@ -170,7 +170,7 @@ final class LeaseRequests implements Endpoints {
         Consistency consistency = ReadParameters.consistency(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
-        reads.awaitFreshness(consistency);
+        Consistency had = reads.awaitFreshness(consistency);
         LeaseInfo lease = reader.lease(id)
                 .orElseThrow(() -> LeaseProblems.notFound(id).asException());
         List<Bytes> keys = withKeys ? reader.leaseKeys(id, after, limit + 1) : List.of();
@@ -179,7 +179,7 @@ final class LeaseRequests implements Endpoints {
         Map<Long, Long> left = remaining(List.of(id), consistency);
 
         Replies.stamp(request, response, reads.view());
-        response.setHeader("Kv-Consistency", consistency.word());
+        response.setHeader("Kv-Consistency", had.word());
         if (more) {
             PageCursors.link(response, ROOT + "/" + KvJson.lease(id) + "?keys=true&limit=" + limit,
                     PageCursors.of(page.getLast()));
@@ -201,13 +201,13 @@ final class LeaseRequests implements Endpoints {
         Consistency consistency = ReadParameters.consistency(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
-        reads.awaitFreshness(consistency);
+        Consistency had = reads.awaitFreshness(consistency);
         KvQueries.LeasePage page = reader.leases(after, limit);
         Map<Long, Long> left =
                 remaining(page.leases().stream().map(LeaseInfo::getId).toList(), consistency);
 
         Replies.stamp(request, response, reads.view());
-        response.setHeader("Kv-Consistency", consistency.word());
+        response.setHeader("Kv-Consistency", had.word());
         Optional<String> next = page.more()
                 ? Optional.of(PageCursors.of(page.leases().getLast().getId()))
                 : Optional.empty();

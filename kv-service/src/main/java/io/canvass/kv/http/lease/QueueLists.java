@@ -62,7 +62,7 @@ final class QueueLists implements Endpoints {
         Optional<Bytes> after = query.text(CURSOR).map(PageCursors::key);
         Consistency consistency = ReadParameters.consistency(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
-        reads.awaitFreshness(consistency);
+        Consistency had = reads.awaitFreshness(consistency);
         KvQueries.LockPage page = reader.locks(kind.space(), prefix, after, limit);
         Map<Long, Long> left = deadlines.remainingMillis(
                 page.queues().stream().map(lock -> lock.holder().getLease()).distinct().toList(),
@@ -70,7 +70,7 @@ final class QueueLists implements Endpoints {
         Optional<String> next = page.more() ? Optional.of(PageCursors.of(page.queues().getLast().name())) : Optional.empty();
 
         Replies.stamp(request, response, reads.view());
-        response.setHeader("Kv-Consistency", consistency.word());
+        response.setHeader("Kv-Consistency", had.word());
         response.setHeader("Kv-Store-Revision", Long.toString(page.revision()));
         response.setHeader("Cache-Control", "no-store");
         next.ifPresent(cursor -> response.setHeader("Link", "<" + path(kind) + "?" + query.with(CURSOR, cursor) + ">; rel=\"next\""));

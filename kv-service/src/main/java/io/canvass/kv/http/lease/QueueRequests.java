@@ -125,7 +125,7 @@ final class QueueRequests implements Endpoints {
         Consistency consistency = ReadParameters.consistency(query);
         RequestHeaders.requireAccepts(request, MediaType.APPLICATION_JSON_VALUE, "Accept that type or */*.");
 
-        reads.awaitFreshness(consistency);
+        Consistency had = reads.awaitFreshness(consistency);
         LockQueue queue = reader.lock(kind.space(), name, limit);
         Ticket holder = queue.holder().orElseThrow(() -> QueueProblems.nobody(kind).asException());
         Map<Long, Long> left = deadlines.remainingMillis(
@@ -133,7 +133,7 @@ final class QueueRequests implements Endpoints {
                 consistency == Consistency.LOCAL ? LeaseDeadlines.Whom.THIS_NODE : LeaseDeadlines.Whom.LEADER);
 
         Replies.stamp(request, response, reads.view());
-        response.setHeader("Kv-Consistency", consistency.word());
+        response.setHeader("Kv-Consistency", had.word());
         response.setHeader("Kv-Store-Revision", Long.toString(queue.revision()));
         response.setHeader("ETag", EntityTags.format(holder.getToken()));
         response.setHeader("Cache-Control", "no-store");

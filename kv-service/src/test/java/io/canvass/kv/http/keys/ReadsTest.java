@@ -233,6 +233,16 @@ class ReadsTest extends ApiTest {
         assertThat(confirmed.header("Kv-Consistency")).contains("linearizable");
     }
 
+    @Test
+    void readsOfLocksAndLeasesReportTheConsistencyAchieved() {
+        String lease = http.put("/v1/locks/a", "{\"owner\":\"me\",\"ttl\":\"1m\"}", "Content-Type: application/json")
+                .json().path("lease").asString();
+        store.offersLeases(false);
+        for (String path : new String[] {"/v1/locks", "/v1/elections", "/v1/locks/a", "/v1/leases", "/v1/leases/" + lease}) {
+            assertThat(http.get(path + "?consistency=lease").header("Kv-Consistency")).as(path).contains("linearizable");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
