@@ -18,6 +18,7 @@ import io.canvass.raft.transport.GrpcTransport;
 import io.canvass.raft.transport.Transport;
 import io.canvass.raft.transport.TransportConfig;
 import io.canvass.raft.transport.TransportException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+@Tag("promise")
 class WrongSettingsTest {
     /** Sets {@code server.address} to its default from application.yaml. */
     private final ApplicationContextRunner runner = new ApplicationContextRunner()

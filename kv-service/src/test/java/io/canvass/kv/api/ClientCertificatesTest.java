@@ -12,6 +12,7 @@ import io.canvass.raft.transport.TestAuthority.Issued;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 
 /** Authentication with optional and required client certificates, over real TLS. */
+@Tag("promise")
 class ClientCertificatesTest {
     private static final TestAuthority AUTHORITY = new TestAuthority("clients");
     private static final Issued WEB = AUTHORITY.issue("web.example.net");

@@ -23,6 +23,7 @@ import io.canvass.client.RegisteredKey;
 import io.canvass.client.Transaction;
 import io.canvass.kv.replica.Replication.ClusterView;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -32,6 +33,7 @@ import static org.awaitility.Awaitility.await;
 
 /** {@link PrefixCache} and {@link RegisteredKey} against the real API. {@code -Dcanvass.cache.keys} sets the size of the large cache. */
 @Timeout(300)
+@Tag("promise")
 class JavaCacheTest extends ApiTest {
     private static final Duration WAIT = Duration.ofMinutes(1);
     private static final Duration HOUR = Duration.ofHours(1);

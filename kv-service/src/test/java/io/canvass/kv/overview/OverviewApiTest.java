@@ -16,6 +16,7 @@ import io.canvass.kv.api.FakeSurveys;
 import io.canvass.proto.kv.v1.Alarm;
 import io.canvass.proto.kv.v1.AlarmsResponse;
 import io.canvass.proto.kv.v1.StatusReport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 
@@ -28,6 +29,7 @@ import static io.canvass.kv.overview.Reports.survey;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** {@code /v1/cluster/status} and {@code /v1/cluster/elections}, as JSON and in the Java client. */
+@Tag("promise")
 class OverviewApiTest extends ApiTest {
     private static Survey.Member reporting(int number, StatusReport.Builder report) {
         return member(number, AlarmsResponse.newBuilder().setStatus(report));

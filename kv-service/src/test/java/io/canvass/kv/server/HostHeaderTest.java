@@ -2,12 +2,14 @@ package io.canvass.kv.server;
 
 import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.Wire;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Any plausible host name is accepted. */
+@Tag("promise")
 class HostHeaderTest extends ApiTest {
     private int status(String target, String host) {
         return new Wire(server.port())

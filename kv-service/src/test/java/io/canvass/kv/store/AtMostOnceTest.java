@@ -7,6 +7,7 @@ import java.util.stream.Stream;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Refused.Reason;
 import io.canvass.proto.kv.v1.Result;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.kv.store.ApplyLimits.MAX_RECEIPTS;
@@ -31,6 +32,7 @@ import static io.canvass.kv.store.TestLog.returningPrevious;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The limits and boundaries of stored results from protocol version 8 on. */
+@Tag("promise")
 class AtMostOnceTest extends StoreTest {
     private static final Command ADD = keyed("k", add("n", 1));
     private static final String LARGE = "x".repeat(2000);

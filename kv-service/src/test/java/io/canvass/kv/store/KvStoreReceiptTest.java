@@ -10,6 +10,7 @@ import io.canvass.proto.kv.v1.PrincipalPut;
 import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.RolePut;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static io.canvass.kv.store.TestLog.add;
@@ -22,6 +23,7 @@ import static io.canvass.kv.store.TestLog.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Idempotency keys prevent a retried write from being applied twice. */
+@Tag("promise")
 class KvStoreReceiptTest extends StoreTest {
     private static final Command ADD = once("k", "digest", add("n", 1));
 

@@ -11,11 +11,13 @@ import io.canvass.proto.kv.v1.Operation;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.proto.kv.v1.Txn;
 import io.canvass.raft.core.Entry;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Small entries with large results take a limited amount of memory. */
+@Tag("promise")
 class KvStoreResultMemoryTest extends StoreTest {
     private static final int VALUE_BYTES = 1 << 20;
     private static final int READS = 7;

@@ -1,6 +1,5 @@
 package io.canvass.kv.store;
 
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +20,7 @@ import io.canvass.proto.kv.v1.Refused;
 import io.canvass.proto.kv.v1.Result;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -31,6 +31,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Migrates a {@link MigrationSource} in random steps, amid takeovers, new copies, delayed steps, other commands, crashes and
  * snapshots. The property {@code canvass.migration.seeds} sets the number of runs.
  */
+@Tag("promise")
 class MigrationModelTest extends StoreTest {
     private final Random random = new Random(0);
     private final MigrationSource source = new MigrationSource(random);

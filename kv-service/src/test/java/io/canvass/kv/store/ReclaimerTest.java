@@ -6,6 +6,7 @@ import java.util.List;
 import io.canvass.proto.kv.v1.Command;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteBatch;
@@ -16,6 +17,7 @@ import static io.canvass.kv.store.TestLog.put;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Stepwise removal of history, with a large backlog and an advancing compact revision. */
+@Tag("promise")
 class ReclaimerTest extends StoreTest {
     private static final int WRITES = 100_000;
     private static final int KEYS = 50;

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -15,6 +16,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The requests, output and exit statuses of kvctl's cluster commands. */
+@Tag("promise")
 class ClusterCommandsTest {
     private static final String CLUSTER = """
             {"clusterId":"0c2f","source":{"id":"kv-2","leads":true},"leader":{"id":"kv-2"},"epoch":7,"commitIndex":51,

@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import com.sun.net.httpserver.HttpServer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** The preflight as the chart runs it. One fake server stands for the Service and all pods. */
+@Tag("promise")
 class PodRolloutTest {
     private final Map<String, String> answers = new ConcurrentHashMap<>();
     private final Map<String, String> options = new LinkedHashMap<>();

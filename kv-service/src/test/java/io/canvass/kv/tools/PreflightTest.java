@@ -20,12 +20,14 @@ import io.canvass.kv.backup.Copies;
 import io.canvass.raft.transport.TestAuthority;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Uses one fake server for all nodes. */
+@Tag("promise")
 class PreflightTest {
     private static final String HEALTH = "/actuator/health/cluster/raft";
 

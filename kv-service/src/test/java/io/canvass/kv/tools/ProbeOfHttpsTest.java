@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import io.canvass.kv.api.HttpCertificates;
 import io.canvass.kv.api.TestServer;
 import io.canvass.raft.transport.TestAuthority;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,6 +19,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The health check works over HTTPS with any client authentication setting. */
 @ExtendWith(OutputCaptureExtension.class)
+@Tag("promise")
 class ProbeOfHttpsTest {
     @TempDir
     private Path folder;

@@ -11,6 +11,7 @@ import java.util.UUID;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.kv.api.ApiTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The commands of kvctl that read and write keys, against the real API. */
 @Timeout(120)
+@Tag("promise")
 class StoreCommandsTest extends ApiTest {
     private final String url = "http://localhost:" + server.port();
     private final String key = "kvctl/" + UUID.randomUUID();

@@ -7,6 +7,7 @@ import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.StoredState;
 import io.canvass.raft.core.StoredState.EpochStart;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
  * Crashes at each point between recording a snapshot installation and writing the new log base. All writes are synced,
  * so closing the store is equivalent to a crash.
  */
+@Tag("promise")
 class InterruptedInstallTest {
     private static final long LAST = 6;
     private static final long APPLIED = 2;

@@ -13,6 +13,7 @@ import io.canvass.raft.core.HardState;
 import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.StoredState.EpochStart;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,6 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
  * all.
  */
 @Timeout(300)
+@Tag("promise")
 class TornBaseTest {
     private static final int EVERY = Integer.getInteger("torn.every", 7);
 

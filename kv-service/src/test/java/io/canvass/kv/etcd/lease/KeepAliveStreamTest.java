@@ -12,10 +12,12 @@ import io.canvass.kv.service.Renewals.Renewed;
 import io.canvass.proto.etcd.LeaseKeepAliveRequest;
 import io.canvass.proto.etcd.LeaseKeepAliveResponse;
 import io.grpc.Status;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("promise")
 class KeepAliveStreamTest {
     private final Client client = new Client();
     private final List<CompletableFuture<Renewed>> renewals = new ArrayList<>();

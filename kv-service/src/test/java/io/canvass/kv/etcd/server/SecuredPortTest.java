@@ -38,6 +38,7 @@ import io.grpc.TlsChannelCredentials;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.Timeout;
@@ -54,6 +55,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(300)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init")
+@Tag("promise")
 class SecuredPortTest {
     private static final String ADMIN = "the-first-admin-of-this-test-is-0123456789";
     private static final String PUT = "{\"key\":\"" + base64("app/json") + "\"}";

@@ -28,6 +28,7 @@ import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Every kind of wait ends within seconds once its result is no longer needed. */
 @Timeout(120)
+@Tag("promise")
 class WaitsTest {
     /** No timeout or progress event can end a wait during a test. */
     private static final KvProperties PATIENT =
