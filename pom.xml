@@ -67,9 +67,8 @@
     <hang.timeout>10m</hang.timeout>
     <!-- Test JVMs run in parallel, each with its own port range (see the test class Ports). The fork number is
          passed here, because a value that consists only of that number is empty in systemPropertyVariables. -->
-    <!-- Long simulations benefit from the optimizing JIT. The service's short tests would spend half their CPU time
-         in it. -->
-    <argLine.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8</argLine.compiler>
+    <!-- Short tests would spend a third of their CPU time in the optimizing JIT. It pays off only in the long tier. -->
+    <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
     <forks.unit>3</forks.unit>
     <forks.integration>3</forks.integration>
     <argLine.forks>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dtest.process=${surefire.forkNumber}</argLine.forks>
@@ -405,6 +404,7 @@
       <id>long</id>
       <properties>
         <groups>long</groups>
+        <argLine.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8</argLine.compiler>
         <excluded.tags>none</excluded.tags>
       </properties>
     </profile>

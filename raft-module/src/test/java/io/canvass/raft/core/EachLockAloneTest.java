@@ -33,9 +33,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("promise")
 class EachLockAloneTest {
     private static final Path CORE = Path.of("src/main/java/io/canvass/raft/core");
-    private static final Path TESTS = Path.of("src/test/java/io/canvass/raft/core");
-    private static final List<String> FIXTURE =
-            List.of("FourLocksTest", "CoreFixture", "Effects", "Messages", "RoleFixtures", "ScriptedRandom");
 
     /** A text replacement in the core's source. */
     private record Change(String file, String old, String replacement) {}
@@ -150,13 +147,12 @@ class EachLockAloneTest {
         Path target = Files.createTempDirectory(folder, "core");
         Path classes = Files.createDirectory(target.resolve("classes"));
         List<Path> sources = new ArrayList<>();
-        try (Stream<Path> files = Files.list(CORE)) {
-            for (Path file : files.filter(path -> !path.endsWith("package-info.java")).toList()) {
-                Path copy = target.resolve(String.valueOf(file.getFileName()));
-                sources.add(Files.writeString(copy, changed(file, changes), UTF_8));
-            }
+        for (String name : Stream.of(changes).map(Change::file).distinct().toList()) {
+            sources.add(Files.writeString(target.resolve(name + ".java"), changed(CORE.resolve(name + ".java"), changes), UTF_8));
         }
-        FIXTURE.forEach(name -> sources.add(TESTS.resolve(name + ".java")));
+        if (sources.isEmpty()) {
+            return new Changed(classes);
+        }
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, UTF_8)) {
             List<String> options = List.of(
@@ -187,12 +183,18 @@ class EachLockAloneTest {
         return source;
     }
 
-    /** Loads the core and its tests from the modified build, and everything else from the parent loader. */
+    /** Loads its own copy of the core and its tests, preferring the changed classes. Everything else is the parent loader's. */
     private static final class Changed extends URLClassLoader {
         private static final String PACKAGE = EachLockAloneTest.class.getPackageName() + ".";
 
         Changed(Path classes) throws MalformedURLException {
-            super(new URL[] {classes.toUri().toURL()}, EachLockAloneTest.class.getClassLoader());
+            super(
+                    new URL[] {classes.toUri().toURL(), locationOf(RaftCore.class), locationOf(FourLocksTest.class)},
+                    EachLockAloneTest.class.getClassLoader());
+        }
+
+        private static URL locationOf(Class<?> type) {
+            return type.getProtectionDomain().getCodeSource().getLocation();
         }
 
         @Override

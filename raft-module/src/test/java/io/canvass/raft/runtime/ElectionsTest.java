@@ -52,6 +52,7 @@ class ElectionsTest {
             String alone = group.awaitLeader();
             List<String> others = group.ids().stream().filter(id -> !id.equals(alone)).toList();
             others.forEach(group::stop);
+            group.expectTimeouts();
             Election open = await().atMost(LocalGroup.PATIENCE)
                     .until(
                             () -> group.node(alone).elections().getLast(), e -> !e.isOver() && e.steps().size() >= 2);

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
@@ -29,12 +30,16 @@ import io.canvass.raft.transport.TransportConfig;
 
 import static org.awaitility.Awaitility.await;
 
-/** Real nodes in this process, with RocksDB and gRPC on loopback. The election timeout allows for a busy machine. */
+/**
+ * Real nodes in this process, with RocksDB and gRPC on loopback. Once a test has awaited a leader, the nodes' clock runs
+ * slowly, so that a busy machine causes no election.
+ */
 final class LocalGroup implements AutoCloseable {
     static final long ELECTION_TIMEOUT_NANOS = 500_000_000;
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final UUID clusterId = UUID.randomUUID();
+    private final SlowableHost host = new SlowableHost();
     private final Path directory;
     private final Configuration configuration;
     private final Map<String, Integer> ports = new HashMap<>();
@@ -130,7 +135,7 @@ final class LocalGroup implements AutoCloseable {
                 usual.keepAliveInterval(),
                 usual.keepAliveTimeout(),
                 config.raft().protocolVersion()));
-        RaftNode<Integer> node = RaftNode.start(config, store, transport, machine, listener);
+        RaftNode<Integer> node = RaftNode.start(config, store, transport, machine, listener, host, CoreSteps.DIRECT);
         nodes.put(id, node);
         machines.put(id, machine);
         return node;
@@ -189,14 +194,24 @@ final class LocalGroup implements AutoCloseable {
 
     /** Waits until all running nodes agree on a leader, and returns it. */
     String awaitLeader() {
-        return await("a leader that all running nodes know")
-                .atMost(PATIENCE)
-                .until(this::commonLeader, leader -> !leader.isEmpty());
+        return awaitAndKeep("a leader that all running nodes know", this::commonLeader);
     }
 
     /** Waits for a leader without waiting for the other nodes, some of which may not be members. */
     String awaitLeading() {
-        return await("somebody that leads").atMost(PATIENCE).until(this::leading, leader -> !leader.isEmpty());
+        return awaitAndKeep("somebody that leads", this::leading);
+    }
+
+    private String awaitAndKeep(String what, Callable<String> leader) {
+        return await(what).atMost(PATIENCE).until(leader, id -> {
+            host.setSlow(!id.isEmpty());
+            return !id.isEmpty();
+        });
+    }
+
+    /** Lets the clock run at full speed until a leader is awaited again. */
+    void expectTimeouts() {
+        host.setSlow(false);
     }
 
     private String leading() {

@@ -39,6 +39,7 @@ class RaftNodeFaultsTest {
             disk.hangWrite(1);
             CompletableFuture<Applied<Integer>> hanging = group.node(first).propose(Bytes.ofUtf8("while it hangs"));
             disk.awaitHanging();
+            group.expectTimeouts();
 
             await().atMost(LocalGroup.PATIENCE).until(() -> group.ids().stream()
                     .anyMatch(id -> !id.equals(first) && group.node(id).status().leads()));
@@ -89,6 +90,7 @@ class RaftNodeFaultsTest {
             assertThat(group.node(first).propose(Bytes.ofUtf8("late"))).isCompletedExceptionally();
             List<String> others = new ArrayList<>(group.ids());
             others.remove(first);
+            group.expectTimeouts();
             String second = await().atMost(LocalGroup.PATIENCE)
                     .until(
                             () -> others.stream()

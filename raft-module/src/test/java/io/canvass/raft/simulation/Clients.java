@@ -139,7 +139,8 @@ final class Clients {
             long id,
             Function<RaftNode<Machine.Answer>, CompletableFuture<T>> request,
             BiConsumer<Request, T> answered) {
-        var _ = request.apply(replica.raft()).whenComplete((answer, failure) -> simulation.guard(() -> {
+        // Unlike whenComplete, handle makes no further exception for each failure.
+        var _ = request.apply(replica.raft()).handle((answer, failure) -> simulation.judged(() -> {
             Request asked = open.remove(id);
             if (asked == null) {
                 throw new InvariantViolation("CompletedOnce", replica.key() + " answers request " + id + " again");
@@ -149,6 +150,7 @@ final class Clients {
             } else {
                 failed(id, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
             }
+            return true;
         }));
     }
 

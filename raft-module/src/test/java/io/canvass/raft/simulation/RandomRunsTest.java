@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Objects;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
@@ -15,7 +16,8 @@ import static org.assertj.core.api.Assertions.assertThat;
  * {@code -Dsimulation.first=N} the first seed. {@code -Dsimulation.seed=N} runs one seed with a full trace.
  */
 class RandomRunsTest {
-    private static final long SEEDS = 400;
+    private static final long SEEDS = 200;
+    private static final long MANY_SEEDS = 400;
     private static final long NO_SEED = -1;
 
     @Test
@@ -26,8 +28,16 @@ class RandomRunsTest {
             RandomRun.run(RunPlan.of(one, RunOptions.ANY_SIZE));
             return;
         }
-        long first = Long.getLong("simulation.first", 1);
-        long seeds = Long.getLong("simulation.seeds", SEEDS);
+        run(Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", SEEDS));
+    }
+
+    @Test
+    @Tag("long")
+    void moreSeedsSatisfyAllInvariantsAndRecover() {
+        run(1, MANY_SEEDS);
+    }
+
+    private static void run(long first, long seeds) {
         Tally tally = new Tally();
         long slowest = 0;
         for (long seed = first; seed < first + seeds; seed++) {

@@ -147,7 +147,9 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
         if (simulation.trace().isOn()) {
             replica.trace(TraceText.of(stepping, input));
         }
-        simulation.observers().forEach(observer -> observer.stepping(replica, input));
+        for (Observer observer : simulation.observers()) {
+            observer.stepping(replica, input);
+        }
         if (input instanceof Input.Persisted durable) {
             lastDurable = durable.token().sequence();
         }
@@ -167,8 +169,12 @@ final class SimulatedNode implements SimulatedProcess.Steps, RaftListener {
                 stepping.role(),
                 stepping.hardState(),
                 outcome);
-        simulation.observers().forEach(observer -> observer.stepped(step));
-        outcome.effects().forEach(this::judge);
+        for (Observer observer : simulation.observers()) {
+            observer.stepped(step);
+        }
+        for (Effect effect : outcome.effects()) {
+            judge(effect);
+        }
         return planted.tamper(outcome);
     }
 

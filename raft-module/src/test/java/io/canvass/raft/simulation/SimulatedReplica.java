@@ -145,8 +145,12 @@ final class SimulatedReplica {
 
     /** After a disk loss, a member entry without a directory ID no longer refers to this server. */
     private boolean isAmong(List<Configuration.Member> members) {
-        return members.stream()
-                .anyMatch(member -> isForeign() ? member.key().equals(key()) : member.key().matches(key()));
+        for (Configuration.Member member : members) {
+            if (isForeign() ? member.key().equals(key()) : member.key().matches(key())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /** The incarnation number, from 1. */

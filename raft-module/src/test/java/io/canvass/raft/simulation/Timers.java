@@ -1,5 +1,9 @@
 package io.canvass.raft.simulation;
 
+import java.util.HashMap;
+import java.util.Map;
+
+import io.canvass.raft.core.Bytes;
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.ElectionTimer;
@@ -16,6 +20,8 @@ import io.canvass.raft.core.Role;
 final class Timers implements Observer {
     private static final String INVARIANT = "TimersAsNeeded";
 
+    private final Map<Bytes, Configuration> decoded = new HashMap<>();
+
     @Override
     public void stepped(Step step) {
         SimulatedReplica replica = step.replica();
@@ -26,12 +32,12 @@ final class Timers implements Observer {
         judge(replica, step.after(), step.outcome().nextDeadlineNanos(), writes || replica.awaitsDisk());
     }
 
-    private static void judge(SimulatedReplica replica, Role role, long deadline, boolean writes) {
-        boolean voter = mayCampaign(replica);
+    private void judge(SimulatedReplica replica, Role role, long deadline, boolean writes) {
         if (role instanceof Role.Leader) {
             leads(replica, deadline);
             return;
         }
+        boolean voter = mayCampaign(replica);
         switch (role.electionTimer()) {
             case ElectionTimer.Never n -> {
                 if (voter) {
@@ -58,17 +64,16 @@ final class Timers implements Observer {
     }
 
     /** Whether the replica is a voter, or was removed by the latest change and that change is uncommitted. */
-    private static boolean mayCampaign(SimulatedReplica replica) {
-        long commit = replica.core().status().commitIndex();
+    private boolean mayCampaign(SimulatedReplica replica) {
         int seen = 0;
         for (int i = replica.memory().size() - 1; i >= 0 && seen < 2; i--) {
             Entry entry = replica.memory().get(i);
             if (entry.kind() == EntryKind.CONFIGURATION) {
                 seen++;
-                if (replica.isVoterIn(Configuration.decode(entry.data()))) {
+                if (replica.isVoterIn(decoded.computeIfAbsent(entry.data(), Configuration::decode))) {
                     return true;
                 }
-                if (entry.index() <= commit) {
+                if (entry.index() <= replica.core().status().commitIndex()) {
                     return false;
                 }
             }

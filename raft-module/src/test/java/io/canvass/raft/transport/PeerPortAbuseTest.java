@@ -1,5 +1,6 @@
 package io.canvass.raft.transport;
 
+import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.Socket;
@@ -107,12 +108,14 @@ class PeerPortAbuseTest {
     @Test
     void oversizedFrameClosesTheConnectionAndIsCounted() throws IOException {
         try (Socket socket = connect()) {
-            OutputStream out = socket.getOutputStream();
+            // One write, because a later one could find the connection closed.
+            OutputStream out = new BufferedOutputStream(socket.getOutputStream());
             out.write("PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
             // RFC 9113, section 4.1: an empty SETTINGS frame, then the header of a DATA frame one byte short of 16 MiB.
             out.write(new byte[] {0, 0, 0, 4, 0, 0, 0, 0, 0});
             out.write(new byte[] {-1, -1, -1, 0, 0, 0, 0, 0, 1});
             out.write(new byte[1024]);
+            out.flush();
             awaitEnd(socket);
         }
         await().until(() -> node.refusals(RefusalReason.NO_CALL) == 1);
@@ -138,7 +141,7 @@ class PeerPortAbuseTest {
         try (Socket socket = connect()) {
             awaitEnd(socket);
         }
-        assertThat(node.refusals(RefusalReason.SILENT_CONNECTION)).isEqualTo(1);
+        await().until(() -> node.refusals(RefusalReason.SILENT_CONNECTION) == 1);
     }
 
     @Test

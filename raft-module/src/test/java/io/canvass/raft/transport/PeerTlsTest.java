@@ -131,9 +131,11 @@ class PeerTlsTest {
         SSLContext context = SSLContext.getInstance("TLS");
         context.init(null, TestAuthority.trustManagers(authority).toArray(TrustManager[]::new), null);
         try (Socket socket = context.getSocketFactory().createSocket(TestNode.LOOPBACK, n1.port())) {
-            socket.getOutputStream().write(PREFACE);
-            assertThatThrownBy(() -> socket.getInputStream().transferTo(OutputStream.nullOutputStream()))
-                    .isInstanceOf(IOException.class);
+            // The refusal may arrive before the write or after it.
+            assertThatThrownBy(() -> {
+                socket.getOutputStream().write(PREFACE);
+                socket.getInputStream().transferTo(OutputStream.nullOutputStream());
+            }).isInstanceOf(IOException.class);
         }
         await().until(() -> n1.refusals(RefusalReason.TLS_HANDSHAKE) == 1);
     }
@@ -268,7 +270,7 @@ class PeerTlsTest {
         try {
             socket.getInputStream().transferTo(OutputStream.nullOutputStream());
         } catch (SocketException | SSLException e) {
-            assertThat(e).hasMessageMatching(".*(reset|closed|close_notify|alert).*");
+            assertThat(e).hasMessageMatching(".*(reset|pipe|closed|close_notify|alert).*");
         }
     }
 }
