@@ -123,7 +123,7 @@ class ConnectionsTest {
         CountDownLatch thrown = new CountDownLatch(1);
         AtomicInteger stale = new AtomicInteger();
         AtomicInteger later = new AtomicInteger();
-        CanvassClient client = client(LONG, node(exchange -> {
+        CanvassClient client = client(CanvassClient.builder().timeout(LONG).patience(LONG), node(exchange -> {
             if (exchange.getRequestURI().getPath().endsWith("/later")) {
                 // This call outlasts the pauses after which the first one would be repeated.
                 (later.incrementAndGet() < 6 ? FakeNode.disconnects() : OK).answer(exchange);
@@ -176,7 +176,7 @@ class ConnectionsTest {
             }
             OK.answer(exchange);
         }));
-        client.lease(Duration.ofSeconds(6));
+        client.lease(Duration.ofSeconds(16));
         List<CompletableFuture<Written>> burst = IntStream.range(0, 300).mapToObj(i -> client.async().put("k" + i, new byte[0])).toList();
         renewed.await();
         assertThat(begun.size()).isLessThanOrEqualTo(128);
@@ -207,11 +207,17 @@ class ConnectionsTest {
     void aCallEndsInTimeAlthoughTheTokenSupplierBlocks() {
         CountDownLatch never = new CountDownLatch(1);
         open.add(never::countDown);
-        CanvassClient client = client(CanvassClient.builder().timeout(Duration.ofMillis(100)).token(() -> {
-            await(never);
-            return "secret";
-        }), node(OK));
-        UnavailableException failure = catchThrowableOfType(UnavailableException.class, () -> client.put("k", "v"));
+        UnavailableException failure;
+        Duration timeout = Duration.ofMillis(50);
+        // On a slow machine, a short time can end before the first attempt begins.
+        do {
+            timeout = timeout.multipliedBy(2);
+            CanvassClient client = client(CanvassClient.builder().timeout(timeout).token(() -> {
+                await(never);
+                return "secret";
+            }), node(OK));
+            failure = catchThrowableOfType(UnavailableException.class, () -> client.put("k", "v"));
+        } while (String.valueOf(failure.getMessage()).contains("not sent in time"));
         assertThat(failure).hasMessageContaining("Builder.token");
         assertThat(failure.outcome()).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
     }
@@ -234,8 +240,8 @@ class ConnectionsTest {
             OK.answer(exchange);
         }));
         open.add(0, never::countDown);
-        client.lease(Duration.ofSeconds(4));
-        assertThat(renewal.get(10, TimeUnit.SECONDS)).isEqualTo("Bearer secret");
+        client.lease(Duration.ofSeconds(12));
+        assertThat(renewal.get(30, TimeUnit.SECONDS)).isEqualTo("Bearer secret");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.canvass.client;
 
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 /** Tests failover when nodes hang, reject requests or disappear. */
 @Timeout(60)
 class FailoverTest {
+    private static final Duration LONG = Duration.ofHours(1);
     private static final String WRITTEN = "{\"revision\":7,\"createRevision\":7,\"version\":1,\"lease\":null}";
     private static final String STOPPING =
             "{\"type\":\"/problems/draining\",\"detail\":\"The node stops.\",\"outcome\":\"not-applied\"}";
@@ -40,11 +42,27 @@ class FailoverTest {
         return node;
     }
 
-    private CanvassClient client(Duration timeout, FakeNode... nodes) {
+    /** A client that never repeats a request because it is slow. */
+    private CanvassClient client(FakeNode node) {
+        return client(LONG, LONG, node);
+    }
+
+    private CanvassClient client(Duration timeout, Duration patience, FakeNode... nodes) {
         CanvassClient client = CanvassClient.builder()
                 .nodes(Stream.of(nodes).map(FakeNode::url).toArray(String[]::new))
                 .timeout(timeout)
+                .patience(patience)
                 .build();
+        open.add(client);
+        return client;
+    }
+
+    /** The time of a call ends in its third pause, so that no attempt is in flight then. */
+    private CanvassClient clientThatEndsInAPause(FakeNode node) {
+        AtomicInteger pauses = new AtomicInteger();
+        HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+        CanvassClient client = new CanvassClient(new Calls(http, new Nodes(List.of(node.url()), LONG), () -> "", LONG, CallObserver.NONE,
+                millis -> pauses.incrementAndGet() < 3 ? 0 : LONG.toMillis()));
         open.add(client);
         return client;
     }
@@ -58,22 +76,22 @@ class FailoverTest {
     }
 
     /** Creates a client for two nodes. The node that receives the first request uses {@code first}. */
-    private CanvassClient pair(Duration timeout, FakeNode.Behaviour first, FakeNode.Behaviour second) {
+    private CanvassClient pair(Duration patience, FakeNode.Behaviour first, FakeNode.Behaviour second) {
         FakeNode.Behaviour behaviour = FakeNode.byOrder(first, second);
-        return client(timeout, node(behaviour), node(behaviour));
+        return client(LONG, patience, node(behaviour), node(behaviour));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"hangs", "disconnects", "stops"})
     void aRequestFailsOverToAnotherNode(String how) {
-        assertThat(pair(Duration.ofSeconds(20), broken(how), FakeNode.answers(200, WRITTEN)).put("k", "v").revision()).isEqualTo(7);
+        assertThat(pair(Nodes.PATIENCE, broken(how), FakeNode.answers(200, WRITTEN)).put("k", "v").revision()).isEqualTo(7);
     }
 
     @Test
     void aHungNodeGetsOneAttemptWhileTheOtherHasNoLeader() {
         AtomicInteger hung = new AtomicInteger();
         AtomicInteger refused = new AtomicInteger();
-        CanvassClient client = pair(Duration.ofSeconds(20), exchange -> hung.incrementAndGet(), exchange ->
+        CanvassClient client = pair(Duration.ofSeconds(3), exchange -> hung.incrementAndGet(), exchange ->
                 (refused.incrementAndGet() <= 3 ? broken("stops") : FakeNode.answers(200, WRITTEN)).answer(exchange));
         assertThat(client.put("k", "v").revision()).isEqualTo(7);
         assertThat(hung).hasValue(1);
@@ -88,7 +106,7 @@ class FailoverTest {
 
     @Test
     void aRefusalAfterALostAttemptHasAnUnknownOutcome() {
-        CanvassClient client = pair(Duration.ofSeconds(20), FakeNode.disconnects(),
+        CanvassClient client = pair(LONG, FakeNode.disconnects(),
                 FakeNode.answers(507, "{\"type\":\"/problems/quota-exceeded\",\"outcome\":\"not-applied\"}"));
         assertThat(outcome(client)).isEqualTo(CanvassException.Outcome.UNKNOWN);
     }
@@ -96,7 +114,7 @@ class FailoverTest {
     @Test
     void theNextNodeWaitsForALockOnlyForTheRestOfTheTime() {
         List<String> queries = new CopyOnWriteArrayList<>();
-        CanvassClient client = client(Duration.ofSeconds(20), node(exchange -> {
+        CanvassClient client = client(node(exchange -> {
             queries.add(String.valueOf(exchange.getRequestURI().getQuery()));
             (queries.size() == 1 ? broken("stops") : FakeNode.answers(200, "{\"token\":1}")).answer(exchange);
         }));
@@ -107,7 +125,7 @@ class FailoverTest {
     @Test
     void aBrokenWaitGivesUpItsPlaceBeforeItWaitsAgain() {
         List<String> requests = new CopyOnWriteArrayList<>();
-        CanvassClient client = client(Duration.ofSeconds(20), node(exchange -> {
+        CanvassClient client = client(node(exchange -> {
             requests.add(exchange.getRequestMethod() + Objects.toString(exchange.getRequestHeaders().getFirst("If-Match"), ""));
             String queue = "{\"token\":1,\"waiting\":[{\"owner\":\"other\",\"token\":2},{\"owner\":\"me\",\"token\":3}]}";
             (requests.size() == 1 ? FakeNode.disconnects() : FakeNode.answers(200, queue)).answer(exchange);
@@ -121,7 +139,7 @@ class FailoverTest {
         AtomicInteger attempts = new AtomicInteger();
         FakeNode broken = node(exchange ->
                 (attempts.incrementAndGet() == 1 ? FakeNode.disconnects() : FakeNode.answers(200, WRITTEN)).answer(exchange));
-        client(Duration.ofSeconds(20), broken).put("k", "v");
+        client(broken).put("k", "v");
         assertThat(broken.requests()).hasSizeGreaterThan(1);
         assertThat(broken.requests().stream().map(headers -> headers.getFirst("Idempotency-Key")).distinct())
                 .hasSize(1)
@@ -130,13 +148,20 @@ class FailoverTest {
 
     @Test
     void anUnansweredWriteHasAnUnknownOutcome() {
-        CanvassClient client = client(Duration.ofMillis(300), node(FakeNode.hangs()));
-        assertThat(outcome(client)).isEqualTo(CanvassException.Outcome.UNKNOWN);
+        // On a slow machine, a short time can end before the write is sent.
+        for (Duration timeout = Duration.ofMillis(300); ; timeout = timeout.multipliedBy(2)) {
+            FakeNode node = node(FakeNode.hangs());
+            CanvassException.Outcome outcome = outcome(client(timeout, LONG, node));
+            if (!node.requests().isEmpty()) {
+                assertThat(outcome).isEqualTo(CanvassException.Outcome.UNKNOWN);
+                return;
+            }
+        }
     }
 
     @Test
     void aWriteThatEveryNodeRefusedWasNotApplied() {
-        CanvassClient client = client(Duration.ofSeconds(3), node(FakeNode.answers(503, STOPPING)));
+        CanvassClient client = clientThatEndsInAPause(node(FakeNode.answers(503, STOPPING)));
         assertThat(outcome(client)).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
     }
 
@@ -144,7 +169,7 @@ class FailoverTest {
     void aWriteToNodesThatDoNotListenWasNotApplied() {
         FakeNode gone = node(FakeNode.hangs());
         gone.close();
-        CanvassClient client = client(Duration.ofSeconds(3), gone);
+        CanvassClient client = clientThatEndsInAPause(gone);
         UnavailableException failure = catchThrowableOfType(UnavailableException.class, () -> client.put("k", "v"));
         assertThat(failure.outcome()).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
         assertThat(failure).hasMessageContaining(gone.url());
@@ -160,7 +185,7 @@ class FailoverTest {
                 412, "{\"type\":\"/problems/precondition-failed\",\"detail\":\"No.\",\"current\":{\"revision\":9,\"exists\":true}}"));
         PreconditionFailedException refused = catchThrowableOfType(
                 PreconditionFailedException.class,
-                () -> client(Duration.ofSeconds(5), node).put("k", "v", WriteOption.ifRevision(3)));
+                () -> client(node).put("k", "v", WriteOption.ifRevision(3)));
         assertThat(refused.currentRevision()).isEqualTo(9);
         assertThat(node.requests()).hasSize(1);
         assertThat(node.requests().get(0).getFirst("If-Match")).isEqualTo("\"3\"");

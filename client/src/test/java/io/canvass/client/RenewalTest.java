@@ -33,10 +33,17 @@ class RenewalTest {
         return renewal;
     }
 
+    /** The first renewal is due at once, and more than half of the TTL is left before the loss. */
+    private Renewal beginDue(Duration ttl, Function<Duration, CompletableFuture<Boolean>> renew) {
+        Renewal renewal = new Renewal(calls, ttl, System.nanoTime() - ttl.toNanos() / 4, renew).start();
+        renewal.onLost(lost::countDown);
+        return renewal;
+    }
+
     @Test
     void renewalsRepeat() throws InterruptedException {
         CountDownLatch renewals = new CountDownLatch(2);
-        begin(Duration.ofSeconds(3), left -> {
+        beginDue(Duration.ofSeconds(15), left -> {
             renewals.countDown();
             return CompletableFuture.completedFuture(true);
         });
@@ -46,18 +53,16 @@ class RenewalTest {
     @Test
     void aRenewalThatThrowsIsRetried() throws InterruptedException {
         CountDownLatch attempts = new CountDownLatch(2);
-        // The first renewal is due at once, and its retry long before the TTL ends.
-        Duration ttl = Duration.ofSeconds(15);
-        new Renewal(calls, ttl, System.nanoTime() - ttl.toNanos() / 3, left -> {
+        beginDue(Duration.ofSeconds(15), left -> {
             attempts.countDown();
             throw new IllegalStateException("injected");
-        }).start();
+        });
         assertThat(attempts.await(15, TimeUnit.SECONDS)).isTrue();
     }
 
     @Test
     void aRejectedRenewalReportsALoss() throws InterruptedException {
-        Renewal renewal = begin(Duration.ofSeconds(3), left -> CompletableFuture.completedFuture(false));
+        Renewal renewal = beginDue(Duration.ofHours(1), left -> CompletableFuture.completedFuture(false));
         assertThat(lost.await(30, TimeUnit.SECONDS)).isTrue();
         assertThat(renewal.isValid()).isFalse();
     }
@@ -72,7 +77,7 @@ class RenewalTest {
     @Test
     void aFailedRenewalIsTriedAgain() throws InterruptedException {
         CountDownLatch attempts = new CountDownLatch(3);
-        begin(Duration.ofSeconds(3), left -> {
+        beginDue(Duration.ofSeconds(15), left -> {
             attempts.countDown();
             return CompletableFuture.failedFuture(new IllegalStateException("No node answers"));
         });
