@@ -142,7 +142,7 @@ class LocksIT {
 
     @Test
     void aLostLockIsReportedAndItsUnlockLeavesTheNextHolderAlone() throws Exception {
-        FencedLock lock = new CanvassLockRegistry(client, new LockProperties("", Duration.ofSeconds(1))).obtain(name);
+        FencedLock lock = new CanvassLockRegistry(client, new LockProperties("", Duration.ofSeconds(8))).obtain(name);
         assertThat(lock.tryLock()).isTrue();
         CountDownLatch lost = new CountDownLatch(1);
         lock.held().onLost(lost::countDown);

@@ -136,7 +136,10 @@ class NewProjectIT {
 
     private String run(Path directory, String... command) throws Exception {
         File log = folder.resolve("log").toFile();
-        Process process = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log).start();
+        ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log);
+        // A short build would spend half its CPU time in the optimizing JIT.
+        builder.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (given, added) -> given + " " + added);
+        Process process = builder.start();
         try {
             assertThat(process.waitFor()).as("%s%n%s", List.of(command), Files.readString(log.toPath())).isZero();
             return Files.readString(log.toPath());
