@@ -283,6 +283,11 @@
           <configuration>
             <doclint>none</doclint>
             <quiet>true</quiet>
+            <!-- Halves the CPU time of these short runs. -->
+            <additionalJOptions>
+              <option>-J-XX:TieredStopAtLevel=1</option>
+              <option>-J-XX:+UseSerialGC</option>
+            </additionalJOptions>
           </configuration>
           <executions>
             <execution>

@@ -14,6 +14,8 @@
   <properties>
     <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
+    <!-- The tests are too short to pay for the start of further JVMs. -->
+    <forks.unit>1</forks.unit>
   </properties>
 
   <dependencies>

@@ -13,7 +13,6 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
-    <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
     <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
   </properties>

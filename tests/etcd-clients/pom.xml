@@ -16,7 +16,6 @@
     <!-- This module is not published. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <maven.install.skip>true</maven.install.skip>
-    <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
   </properties>
 
   <dependencies>

@@ -22,7 +22,8 @@ import io.canvass.raft.transport.TransportConfig;
 
 /** Two replicas in one process, connected by gRPC. */
 final class Replicas implements AutoCloseable {
-    private static final Duration ELECTION_TIMEOUT = Duration.ofMillis(500);
+    /** Long enough that a busy machine does not replace the first leader. */
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
 
     private final UUID clusterId = UUID.randomUUID();
     private final List<RaftNode<Integer>> nodes = new ArrayList<>();
