@@ -10,8 +10,9 @@ export const INSECURE_HOST = 'console.test';
 
 /** Starts the Chromium that CHROMIUM names, or else the one on the PATH. */
 export function launchBrowser() {
-    const executablePath = process.env.CHROMIUM || (process.env.PATH ?? '').split(delimiter)
-        .flatMap((folder) => ['chromium', 'chromium-browser', 'google-chrome'].map((name) => join(folder, name)))
+    // The headless shell needs much less CPU time, because it builds no browser window for each page.
+    const executablePath = process.env.CHROMIUM || ['chromium-headless-shell', 'chromium', 'chromium-browser', 'google-chrome']
+        .flatMap((name) => (process.env.PATH ?? '').split(delimiter).map((folder) => join(folder, name)))
         .find(existsSync);
     if (!executablePath) throw new Error('Chromium is not on the PATH. Install it, or set CHROMIUM to its path.');
     return chromium.launch({
