@@ -36,6 +36,11 @@ final class OverloadRun {
             "kv_capacity_used{budget=\"body_bytes\"}", "kv_capacity_used{budget=\"result_bytes\"}",
             "kv_capacity_used{budget=\"active_requests\"}");
 
+    private static final String ONLY_IN_TESTS = "(-XX:(TieredStop|C1|ReservedCodeCache)|-Djdk.reflect).*";
+    private static final List<String> MUST_BE_REFUSED = List.of("WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT");
+    private static final List<String> MUST_BE_SERVED = List.of(
+            "WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT", "LARGE_VALUE", "LARGE_READ", "LARGE_TRANSACTION", "LARGE_RESULT", "BATCH");
+
     private final LocalCluster cluster;
     private volatile boolean loaded = true;
 
@@ -52,7 +57,7 @@ final class OverloadRun {
         return Stream.concat(
                         Stream.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8", "-XX:SurvivorRatio=4",
                                 "-XX:+PerfDisableSharedMem"),
-                        Repository.application().stream().filter(flag -> !flag.matches("-XX:(TieredStop|C1|ReservedCodeCache).*")))
+                        Repository.application().stream().filter(flag -> !flag.matches(ONLY_IN_TESTS)))
                 .map(flag -> flag.replace("UseSerialGC", "UseParallelGC"))
                 .toList();
     }
@@ -73,7 +78,7 @@ final class OverloadRun {
         long overflowsBefore = listenOverflows();
         Outcomes outcomes;
         try {
-            outcomes = load.run(time);
+            outcomes = load.run(time, OverloadRun::everyKindRanAndWasRefused);
         } finally {
             loaded = false;
         }
@@ -108,11 +113,21 @@ final class OverloadRun {
         return Long.parseLong(table.getLast().get(table.getFirst().indexOf("ListenOverflows")));
     }
 
+    private static boolean everyKindRanAndWasRefused(Outcomes outcomes) {
+        return outcomes.served().keySet().containsAll(MUST_BE_SERVED) && refusedKinds(outcomes).containsAll(MUST_BE_REFUSED);
+    }
+
+    /** The kinds that reached a limit of their own, not only the limit on all active requests. */
+    private static List<String> refusedKinds(Outcomes outcomes) {
+        return outcomes.refused().keySet().stream()
+                .filter(name -> !name.endsWith(" capacity.active_requests"))
+                .map(name -> name.split(" ", 2)[0])
+                .toList();
+    }
+
     private static void assertEveryKindRanAndLimitsWereReached(Outcomes outcomes, Map<String, Double> metrics) {
-        assertThat(outcomes.served()).containsKeys(
-                "WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT", "LARGE_VALUE", "LARGE_READ", "LARGE_TRANSACTION", "LARGE_RESULT", "BATCH");
-        assertThat(outcomes.refused().keySet().stream().map(name -> name.split(" ", 2)[0]))
-                .contains("WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT");
+        assertThat(outcomes.served().keySet()).containsAll(MUST_BE_SERVED);
+        assertThat(refusedKinds(outcomes)).containsAll(MUST_BE_REFUSED);
         assertThat(metrics).containsKey("kv_limit_refusals_total{limit=\"server.tomcat.max-connections\"}");
     }
 

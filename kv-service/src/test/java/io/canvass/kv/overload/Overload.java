@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.PriorityQueue;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 
 import io.canvass.kv.api.Wire;
@@ -36,8 +37,13 @@ public final class Overload {
     /** The other clients of one kind and node send at the same moment, so that they exceed their budget. */
     private static final long WAVE_NANOS = TimeUnit.SECONDS.toNanos(10);
 
+    private static final long LONGEST_EXTENSION_NANOS = TimeUnit.MINUTES.toNanos(4);
+
     private static final int KEPT_BYTES = 64 << 10;
+    /** The generator has a limit on open files too. */
     private static final int MOST_CONNECTING = 512;
+    /** Idle clients are the most, and would keep the others from reaching their limits. */
+    private static final int MOST_CONNECTING_FOR_IDLE = MOST_CONNECTING / 4;
 
     private record Timer(long atNanos, Runnable task) {}
 
@@ -48,7 +54,7 @@ public final class Overload {
     private final ByteBuffer input = ByteBuffer.allocateDirect(256 << 10);
     private final Selector selector = Selector.open();
     private final long originNanos = System.nanoTime();
-    private long endNanos;
+    private boolean over;
     private int connecting;
     private int unanswered;
 
@@ -89,13 +95,17 @@ public final class Overload {
         }
     }
 
-    /** Runs the clients for this long. Then disconnects those that wait, and lets the others finish. */
-    public Outcomes run(Duration time) throws IOException {
-        endNanos = now() + time.toNanos();
+    /**
+     * Runs the clients for this long, and on a slow machine until the outcomes are enough. Then disconnects those that wait, and
+     * lets the others finish.
+     */
+    public Outcomes run(Duration time, Predicate<Outcomes> enough) throws IOException {
+        long endNanos = now() + time.toNanos();
         try (selector) {
-            while (now() < endNanos) {
+            while (now() < endNanos || (!enough.test(outcomes) && now() < endNanos + LONGEST_EXTENSION_NANOS)) {
                 turn();
             }
+            over = true;
             for (SelectionKey key : new ArrayList<>(selector.keys())) {
                 ((Call) key.attachment()).leaveIfWaiting();
             }
@@ -132,11 +142,10 @@ public final class Overload {
         }
 
         void begin() {
-            if (now() >= endNanos) {
+            if (over) {
                 return;
             }
-            // The generator has a limit on open files too.
-            if (connecting >= MOST_CONNECTING && kind.waits()) {
+            if (kind.waits() && connecting >= (kind == Kind.IDLE ? MOST_CONNECTING_FOR_IDLE : MOST_CONNECTING)) {
                 again();
                 return;
             }
