@@ -43,6 +43,8 @@ final class Repository {
         flags.replaceAll(flag -> flag.replace("UseParallelGC", "UseSerialGC"));
         // Most test nodes run for seconds, and would spend over half their CPU time in the optimizing JIT.
         flags.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:C1MaxInlineLevel=2", "-XX:ReservedCodeCacheSize=240m"));
+        // Spring calls most methods once, so a method handle for each does not pay off.
+        flags.add("-Djdk.reflect.useNativeAccessorOnly=true");
         return flags;
     }
 
