@@ -29,6 +29,7 @@
     <module>tests/generated-client</module>
     <module>tests/etcd-clients</module>
     <module>tests/chart</module>
+    <module>tests/lint</module>
     <module>benchmarks</module>
   </modules>
 
@@ -40,6 +41,7 @@
     <!-- Failsafe itself ignores -DskipTests. -->
     <skipTests>false</skipTests>
     <skipITs>${skipTests}</skipITs>
+    <codegen.skip>false</codegen.skip>
 
     <spring-boot.version>4.2.0</spring-boot.version>
     <bouncycastle.version>1.87</bouncycastle.version>
@@ -51,8 +53,6 @@
     <protoc-gen-grpc.version>1.83.1</protoc-gen-grpc.version>
     <rocksdb.version>11.8.1</rocksdb.version>
     <jspecify.version>1.0.1</jspecify.version>
-    <errorprone.version>2.53.0</errorprone.version>
-    <nullaway.version>0.14.4</nullaway.version>
     <archunit.version>1.5.1</archunit.version>
     <jimfs.version>1.3.2</jimfs.version>
     <jqwik.version>1.10.1</jqwik.version>
@@ -242,6 +242,11 @@
               </manifest>
             </archive>
           </configuration>
+        </plugin>
+        <plugin>
+          <groupId>org.apache.maven.plugins</groupId>
+          <artifactId>maven-antrun-plugin</artifactId>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -473,69 +478,26 @@
               </compilerArgs>
             </configuration>
           </plugin>
-        </plugins>
-      </build>
-    </profile>
-    <profile>
-      <!-- `mvn -Dlint test-compile` builds apart from the usual build. So it can run beside the tests, and takes no
-           class for current that was compiled without the checks. -->
-      <id>lint-directory</id>
-      <activation>
-        <property>
-          <name>lint</name>
-        </property>
-      </activation>
-      <build>
-        <directory>${project.basedir}/target/lint</directory>
-      </build>
-    </profile>
-    <profile>
-      <!-- Error Prone and NullAway as errors. They make the compiler four times slower, so only -Dlint runs them. -->
-      <id>lint</id>
-      <activation>
-        <property>
-          <name>lint</name>
-        </property>
-        <file>
-          <exists>${basedir}/src/test/java</exists>
-        </file>
-      </activation>
-      <build>
-        <plugins>
           <plugin>
+            <!-- For bin/lint. Error Prone and NullAway make the compiler four times slower, so the build leaves them out. -->
             <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-compiler-plugin</artifactId>
-            <configuration>
-              <compilerArgs combine.children="append">
-                <arg>-XDcompilePolicy=simple</arg>
-                <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.api=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.file=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.main=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.model=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.parser=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.processing=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.tree=ALL-UNNAMED</arg>
-                <arg>-J--add-exports=jdk.compiler/com.sun.tools.javac.util=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.code=ALL-UNNAMED</arg>
-                <arg>-J--add-opens=jdk.compiler/com.sun.tools.javac.comp=ALL-UNNAMED</arg>
-                <arg>-J--sun-misc-unsafe-memory-access=allow</arg>
-              </compilerArgs>
-              <annotationProcessorPaths>
-                <path>
-                  <groupId>com.google.errorprone</groupId>
-                  <artifactId>error_prone_core</artifactId>
-                  <version>${errorprone.version}</version>
-                </path>
-                <path>
-                  <groupId>com.uber.nullaway</groupId>
-                  <artifactId>nullaway</artifactId>
-                  <version>${nullaway.version}</version>
-                </path>
-              </annotationProcessorPaths>
-            </configuration>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>class-path</id>
+                <phase>test-compile</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <skip>${codegen.skip}</skip>
+                  <target>
+                    <echo file="${project.build.directory}/class-path.txt" encoding="UTF-8"
+                        >${maven.compiler.release}&#10;${toString:maven.test.classpath}</echo>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -1,0 +1,5 @@
+/** Runs Error Prone and NullAway. */
+@NullMarked
+package io.canvass.lint;
+
+import org.jspecify.annotations.NullMarked;
