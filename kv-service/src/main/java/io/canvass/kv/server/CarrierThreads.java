@@ -66,7 +66,8 @@ final class CarrierThreads implements AutoCloseable {
             CarrierTime before = CarrierTime.now();
             while (!ran.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
                 CarrierTime now = CarrierTime.now();
-                if (wereBlocked(before, now) && !CarrierTime.isAnyRunnable()) {
+                // These checks take time, in which busy carriers may have finished their work.
+                if (wereBlocked(before, now) && !CarrierTime.isAnyRunnable() && ran.getCount() > 0) {
                     add();
                 }
                 before = now;

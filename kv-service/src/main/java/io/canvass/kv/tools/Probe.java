@@ -42,7 +42,7 @@ public final class Probe {
 
     /** @param args the URL to check; defaults to the readiness probe of the node in this container */
     public static void main(String[] args) {
-        System.exit(ask(args.length > 0 ? args[0] : ownReadiness(System.getenv())) ? 0 : 1);
+        System.exit(ask(args.length > 0 ? args[0] : ownReadiness(System.getenv()), TIMEOUT_MILLIS) ? 0 : 1);
     }
 
     /**
@@ -62,9 +62,9 @@ public final class Probe {
     }
 
     /** Prints the response, which the container engine keeps in its health log. */
-    static boolean ask(String url) {
+    static boolean ask(String url, int timeoutMillis) {
         try {
-            return answersWell(url);
+            return answersWell(url, timeoutMillis);
         } catch (SSLException e) {
             String reason = String.valueOf(e.getMessage());
             if (reason.contains(ASKS_FOR_CERTIFICATES) || reason.contains(ASKS_FOR_CERTIFICATES_BEFORE_TLS_1_3)) {
@@ -83,17 +83,17 @@ public final class Probe {
         return false;
     }
 
-    private static boolean answersWell(String url) throws IOException, GeneralSecurityException {
+    private static boolean answersWell(String url, int timeoutMillis) throws IOException, GeneralSecurityException {
         HttpURLConnection connection = (HttpURLConnection) URI.create(url).toURL().openConnection();
-        connection.setConnectTimeout(TIMEOUT_MILLIS);
-        connection.setReadTimeout(TIMEOUT_MILLIS);
+        connection.setConnectTimeout(timeoutMillis);
+        connection.setReadTimeout(timeoutMillis);
         connection.setInstanceFollowRedirects(false);
         if (connection instanceof HttpsURLConnection tls && InetAddress.getByName(connection.getURL().getHost()).isLoopbackAddress()) {
             trustThisMachine(tls);
         }
         int status = connection.getResponseCode();
         if (status == PLAIN_AT_TLS_PORT && url.startsWith(PLAIN)) {
-            return answersWell("https://" + url.substring(PLAIN.length()));
+            return answersWell("https://" + url.substring(PLAIN.length()), timeoutMillis);
         }
         boolean good = status >= 200 && status < 300;
         try (InputStream body = status < 400 ? connection.getInputStream() : connection.getErrorStream()) {

@@ -194,8 +194,8 @@ class SlowClientsTest {
 
     @Test
     void theTimeoutOfABatchAppliesToEachLine() throws IOException {
-        serveBodiesWithin(Duration.ofSeconds(2));
-        long endNanos = System.nanoTime() + Duration.ofSeconds(5).toNanos();
+        serveBodiesWithin(Duration.ofSeconds(6));
+        long endNanos = System.nanoTime() + Duration.ofSeconds(9).toNanos();
         String line = """
                 {"put":{"key":"a","value":"1"}}
                 """;

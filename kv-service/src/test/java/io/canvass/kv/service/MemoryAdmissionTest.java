@@ -185,6 +185,8 @@ class MemoryAdmissionTest {
     @Test
     void stalledUploadsGiveWayToOthers() throws IOException {
         Socket stalled = keep(Requests.begin(SERVER, "PUT /v1/kv/a", "", MIB, "x"));
+        // Only the upload that stalls first is sure to be cut off.
+        await().until(() -> budgets.bodies.budget().usedBytes() > 0);
         keep(Requests.begin(SERVER, "PUT /v1/kv/b", "", MIB, "x"));
         await().until(() -> budgets.bodies.budget().usedBytes() == 2 * MIB);
 

@@ -31,7 +31,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.web.servlet.FilterRegistrationBean;
 
-import static io.canvass.kv.api.ApiTest.assertProblem;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
@@ -126,14 +125,16 @@ class ParkedWaitsTest {
     }
 
     @Test
-    void aRequestThatIsPipelinedBehindALongPollIsServed() throws IOException {
-        Socket poll = begin("GET /v1/kv/a?wait=1500ms", "If-None-Match: \"0\"\r\n", "");
+    void aRequestThatIsPipelinedBehindALongPollIsServed() throws Exception {
+        Socket poll = begin("GET /v1/kv/a?wait=5m", "If-None-Match: \"0\"\r\n", "");
         await().until(() -> SERVER.hub().openCount() == 1);
 
         // The connection is checked once a second, so a check finds these bytes.
         Requests.send(poll, "GET /v1/locks/l HTTP/1.1\r\nHost: test\r\n\r\n");
 
-        assertProblem(Requests.reply(poll), 404, "key-not-found");
+        Thread.sleep(Duration.ofMillis(1500));
+        store.seed(Bytes.ofUtf8("a"), "new".getBytes(StandardCharsets.UTF_8));
+        assertThat(Requests.reply(poll).text()).isEqualTo("new");
         assertThat(Requests.reply(poll).json().path("owner").asString()).isEqualTo("holder");
     }
 

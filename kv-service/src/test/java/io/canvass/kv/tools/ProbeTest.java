@@ -22,6 +22,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 @ExtendWith(OutputCaptureExtension.class)
 class ProbeTest {
+    private static final int PATIENCE_MILLIS = 60_000;
+
     @ParameterizedTest
     @CsvSource({"200, true", "204, true", "302, false", "404, false", "503, false"})
     void onlyASuccessStatusIsHealthy(int status, boolean good, CapturedOutput output) throws IOException {
@@ -42,7 +44,7 @@ class ProbeTest {
         });
         server.start();
         try {
-            assertThat(Probe.ask("http://127.0.0.1:" + server.getAddress().getPort() + "/readyz")).isEqualTo(good);
+            assertThat(Probe.ask("http://127.0.0.1:" + server.getAddress().getPort() + "/readyz", PATIENCE_MILLIS)).isEqualTo(good);
         } finally {
             server.stop(0);
         }
@@ -55,13 +57,13 @@ class ProbeTest {
         try (ServerSocket free = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
-        assertThat(Probe.ask("http://127.0.0.1:" + port + "/readyz")).isFalse();
+        assertThat(Probe.ask("http://127.0.0.1:" + port + "/readyz", PATIENCE_MILLIS)).isFalse();
         assertThat(output).contains("did not respond: java.net.ConnectException");
     }
 
     @Test
     void anInvalidUrlFailsWithoutAStackTrace(CapturedOutput output) {
-        assertThat(Probe.ask("readyz")).isFalse();
+        assertThat(Probe.ask("readyz", PATIENCE_MILLIS)).isFalse();
         assertThat(output).contains("readyz did not respond: ").doesNotContain("\tat ");
     }
 

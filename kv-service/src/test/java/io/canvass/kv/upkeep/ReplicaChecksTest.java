@@ -227,7 +227,7 @@ class ReplicaChecksTest {
     /** The responses of the other peers are still compared. */
     @Test
     void aSilentPeerDelaysARoundByAtMostOneInterval() throws InterruptedException {
-        ReplicaChecks checks = checks(Duration.ofSeconds(2));
+        ReplicaChecks checks = checks(INTERVAL);
         long hash = own().stateHash();
         serve("kv-0").silent = true;
         Asked differs = serve("kv-2").says(APPLIED, hash + 1);

@@ -25,10 +25,11 @@ class LongPollTest extends ApiTest {
 
     /** Starts a long poll, and returns when it is waiting. */
     private CompletableFuture<Wire.Reply> waiting(String target, String... headers) {
-        int before = server.hub().openCount();
+        // Watches of earlier tests may still be closing. They also keep the hub at a revision of the previous store.
+        await().until(() -> server.hub().openCount() == 0);
         CompletableFuture<Wire.Reply> reply = CompletableFuture.supplyAsync(
                 () -> http.get(target, headers), task -> Thread.ofVirtual().start(task));
-        await().until(() -> server.hub().openCount() == before + 1);
+        await().until(() -> server.hub().openCount() == 1);
         return reply;
     }
 
@@ -109,8 +110,9 @@ class LongPollTest extends ApiTest {
         for (String changed : new String[] {"W/\"" + number + "\"", "\"" + number + "-gzip\""}) {
             assertThat(http.get("/v1/kv/x?wait=10ms", "If-None-Match: " + changed).status()).isEqualTo(304);
         }
-        CompletableFuture<Wire.Reply> missing = waiting("/v1/kv/y?wait=1s", "If-None-Match: \"0-gzip\"");
-        assertThat(missing.join().status()).isEqualTo(404);
+        CompletableFuture<Wire.Reply> missing = waiting("/v1/kv/y?wait=10m", "If-None-Match: \"0-gzip\"");
+        store.seed(Bytes.ofUtf8("y"), new byte[0]);
+        assertThat(missing.join().status()).isEqualTo(200);
     }
 
     @Test

@@ -442,8 +442,8 @@ class WatchStreamsTest {
             }
         }
         // The server's own interval is 200 ms.
-        EventStream slow = events("prefix=rare/&progress=1s");
         long start = System.nanoTime();
+        EventStream slow = events("prefix=rare/&progress=1s");
         assertThat(slow.any().name()).isEqualTo("progress");
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(500));
     }

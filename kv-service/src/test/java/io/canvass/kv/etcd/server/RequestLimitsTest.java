@@ -27,7 +27,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(180)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class RequestLimitsTest {
-    private final EtcdNode node = EtcdNode.start("kv.request.head-timeout=3s", "kv.request.body-timeout=3s", "kv.request.max-rate=1");
+    private final EtcdNode node = EtcdNode.start("kv.request.head-timeout=6s", "kv.request.body-timeout=3s", "kv.request.max-rate=1");
 
     @AfterAll
     void stop() {

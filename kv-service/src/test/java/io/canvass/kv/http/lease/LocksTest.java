@@ -347,7 +347,7 @@ class LocksTest extends ApiTest {
     @Test
     void aWaitersTokenReleasesItsPlace() {
         assertThat(take("job-7").status()).isEqualTo(201);
-        Client second = new Client(NIGHTLY + "?wait=300ms", owner("job-8"));
+        Client second = new Client(NIGHTLY + "?wait=10m", owner("job-8"));
         await().until(() -> waiters() == 1);
         long token = store.lock(LockSpace.LOCK, Bytes.ofUtf8("backup/nightly"), 1).waiting().getFirst().getToken();
         assertThat(http.delete(NIGHTLY, "If-Match: \"" + token + "\"").json().path("released").asBoolean()).isTrue();
