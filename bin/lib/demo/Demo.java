@@ -108,7 +108,9 @@ final class Demo {
     /** The node behind the relays must be a follower. */
     private Api.Health awaitOtherLeader() throws IOException, InterruptedException {
         if (awaitAgreement(Nodes.ALL).leader() == REMOTE) {
-            await("a transfer of leadership", () -> api.transferLeadership(nodes.url(REMOTE), 1), done -> done);
+            // A transfer that timed out may still succeed, and is then refused when it is repeated.
+            await("a transfer of leadership", () -> api.transferLeadership(nodes.url(REMOTE), 1),
+                    done -> done || api.health(nodes.url(REMOTE)).leader() == 1);
         }
         return awaitAgreement(Nodes.ALL);
     }

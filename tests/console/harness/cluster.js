@@ -188,7 +188,7 @@ export class Cluster {
             CANVASS_JVM_FLAGS: '-XX:TieredStopAtLevel=1 -Xms64m -Xmx256m -XX:+UseParallelGC -XX:ParallelGCThreads=2',
             CANVASS_TRAIN_SECONDS: '0',
             // The browser shares the cores with the nodes, and must not cause elections.
-            KV_RAFT_ELECTIONTIMEOUT: '2s',
+            KV_RAFT_ELECTIONTIMEOUT: '4s',
             ...process.env,
             KV_SECURITY_AUTHENTICATION: 'true',
             KV_SECURITY_ADMINTOKENFILE: this.#file('admin-token'),

@@ -27,7 +27,8 @@ test('an edit that meets a concurrent change shows both, and overwrites nothing 
 
     // While the page is paused, only the condition of the write can notice the change.
     await press(page, 'Pause');
-    await put(cluster, key, 'theirs');
+    // A read from before the pause may still be on its way, so the change comes only after the click.
+    await page.route(WRITES, (route) => put(cluster, key, 'theirs').then(() => route.continue()), { times: 1 });
     errors.expect(412, WRITES);
     await press(page, 'Save');
     await page.getByText('This key was changed while you were editing').waitFor();

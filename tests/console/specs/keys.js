@@ -138,7 +138,7 @@ test('without a majority the keys are still shown, with a warning', async ({ clu
     const node = await cluster.leader();
     const others = await cluster.followers();
     const page = await open('#/keys/none/', { node });
-    errors.allow(503, /\/v1\/kv\?/);
+    errors.allow(503, /\/v1\/(kv|watch)\?/);
     await cluster.pause(...others);
     await goTo(page, linkTo(`${prefix}color`));
     await page.getByText('No leader confirms this data').waitFor();

@@ -59,7 +59,12 @@ test('a lease counts down, lists its keys, and is shown to have ended', async ({
         const [, minutes, rest] = /(\d+) min (\d+) s/.exec(await page.locator('.lease dd').last().innerText()) ?? [];
         return 60 * Number(minutes) + Number(rest);
     };
-    const first = await seconds();
+    // The time is shown as unknown while the leader is slow to report it.
+    const first = await until(async () => {
+        const shown = await seconds();
+        assert.ok(shown > 0);
+        return shown;
+    });
     await until(async () => assert.ok(await seconds() < first));
 
     errors.expect(404, /\/v1\/leases\//);

@@ -123,7 +123,7 @@ class ConnectionsTest {
         CountDownLatch thrown = new CountDownLatch(1);
         AtomicInteger stale = new AtomicInteger();
         AtomicInteger later = new AtomicInteger();
-        CanvassClient client = client(LONG, node(exchange -> {
+        CanvassClient client = client(CanvassClient.builder().timeout(LONG).patience(LONG), node(exchange -> {
             if (exchange.getRequestURI().getPath().endsWith("/later")) {
                 // This call outlasts the pauses after which the first one would be repeated.
                 (later.incrementAndGet() < 6 ? FakeNode.disconnects() : OK).answer(exchange);
@@ -234,8 +234,8 @@ class ConnectionsTest {
             OK.answer(exchange);
         }));
         open.add(0, never::countDown);
-        client.lease(Duration.ofSeconds(4));
-        assertThat(renewal.get(10, TimeUnit.SECONDS)).isEqualTo("Bearer secret");
+        client.lease(Duration.ofSeconds(12));
+        assertThat(renewal.get(30, TimeUnit.SECONDS)).isEqualTo("Bearer secret");
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.canvass.client;
 
+import java.net.http.HttpClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 @Timeout(60)
 class FailoverTest {
     private static final String WRITTEN = "{\"revision\":7,\"createRevision\":7,\"version\":1,\"lease\":null}";
+    private static final Duration LONG = Duration.ofHours(1);
     private static final String STOPPING =
             "{\"type\":\"/problems/draining\",\"detail\":\"The node stops.\",\"outcome\":\"not-applied\"}";
 
@@ -41,10 +43,25 @@ class FailoverTest {
     }
 
     private CanvassClient client(Duration timeout, FakeNode... nodes) {
-        CanvassClient client = CanvassClient.builder()
-                .nodes(Stream.of(nodes).map(FakeNode::url).toArray(String[]::new))
-                .timeout(timeout)
-                .build();
+        return client(CanvassClient.builder().timeout(timeout), nodes);
+    }
+
+    private CanvassClient client(CanvassClient.Builder builder, FakeNode... nodes) {
+        CanvassClient client = builder.nodes(Stream.of(nodes).map(FakeNode::url).toArray(String[]::new)).build();
+        open.add(client);
+        return client;
+    }
+
+    /** A client that sends no further request because a response is slow. */
+    private CanvassClient patient(FakeNode node) {
+        return client(CanvassClient.builder().timeout(LONG).patience(LONG), node);
+    }
+
+    /** Its first pause outlasts its timeout. So it gives up between two attempts, because an open one has an unknown outcome. */
+    private CanvassClient forOneRound(FakeNode node) {
+        HttpClient.Builder http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
+        Nodes nodes = new Nodes(List.of(node.url()), LONG);
+        CanvassClient client = new CanvassClient(new Calls(http, nodes, () -> "", LONG, CallObserver.NONE, millis -> LONG.toMillis()));
         open.add(client);
         return client;
     }
@@ -73,8 +90,11 @@ class FailoverTest {
     void aHungNodeGetsOneAttemptWhileTheOtherHasNoLeader() {
         AtomicInteger hung = new AtomicInteger();
         AtomicInteger refused = new AtomicInteger();
-        CanvassClient client = pair(Duration.ofSeconds(20), exchange -> hung.incrementAndGet(), exchange ->
+        FakeNode.Behaviour behaviour = FakeNode.byOrder(exchange -> hung.incrementAndGet(), exchange ->
                 (refused.incrementAndGet() <= 3 ? broken("stops") : FakeNode.answers(200, WRITTEN)).answer(exchange));
+        // If the other node seemed hung too, the first would get a second attempt.
+        CanvassClient.Builder builder = CanvassClient.builder().timeout(LONG).patience(Duration.ofSeconds(5));
+        CanvassClient client = client(builder, node(behaviour), node(behaviour));
         assertThat(client.put("k", "v").revision()).isEqualTo(7);
         assertThat(hung).hasValue(1);
     }
@@ -96,7 +116,7 @@ class FailoverTest {
     @Test
     void theNextNodeWaitsForALockOnlyForTheRestOfTheTime() {
         List<String> queries = new CopyOnWriteArrayList<>();
-        CanvassClient client = client(Duration.ofSeconds(20), node(exchange -> {
+        CanvassClient client = patient(node(exchange -> {
             queries.add(String.valueOf(exchange.getRequestURI().getQuery()));
             (queries.size() == 1 ? broken("stops") : FakeNode.answers(200, "{\"token\":1}")).answer(exchange);
         }));
@@ -107,7 +127,7 @@ class FailoverTest {
     @Test
     void aBrokenWaitGivesUpItsPlaceBeforeItWaitsAgain() {
         List<String> requests = new CopyOnWriteArrayList<>();
-        CanvassClient client = client(Duration.ofSeconds(20), node(exchange -> {
+        CanvassClient client = patient(node(exchange -> {
             requests.add(exchange.getRequestMethod() + Objects.toString(exchange.getRequestHeaders().getFirst("If-Match"), ""));
             String queue = "{\"token\":1,\"waiting\":[{\"owner\":\"other\",\"token\":2},{\"owner\":\"me\",\"token\":3}]}";
             (requests.size() == 1 ? FakeNode.disconnects() : FakeNode.answers(200, queue)).answer(exchange);
@@ -136,7 +156,7 @@ class FailoverTest {
 
     @Test
     void aWriteThatEveryNodeRefusedWasNotApplied() {
-        CanvassClient client = client(Duration.ofSeconds(3), node(FakeNode.answers(503, STOPPING)));
+        CanvassClient client = forOneRound(node(FakeNode.answers(503, STOPPING)));
         assertThat(outcome(client)).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
     }
 
@@ -144,7 +164,7 @@ class FailoverTest {
     void aWriteToNodesThatDoNotListenWasNotApplied() {
         FakeNode gone = node(FakeNode.hangs());
         gone.close();
-        CanvassClient client = client(Duration.ofSeconds(3), gone);
+        CanvassClient client = forOneRound(gone);
         UnavailableException failure = catchThrowableOfType(UnavailableException.class, () -> client.put("k", "v"));
         assertThat(failure.outcome()).isEqualTo(CanvassException.Outcome.NOT_APPLIED);
         assertThat(failure).hasMessageContaining(gone.url());
@@ -160,7 +180,7 @@ class FailoverTest {
                 412, "{\"type\":\"/problems/precondition-failed\",\"detail\":\"No.\",\"current\":{\"revision\":9,\"exists\":true}}"));
         PreconditionFailedException refused = catchThrowableOfType(
                 PreconditionFailedException.class,
-                () -> client(Duration.ofSeconds(5), node).put("k", "v", WriteOption.ifRevision(3)));
+                () -> patient(node).put("k", "v", WriteOption.ifRevision(3)));
         assertThat(refused.currentRevision()).isEqualTo(9);
         assertThat(node.requests()).hasSize(1);
         assertThat(node.requests().get(0).getFirst("If-Match")).isEqualTo("\"3\"");

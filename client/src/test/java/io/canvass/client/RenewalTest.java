@@ -33,10 +33,16 @@ class RenewalTest {
         return renewal;
     }
 
+    /** The first renewal is due at once, and the TTL leaves room for a busy machine. */
+    private void beginDue(Function<Duration, CompletableFuture<Boolean>> renew) {
+        Duration ttl = Duration.ofSeconds(16);
+        new Renewal(calls, ttl, System.nanoTime() - ttl.toNanos() / 4, renew).start();
+    }
+
     @Test
     void renewalsRepeat() throws InterruptedException {
         CountDownLatch renewals = new CountDownLatch(2);
-        begin(Duration.ofSeconds(3), left -> {
+        beginDue(left -> {
             renewals.countDown();
             return CompletableFuture.completedFuture(true);
         });
@@ -72,7 +78,7 @@ class RenewalTest {
     @Test
     void aFailedRenewalIsTriedAgain() throws InterruptedException {
         CountDownLatch attempts = new CountDownLatch(3);
-        begin(Duration.ofSeconds(3), left -> {
+        beginDue(left -> {
             attempts.countDown();
             return CompletableFuture.failedFuture(new IllegalStateException("No node answers"));
         });

@@ -34,6 +34,11 @@ class WatchTest {
         exchange.getResponseBody().flush();
     }
 
+    /** A client that does not connect again because a response is slow. */
+    private static CanvassClient patient(FakeNode node) {
+        return CanvassClient.builder().nodes(node.url()).timeout(Duration.ofHours(1)).patience(Duration.ofHours(1)).build();
+    }
+
     private String next() throws InterruptedException {
         return String.valueOf(seen.poll(20, TimeUnit.SECONDS));
     }
@@ -87,7 +92,7 @@ class WatchTest {
                         send(exchange, CONNECTED + CHANGE);
                     }
                 });
-                CanvassClient client = CanvassClient.of(node.url());
+                CanvassClient client = patient(node);
                 Watch watch = client.watch("k", listener(() -> {}))) {
             assertThat(next()).isEqualTo("changed 5");
             assertThat(node.requests().get(1).getFirst("Last-Event-ID")).isEqualTo("4");
@@ -114,7 +119,7 @@ class WatchTest {
                     seen.add(exchange.getRequestURI().getQuery() + " " + exchange.getRequestHeaders().getFirst("Last-Event-ID"));
                     send(exchange, CONNECTED + CHANGE);
                 });
-                CanvassClient client = CanvassClient.of(node.url())) {
+                CanvassClient client = patient(node)) {
             client.watch(WatchTarget.key("k").after(4), listener(() -> {}));
             assertThat(next()).startsWith("key64=aw&").endsWith(" 4");
             assertThat(next()).isEqualTo("changed 5");
@@ -157,7 +162,7 @@ class WatchTest {
                         (number == 1 ? FakeNode.answers(200, CONNECTED) : FakeNode.streams(CONNECTED + CHANGE)).answer(exchange);
                     }
                 });
-                CanvassClient client = CanvassClient.of(node.url())) {
+                CanvassClient client = patient(node)) {
             log.setFilter(line -> line.getMessage().contains(node.url()) && !seen.add(line.getLevel().getName()));
             client.watch("k", new WatchListener() {
                 @Override
@@ -193,7 +198,7 @@ class WatchTest {
                         FakeNode.answers(200, reads.incrementAndGet() <= 2 ? "{\"candidate\":\"b\"}" : "{\"candidate\":\"c\"}").answer(exchange);
                     }
                 });
-                CanvassClient client = CanvassClient.of(node.url())) {
+                CanvassClient client = patient(node)) {
             client.election("e").watchHolder(leader -> seen.add(leader.orElse("")));
             assertThat(List.of(next(), next())).containsExactly("b", "c");
         }

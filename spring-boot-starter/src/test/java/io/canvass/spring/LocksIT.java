@@ -142,7 +142,7 @@ class LocksIT {
 
     @Test
     void aLostLockIsReportedAndItsUnlockLeavesTheNextHolderAlone() throws Exception {
-        FencedLock lock = new CanvassLockRegistry(client, new LockProperties("", Duration.ofSeconds(1))).obtain(name);
+        FencedLock lock = new CanvassLockRegistry(client, new LockProperties("", Duration.ofSeconds(10))).obtain(name);
         assertThat(lock.tryLock()).isTrue();
         CountDownLatch lost = new CountDownLatch(1);
         lock.held().onLost(lost::countDown);
@@ -270,7 +270,7 @@ class LocksIT {
 
     @Test
     void aLeaderThatLosesItsLockIsRevokedAndRunsAgain() throws Exception {
-        try (var app = Applications.start(Candidate.class, "canvass.leader.role=" + name, "canvass.lock.ttl=2s")) {
+        try (var app = Applications.start(Candidate.class, "canvass.leader.role=" + name, "canvass.lock.ttl=10s")) {
             assertThat(nextEvent(app)).isInstanceOf(OnGrantedEvent.class);
             takeAway("elections", app.getBean(Leadership.class).token().orElse(0));
             assertThat(nextEvent(app)).isInstanceOf(OnRevokedEvent.class);

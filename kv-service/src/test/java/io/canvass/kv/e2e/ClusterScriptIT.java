@@ -38,6 +38,8 @@ class ClusterScriptIT {
 
     @Test
     void aClusterStartsPrintsWorkingExamplesAndSurvivesKillsAndPauses() {
+        // The examples are sent once, and an election could lose their write.
+        settings.add("KV_RAFT_ELECTIONTIMEOUT=4s");
         int http = Ports.next();
         // The script uses consecutive ports, so the HTTP and peer ranges must not overlap.
         String[] ports = {"--http-port", Integer.toString(http), "--peer-port", Integer.toString(http + 10)};

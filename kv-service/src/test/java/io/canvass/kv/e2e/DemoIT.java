@@ -25,7 +25,7 @@ class DemoIT {
         // A long timeout prevents unplanned elections while other tests run.
         Shell.Result demo = Shell.run(folder, Duration.ofMinutes(8), List.of(
                 "env", "CANVASS_JAR=" + Repository.jar(), "CANVASS_JVM_FLAGS=" + flags, "JAVA_HOME=" + System.getProperty("java.home"),
-                "TMPDIR=" + folder, Repository.root().resolve("bin/demo").toString(), "--election-ms", "2000"));
+                "TMPDIR=" + folder, Repository.root().resolve("bin/demo").toString(), "--election-ms", "4000"));
 
         assertThat(demo.exitValue()).as("%s", demo).isZero();
         assertThat(demo.out()).containsSubsequence("=> The epoch rose", "=> The epoch is unchanged", "=> The first write succeeded");

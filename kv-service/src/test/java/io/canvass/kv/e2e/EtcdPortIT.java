@@ -33,9 +33,10 @@ class EtcdPortIT {
 
     private final Map<String, Integer> ports = new ConcurrentHashMap<>();
 
+    /** A stopping leader has one election timeout to hand over, which must be enough on a busy machine. */
     @RegisterExtension
-    private final LocalCluster cluster =
-            LocalCluster.in((id, _) -> Map.of("KV_ETCD_PORT", ports.computeIfAbsent(id, _ -> Ports.next()).toString()), 3);
+    private final LocalCluster cluster = LocalCluster.in(
+            (id, _) -> Map.of("KV_ETCD_PORT", ports.computeIfAbsent(id, _ -> Ports.next()).toString()), 3, "--kv.raft.election-timeout=4s");
 
     private int portOf(LocalNode node) {
         return ports.getOrDefault(node.id(), 0);

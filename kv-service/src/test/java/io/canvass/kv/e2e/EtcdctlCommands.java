@@ -59,8 +59,10 @@ class EtcdctlCommands {
         assertThat(run("put", "app/a", "one")).containsExactly("OK");
         long first = json("get", "app/a").requiredAt("/kvs/0/mod_revision").asLong();
         assertThat(run("put", "app/a", "two", "--prev-kv")).containsExactly("OK", "app/a", "one");
-        assertThat(follower.http().get(follower.url() + "/v1/kv/app/a").body()).isEqualTo("two");
-        assertThat(follower.http().put(follower.url() + "/v1/kv/app/b", "by curl").isSuccess()).isTrue();
+        try (Http http = new Http(LIMIT)) {
+            assertThat(http.get(follower.url() + "/v1/kv/app/a").body()).isEqualTo("two");
+            assertThat(http.put(follower.url() + "/v1/kv/app/b", "by curl").isSuccess()).isTrue();
+        }
 
         assertThat(run("get", "app/", "--prefix")).containsExactly("app/a", "two", "app/b", "by curl");
         assertThat(run("get", "", "--from-key", "--sort-by=MODIFY", "--order=DESCEND", "--limit=1", "--print-value-only"))

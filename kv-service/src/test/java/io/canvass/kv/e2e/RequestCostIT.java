@@ -25,8 +25,9 @@ class RequestCostIT {
     private static final int ROUNDS = 100;
     private static final double REQUESTS = CONNECTIONS * ROUNDS;
 
+    /** The costs are those of one leader, so a busy machine must not cause an election. */
     @RegisterExtension
-    final LocalCluster cluster = LocalCluster.of(3);
+    final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.election-timeout=5s");
 
     /**
      * The first four are the leader's.
@@ -98,7 +99,10 @@ class RequestCostIT {
 
     /** The JVM reports allocations at each young collection, which adds an error of up to 4 KB per request. */
     private Cost totals(LocalNode node) throws IOException {
-        String metrics = node.http().get(node.url() + "/actuator/prometheus").body();
+        String metrics;
+        try (Http patient = new Http(LocalNode.START_LIMIT)) {
+            metrics = patient.get(node.url() + "/actuator/prometheus").body();
+        }
         long followerCalls = 0;
         long switches = 0;
         for (LocalNode each : cluster.nodes()) {

@@ -38,6 +38,7 @@ final class CounterCluster implements AutoCloseable {
 
     ReplicaBuilder builder(String id) {
         ReplicaBuilder builder = Replica.builder(id, folder.resolve(id))
+                .electionTimeout(Duration.ofSeconds(3))
                 .requestTimeout(PATIENCE)
                 .logPolicy(new LogPolicy(folder.resolve(id).resolve("snapshots"), 1 << 20, 10, 1 << 20, 5, 1 << 20, 1000, 0));
         IDS.forEach(voter -> builder.voter(voter, address(voter)));

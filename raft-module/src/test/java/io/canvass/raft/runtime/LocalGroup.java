@@ -32,17 +32,25 @@ import static org.awaitility.Awaitility.await;
 /** Real nodes in this process, with RocksDB and gRPC on loopback. The election timeout allows for a busy machine. */
 final class LocalGroup implements AutoCloseable {
     static final long ELECTION_TIMEOUT_NANOS = 500_000_000;
+    /** The election timeout of tests that need one leader for a long time. */
+    static final long STEADY_NANOS = 2_000_000_000;
     static final Duration PATIENCE = Duration.ofSeconds(60);
 
     private final UUID clusterId = UUID.randomUUID();
     private final Path directory;
     private final Configuration configuration;
+    private final long electionTimeoutNanos;
     private final Map<String, Integer> ports = new HashMap<>();
     private final Map<String, RaftNode<Integer>> nodes = new ConcurrentHashMap<>();
     private final Map<String, RecordingMachine> machines = new HashMap<>();
     private final Map<String, RecordingMachine> kept = new HashMap<>();
 
     LocalGroup(Path directory, int voters) {
+        this(directory, voters, ELECTION_TIMEOUT_NANOS);
+    }
+
+    LocalGroup(Path directory, int voters, long electionTimeoutNanos) {
+        this.electionTimeoutNanos = electionTimeoutNanos;
         this.directory = directory;
         List<Configuration.Member> members = new ArrayList<>();
         for (int i = 1; i <= voters; i++) {
@@ -118,7 +126,7 @@ final class LocalGroup implements AutoCloseable {
         ReplicaKey self = store.identity().replica();
         RecordingMachine machine = kept.getOrDefault(id, new RecordingMachine());
         RaftNodeConfig config =
-                settings.apply(RaftNodeConfig.of(RaftConfig.of(clusterId, self, ELECTION_TIMEOUT_NANOS)));
+                settings.apply(RaftNodeConfig.of(RaftConfig.of(clusterId, self, electionTimeoutNanos)));
         TransportConfig usual = TransportConfig.of(clusterId, self, "127.0.0.1", portOf(id));
         GrpcTransport transport = GrpcTransport.open(new TransportConfig(
                 usual.clusterId(),

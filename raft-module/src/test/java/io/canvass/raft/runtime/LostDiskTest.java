@@ -24,7 +24,7 @@ class LostDiskTest {
 
     @Test
     void wipedLeaderReturnsAsANewReplicaAndCatchesUp() throws Exception {
-        try (LocalGroup group = new LocalGroup(directory, 3)) {
+        try (LocalGroup group = new LocalGroup(directory, 3, LocalGroup.STEADY_NANOS)) {
             group.startAll();
             List<String> commands = new ArrayList<>();
             String lost = group.awaitLeader();

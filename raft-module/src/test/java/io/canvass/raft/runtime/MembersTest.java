@@ -346,6 +346,8 @@ class MembersTest {
         form(3);
         String leader = group.awaitLeading();
         String target = group.ids().stream().filter(id -> !id.equals(leader)).findFirst().orElseThrow();
+        // A transfer fails with BUSY until the first configuration is committed.
+        await().atMost(LocalGroup.PATIENCE).until(() -> group.node(leader).status().configurationCommitted());
         get(group.node(leader).transfer(group.key(target), Duration.ofSeconds(30)));
         assertThat(group.awaitLeader()).isEqualTo(target);
         get(group.node(target).transfer(ReplicaKey.NONE, Duration.ofSeconds(30)));

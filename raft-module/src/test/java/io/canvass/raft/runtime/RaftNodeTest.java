@@ -35,7 +35,7 @@ class RaftNodeTest {
 
     @Test
     void acknowledgedCommandsAreAppliedInTheSameOrderEverywhere() throws Exception {
-        try (LocalGroup group = new LocalGroup(directory, 3)) {
+        try (LocalGroup group = new LocalGroup(directory, 3, LocalGroup.STEADY_NANOS)) {
             group.startAll();
             RaftNode<Integer> leader = group.node(group.awaitLeader());
             List<CompletableFuture<Applied<Integer>>> futures = new ArrayList<>();
@@ -57,7 +57,7 @@ class RaftNodeTest {
 
     @Test
     void aReadOnAnyNodeSeesWhatWasAcknowledgedBefore() throws Exception {
-        try (LocalGroup group = new LocalGroup(directory, 3)) {
+        try (LocalGroup group = new LocalGroup(directory, 3, LocalGroup.STEADY_NANOS)) {
             group.startAll();
             String leader = group.awaitLeader();
             for (int i = 1; i <= 20; i++) {

@@ -77,7 +77,7 @@ class ShortLogsTest {
 
     private void catchUpBySnapshot() throws Exception {
         List<String> commands = new ArrayList<>();
-        try (LocalGroup group = new LocalGroup(directory, 3)) {
+        try (LocalGroup group = new LocalGroup(directory, 3, LocalGroup.STEADY_NANOS)) {
             group.ids().forEach(id -> start(group, id));
             String leader = group.awaitLeader();
             write(group, leader, 0, 10, commands);
@@ -99,7 +99,7 @@ class ShortLogsTest {
     @Test
     void compactedLogsSurviveAFullRestart() throws Exception {
         List<String> commands = new ArrayList<>();
-        try (LocalGroup group = new LocalGroup(directory, 3)) {
+        try (LocalGroup group = new LocalGroup(directory, 3, LocalGroup.STEADY_NANOS)) {
             group.ids().forEach(id -> start(group, id));
             String leader = group.awaitLeader();
             write(group, leader, 0, 800, commands);
@@ -117,7 +117,7 @@ class ShortLogsTest {
     @Test
     void backupCopyHasAllAppliedEntriesAndIsDeletedOnCloseOrRestart() throws Exception {
         List<String> commands = new ArrayList<>();
-        try (LocalGroup group = new LocalGroup(directory, 3)) {
+        try (LocalGroup group = new LocalGroup(directory, 3, LocalGroup.STEADY_NANOS)) {
             group.ids().forEach(id -> start(group, id));
             String leader = group.awaitLeader();
             write(group, leader, 0, 30, commands);

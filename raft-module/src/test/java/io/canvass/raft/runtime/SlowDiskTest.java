@@ -24,7 +24,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Real nodes whose disks take longer than an election timeout. */
 class SlowDiskTest {
-    private static final Duration THREE_TIMEOUTS = Duration.ofNanos(3 * LocalGroup.ELECTION_TIMEOUT_NANOS);
+    private static final Duration THREE_TIMEOUTS = Duration.ofNanos(3 * LocalGroup.STEADY_NANOS);
 
     @TempDir
     Path directory;
@@ -84,7 +84,7 @@ class SlowDiskTest {
 
     @Test
     void theLeaderStaysWhileTheDisksOfAllOthersAreBusyAndThenTheWriteIsConfirmed() {
-        try (LocalGroup group = new LocalGroup(directory, 3)) {
+        try (LocalGroup group = new LocalGroup(directory, 3, LocalGroup.STEADY_NANOS)) {
             Map<String, ReentrantLock> disks = new HashMap<>();
             for (String id : group.ids()) {
                 ReentrantLock disk = new ReentrantLock();
