@@ -205,7 +205,6 @@
              one. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
-        <version>3.2.0</version>
         <executions>
           <execution>
             <id>commit</id>
@@ -359,7 +358,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Generates the settings metadata. -->
+      <!-- Generates the settings metadata, and the list of components that spares a starting node reading every class. -->
       <id>configuration-metadata</id>
       <activation>
         <file>
@@ -377,6 +376,10 @@
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-configuration-processor</artifactId>
                   <version>${spring-boot.version}</version>
+                </path>
+                <path>
+                  <groupId>org.springframework</groupId>
+                  <artifactId>spring-context-indexer</artifactId>
                 </path>
               </annotationProcessorPaths>
             </configuration>

@@ -59,6 +59,7 @@ test('a lease counts down, lists its keys, and is shown to have ended', async ({
         const [, minutes, rest] = /(\d+) min (\d+) s/.exec(await page.locator('.lease dd').last().innerText()) ?? [];
         return 60 * Number(minutes) + Number(rest);
     };
+    // The time is shown as unknown while the leader is slow to report it.
     const first = await until(async () => {
         const shown = await seconds();
         assert.ok(shown > 0);

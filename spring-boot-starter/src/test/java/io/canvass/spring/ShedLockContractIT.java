@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.ExecutionException;
 
 import io.canvass.client.CanvassClient;
 import io.canvass.spring.lock.CanvassLockProvider;
@@ -18,10 +19,13 @@ import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegr
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs ShedLock's standard tests for lock providers. Its clock stands still between sleeps, so no lock expires early on a slow machine. */
+@Timeout(300)
 @Tag("promise")
 class ShedLockContractIT extends AbstractExtensibleLockProviderIntegrationTest {
     private final CanvassClient client = CanvassServer.shared().client();
@@ -41,6 +45,14 @@ class ShedLockContractIT extends AbstractExtensibleLockProviderIntegrationTest {
     @Override
     protected void sleepFor(Duration duration) {
         ClockProvider.setClock(Clock.fixed(ClockProvider.now().plus(duration), ZoneOffset.UTC));
+    }
+
+    /** Its locks last for a few milliseconds after the unlock, and it tries until it gets them. */
+    @Test
+    @Override
+    public void fuzzTestShouldPass() throws ExecutionException, InterruptedException {
+        releaseClock();
+        super.fuzzTestShouldPass();
     }
 
     /** This test does not call {@link #sleepFor}, and only needs enough time to pass. */
