@@ -50,6 +50,7 @@ class ShedLockContractIT extends AbstractExtensibleLockProviderIntegrationTest {
     /** Its locks last for a few milliseconds after the unlock, and it tries until it gets them. */
     @Test
     @Override
+    @SuppressWarnings("JUnitMethodInvoked") // The override replaces the inherited test.
     public void fuzzTestShouldPass() throws ExecutionException, InterruptedException {
         releaseClock();
         super.fuzzTestShouldPass();
