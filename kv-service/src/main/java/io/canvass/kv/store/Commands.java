@@ -1,10 +1,13 @@
 package io.canvass.kv.store;
 
 import java.io.IOException;
+import java.util.List;
 
 import com.google.protobuf.CodedInputStream;
+import com.google.protobuf.Descriptors.Descriptor;
 import com.google.protobuf.Descriptors.EnumValueDescriptor;
 import com.google.protobuf.Descriptors.FieldDescriptor;
+import com.google.protobuf.Descriptors.OneofDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.UnsafeByteOperations;
 import io.canvass.proto.kv.v1.Command;
@@ -191,17 +194,31 @@ public final class Commands {
         requireKnown(precondition.getNoneOf(), "its list of revisions");
     }
 
-    /** Checks nested messages recursively. */
+    /** Checks nested messages recursively. Each look at a field is a reflective call, so it skips those that cannot be wrong. */
     private static void requireAllKnown(Message message) {
-        for (FieldDescriptor field : message.getDescriptorForType().getFields()) {
+        Descriptor type = message.getDescriptorForType();
+        for (OneofDescriptor choice : type.getRealOneofs()) {
+            FieldDescriptor chosen = message.getOneofFieldDescriptor(choice);
+            if (chosen != null && mayBeUnknown(chosen)) {
+                requireAllKnown(chosen, message.getField(chosen));
+            }
+        }
+        for (FieldDescriptor field : type.getFields()) {
+            if (field.getRealContainingOneof() != null || !mayBeUnknown(field)) {
+                continue;
+            }
             if (field.isRepeated()) {
-                for (int i = 0; i < message.getRepeatedFieldCount(field); i++) {
-                    requireAllKnown(field, message.getRepeatedField(field, i));
+                for (Object item : (List<?>) message.getField(field)) {
+                    requireAllKnown(field, item);
                 }
             } else if (!field.hasPresence() || message.hasField(field)) {
                 requireAllKnown(field, message.getField(field));
             }
         }
+    }
+
+    private static boolean mayBeUnknown(FieldDescriptor field) {
+        return field.getJavaType() == FieldDescriptor.JavaType.MESSAGE || field.getJavaType() == FieldDescriptor.JavaType.ENUM;
     }
 
     private static void requireAllKnown(FieldDescriptor field, Object value) {
