@@ -3,6 +3,7 @@ package io.canvass.kv.tools;
 import java.io.PrintWriter;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 
@@ -22,7 +23,18 @@ import picocli.CommandLine.TypeConversionException;
         mixinStandardHelpOptions = true,
         versionProvider = Kvctl.Version.class,
         synopsisSubcommandLabel = "COMMAND",
-        subcommands = {
+        exitCodeListHeading = "%nExit status:%n",
+        exitCodeList = {
+            "0:done, or the answer is yes",
+            "1:refused, failed, or the answer is no; nothing was changed",
+            "2:invalid usage",
+            "3:node or cluster unavailable; nothing was changed",
+            "4:outcome unknown, or the output could not be written"
+        })
+public final class Kvctl {
+    static final String NAME = "kvctl";
+    private static final Set<String> ASKS_FOR_HELP = Set.of("-h", "--help", "-V", "--version");
+    private static final List<Class<?>> SUBCOMMANDS = List.of(
             AlarmsCommand.class,
             CheckSettingsCommand.class,
             DelCommand.class,
@@ -39,19 +51,7 @@ import picocli.CommandLine.TypeConversionException;
             SafeToStopCommand.class,
             SnapshotCommand.class,
             StatusCommand.class,
-            WatchCommand.class
-        },
-        exitCodeListHeading = "%nExit status:%n",
-        exitCodeList = {
-            "0:done, or the answer is yes",
-            "1:refused, failed, or the answer is no; nothing was changed",
-            "2:invalid usage",
-            "3:node or cluster unavailable; nothing was changed",
-            "4:outcome unknown, or the output could not be written"
-        })
-public final class Kvctl {
-    static final String NAME = "kvctl";
-    private static final Set<String> ASKS_FOR_HELP = Set.of("-h", "--help", "-V", "--version");
+            WatchCommand.class);
 
     private Kvctl() {}
 
@@ -77,7 +77,7 @@ public final class Kvctl {
 
     static int run(PrintWriter out, PrintWriter err, String... args) {
         String[] command = args.length > 0 && args[0].equals(NAME) ? withoutFirst(args) : args;
-        CommandLine root = commands().setOut(out).setErr(err);
+        CommandLine root = commandsFor(command).setOut(out).setErr(err);
         if (command.length == 0) {
             root.usage(err);
             return ExitStatus.USAGE;
@@ -88,7 +88,21 @@ public final class Kvctl {
     }
 
     static CommandLine commands() {
-        return new CommandLine(new Kvctl()).setExpandAtFiles(false).registerConverter(Path.class, Kvctl::path);
+        return commands(SUBCOMMANDS);
+    }
+
+    /** Only the subcommand that the arguments begin with, if there is one, because picocli is slow to read them all. */
+    private static CommandLine commandsFor(String... args) {
+        List<Class<?>> named = SUBCOMMANDS.stream()
+                .filter(type -> args.length > 0 && type.getAnnotation(Command.class).name().equals(args[0]))
+                .toList();
+        return commands(named.isEmpty() ? SUBCOMMANDS : named);
+    }
+
+    private static CommandLine commands(List<Class<?>> subcommands) {
+        CommandLine root = new CommandLine(new Kvctl());
+        subcommands.forEach(root::addSubcommand);
+        return root.setExpandAtFiles(false).registerConverter(Path.class, Kvctl::path);
     }
 
     private static Path path(String argument) {
