@@ -1,8 +1,15 @@
 package io.canvass.kv;
 
+import java.util.Timer;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+
+import com.tngtech.archunit.core.domain.JavaCall;
 import com.tngtech.archunit.core.importer.ImportOption;
+import com.tngtech.archunit.core.importer.Location;
 import com.tngtech.archunit.junit.AnalyzeClasses;
 import com.tngtech.archunit.junit.ArchTest;
+import com.tngtech.archunit.junit.CacheMode;
 import com.tngtech.archunit.lang.ArchRule;
 import io.canvass.kv.replica.Replication;
 import io.canvass.kv.replica.Uuids;
@@ -10,7 +17,9 @@ import io.canvass.kv.store.KvReader;
 import io.canvass.kv.store.KvStore;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.core.Bytes;
+import org.rocksdb.AbstractRocksIterator;
 
+import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
 import static com.tngtech.archunit.core.domain.JavaAccess.Predicates.targetOwner;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
@@ -20,7 +29,11 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
-@AnalyzeClasses(packages = "io.canvass.kv", importOptions = ImportOption.DoNotIncludeTests.class)
+/** Holds all rules that need more than one package's classes, because importing them takes seconds. */
+@AnalyzeClasses(
+        packages = "io.canvass",
+        importOptions = {ImportOption.DoNotIncludeTests.class, ArchitectureTest.WrittenByHand.class},
+        cacheMode = CacheMode.PER_CLASS)
 class ArchitectureTest {
     private static final String SERVER = "io.canvass.kv.server..";
     private static final String HTTP = "io.canvass.kv.http..";
@@ -98,6 +111,33 @@ class ArchitectureTest {
     static final ArchRule NOTHING_USES_THE_ROOT_PACKAGE = noClasses()
             .that().resideOutsideOfPackage("io.canvass.kv")
             .should().dependOnClassesThat(resideInAPackage("io.canvass.kv"));
+
+    @ArchTest
+    static final ArchRule ONLY_THE_CURSOR_USES_ROCKSDB_ITERATORS = noClasses()
+            .that().resideInAPackage("io.canvass.kv..").and().haveNameNotMatching("io\\.canvass\\.kv\\.store\\.Cursor(\\$.*)?")
+            .should().dependOnClassesThat().areAssignableTo(AbstractRocksIterator.class)
+            .orShould().callMethodWhere(describe("it opens an iterator", call -> call.getName().startsWith("newIterator")));
+
+    /** The libraries cannot depend on the service, so the client and the Raft transport each have a guard of their own. */
+    @ArchTest
+    static final ArchRule ONLY_GUARDS_CREATE_SCHEDULERS = noClasses()
+            .that().haveNameNotMatching(".*\\.(GuardedScheduler|client\\.GuardedTimer|transport\\.DialLoop)")
+            .should().callCodeUnitWhere(describe("it hides exceptions", ArchitectureTest::createsScheduler));
+
+    /** Leaves out the code that protoc generates, and the other modules' test jars. */
+    static final class WrittenByHand implements ImportOption {
+        @Override
+        public boolean includes(Location location) {
+            return !location.contains("/io/canvass/proto/") && !location.contains("-tests.jar");
+        }
+    }
+
+    private static boolean createsScheduler(JavaCall<?> call) {
+        return call.getName().equals("<init>")
+                ? call.getTargetOwner().isEquivalentTo(ScheduledThreadPoolExecutor.class)
+                        || call.getTargetOwner().isEquivalentTo(Timer.class)
+                : call.getTargetOwner().isEquivalentTo(Executors.class) && call.getName().contains("Scheduled");
+    }
 
     private static ArchRule usesNoOtherPackage(String name) {
         return noClasses()

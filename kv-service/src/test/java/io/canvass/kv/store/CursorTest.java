@@ -11,19 +11,14 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.rocksdb.AbstractRocksIterator;
 import org.rocksdb.RocksDBException;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @Tag("promise")
@@ -34,16 +29,6 @@ class CursorTest {
     private Path folder;
 
     private record Snapshot(ReadView view, NavigableSet<Long> keys) {}
-
-    @Test
-    void onlyTheCursorUsesRocksDbIterators() {
-        noClasses().that().doNotBelongToAnyOf(Cursor.class)
-                .should().dependOnClassesThat().areAssignableTo(AbstractRocksIterator.class)
-                .orShould().callMethodWhere(DescribedPredicate.describe(
-                        "it opens an iterator", call -> call.getName().startsWith("newIterator")))
-                .check(new ClassFileImporter().withImportOption(new ImportOption.DoNotIncludeTests())
-                        .importPackages("io.canvass.kv"));
-    }
 
     /** Readers at old and new states share the remembered spans, while batches delete long runs of keys and put keys into them. */
     @ParameterizedTest

@@ -1,24 +1,16 @@
 package io.canvass.kv.tasks;
 
-import java.util.Timer;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
-import com.tngtech.archunit.base.DescribedPredicate;
-import com.tngtech.archunit.core.domain.JavaCall;
-import com.tngtech.archunit.core.importer.ClassFileImporter;
-import com.tngtech.archunit.core.importer.ImportOption;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 import static org.assertj.core.api.Assertions.assertThat;
 
 class GuardedSchedulerTest {
@@ -61,23 +53,5 @@ class GuardedSchedulerTest {
         });
         scheduler.close();
         assertThat(log.list).singleElement().satisfies(event -> assertThat(event.getThrowableProxy().getMessage()).isEqualTo("broken"));
-    }
-
-    /** The libraries cannot depend on the service, so the client and the Raft transport each have a guard of their own. */
-    @Test
-    void nothingElseCreatesAScheduler() {
-        noClasses().that().haveNameNotMatching(".*\\.(GuardedScheduler|client\\.GuardedTimer|transport\\.DialLoop)")
-                .should().callCodeUnitWhere(DescribedPredicate.describe("it hides exceptions", GuardedSchedulerTest::createsScheduler))
-                .check(new ClassFileImporter()
-                        .withImportOption(new ImportOption.DoNotIncludeTests())
-                        .withImportOption(location -> !location.contains("-tests.jar"))
-                        .importPackages("io.canvass"));
-    }
-
-    private static boolean createsScheduler(JavaCall<?> call) {
-        return call.getName().equals("<init>")
-                ? call.getTargetOwner().isEquivalentTo(ScheduledThreadPoolExecutor.class)
-                        || call.getTargetOwner().isEquivalentTo(Timer.class)
-                : call.getTargetOwner().isEquivalentTo(Executors.class) && call.getName().contains("Scheduled");
     }
 }
