@@ -22,11 +22,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("promise")
 class HttpFuzzTest extends ApiTest {
-    private static final long REQUESTS = Long.getLong("canvass.fuzz.requests", 1500);
+    private static final long REQUESTS = Long.getLong("canvass.fuzz.requests", 600);
+    private static final long LONG_REQUESTS = 1500;
     private static final long SEED = Long.getLong("canvass.fuzz.seed", 1);
 
     @Test
     void everyResponseIsADocumentedOne(CapturedOutput output) throws IOException {
+        send(REQUESTS, output);
+    }
+
+    @Test
+    @Tag("long")
+    void everyResponseIsADocumentedOneInALongerRun(CapturedOutput output) throws IOException {
+        send(LONG_REQUESTS, output);
+    }
+
+    private void send(long requests, CapturedOutput output) throws IOException {
         HttpFuzz fuzz = new HttpFuzz(server.port());
         Long only = Long.getLong("canvass.fuzz.only");
         if (only != null) {
@@ -34,7 +45,7 @@ class HttpFuzzTest extends ApiTest {
             return;
         }
         Random numbers = new Random(SEED);
-        for (long i = 0; i < REQUESTS; i++) {
+        for (long i = 0; i < requests; i++) {
             long number = numbers.nextLong();
             Optional<String> fault = fuzz.next(number);
             assertThat(fault)
@@ -43,7 +54,7 @@ class HttpFuzzTest extends ApiTest {
         }
         System.out.println(fuzz.summary());
         assertThat(NodeLog.complaints(output.getAll())).as("What the log complains of").isEmpty();
-        assertThat(fuzz.answers(200) + fuzz.answers(201)).as("Requests that were right").isGreaterThan(REQUESTS / 10);
-        assertThat(fuzz.answers(400)).as("Requests that were not").isGreaterThan(REQUESTS / 10);
+        assertThat(fuzz.answers(200) + fuzz.answers(201)).as("Requests that were right").isGreaterThan(requests / 10);
+        assertThat(fuzz.answers(400)).as("Requests that were not").isGreaterThan(requests / 10);
     }
 }

@@ -18,13 +18,15 @@ import net.jqwik.api.Combinators;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import net.jqwik.api.Provide;
+import net.jqwik.api.Tag;
 
 import static io.canvass.kv.store.TestLog.bytes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Compares the store with {@link StoreModel} on random logs, with random batching and crashes. */
 class KvStoreModelTest {
-    private static final int TRIES = 30;
+    private static final int TRIES = 10;
+    private static final int LONG_TRIES = 100;
     private static final List<Bytes> KEYS = List.of(
             Bytes.EMPTY, bytes(0x00), bytes(0x61), bytes(0x61, 0x00), bytes(0x61, 0x00, 0xff),
             bytes(0x61, 0x62), bytes(0xff));
@@ -97,6 +99,13 @@ class KvStoreModelTest {
 
             assertThat(StoreFiles.rows(cut)).isEqualTo(StoreFiles.rows(whole));
         });
+    }
+
+    @Property(tries = LONG_TRIES)
+    @Tag("long")
+    void resultsAndStateDoNotDependOnBatchingOrInterruptionsInMoreRuns(
+            @ForAll("logs") List<Entry> log, @ForAll("cuts") List<Batch> cuts) throws IOException {
+        resultsAndStateDoNotDependOnBatchingOrInterruptions(log, cuts);
     }
 
     private static Result answer(StoreModel model, Entry entry) {

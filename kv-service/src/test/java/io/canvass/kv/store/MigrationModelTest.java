@@ -23,6 +23,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -44,7 +45,7 @@ class MigrationModelTest extends StoreTest {
     private long raised;
 
     static LongStream seeds() {
-        return LongStream.rangeClosed(1, Long.getLong("canvass.migration.seeds", 8));
+        return LongStream.rangeClosed(1, Long.getLong("canvass.migration.seeds", 4));
     }
 
     @AfterEach
@@ -57,6 +58,13 @@ class MigrationModelTest extends StoreTest {
         StoreFiles.awaitReclaimed(store);
         store.close();
         assertThat(StoreFiles.rows(directory.resolve("replica"))).isEqualTo(StoreFiles.rows(directory.resolve("store")));
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {5, 6, 7, 8})
+    @Tag("long")
+    void theStoreEndsUpLikeTheSourceInMoreRuns(long seed) {
+        theStoreEndsUpLikeTheSource(seed);
     }
 
     @ParameterizedTest

@@ -23,9 +23,9 @@ class RetryModelTest {
     @TempDir
     Path directory;
 
-    private Map<String, Integer> run(long seed, UnaryOperator<Command> fault) {
+    private Map<String, Integer> run(long seed, int rounds, UnaryOperator<Command> fault) {
         try (RetryRun run = new RetryRun(directory.resolve("seed-" + seed), seed, fault)) {
-            return run.run();
+            return run.run(rounds);
         } catch (AssertionError e) {
             throw new AssertionError("Seed " + seed + ": " + e.getMessage(), e);
         }
@@ -39,10 +39,20 @@ class RetryModelTest {
 
     @Test
     void retriesAndDelayedCopiesChangeNoResult() {
+        check(1);
+    }
+
+    @Test
+    @Tag("long")
+    void retriesAndDelayedCopiesChangeNoResultInAStoreThatIsFloodedAgain() {
+        check(2);
+    }
+
+    private void check(int rounds) {
         long first = Long.getLong("retry.first", 1);
         Map<String, Integer> seen = new TreeMap<>();
         for (long seed = first; seed < first + Long.getLong("retry.seeds", 1); seed++) {
-            run(seed, UnaryOperator.identity()).forEach((what, count) -> seen.merge(what, count, Integer::sum));
+            run(seed, rounds, UnaryOperator.identity()).forEach((what, count) -> seen.merge(what, count, Integer::sum));
         }
         System.out.println("Answers: " + seen);
         assertThat(seen).containsKeys("applied", "rejected", "replayed", "replayed large", "RESULT_DISCARDED", "DEADLINE_PASSED",
@@ -59,12 +69,14 @@ class RetryModelTest {
 
     @Test
     void theModelFindsAMissingDeadline() {
-        assertThatThrownBy(() -> run(1, changing(once -> once.getSinceMillis() > 0 ? once.clearSinceMillis() : once)))
-                .hasMessageMatching("(?s).*(applied twice|reported as not applied).*");
+        UnaryOperator<Command> endless = changing(once -> once.getSinceMillis() > 0 ? once.clearSinceMillis() : once);
+        try (RetryRun run = new RetryRun(directory.resolve("endless"), 1, endless)) {
+            assertThatThrownBy(run::runPastExpiry).hasMessageMatching("(?s).*(applied twice|reported as not applied).*");
+        }
     }
 
     @Test
     void theModelFindsLinesOutOfOrder() {
-        assertThatThrownBy(() -> run(1, changing(Idempotency.Builder::clearPart))).hasMessageContaining("out of order");
+        assertThatThrownBy(() -> run(1, 1, changing(Idempotency.Builder::clearPart))).hasMessageContaining("out of order");
     }
 }

@@ -41,7 +41,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 final class RetryRun implements AutoCloseable {
     private static final long PROMISED_MILLIS = Duration.ofMinutes(10).toMillis();
     private static final List<String> WRITERS = List.of("a", "b", "c");
-    private static final int ROUNDS = 2;
     private static final int STEPS = 200;
     private static final int LINES = 40;
 
@@ -96,8 +95,8 @@ final class RetryRun implements AutoCloseable {
     }
 
     /** Returns how often each kind of answer occurred. */
-    Map<String, Integer> run() {
-        for (int round = 0; round < ROUNDS; round++) {
+    Map<String, Integer> run(int rounds) {
+        for (int round = 0; round < rounds; round++) {
             steps();
             floodWithLargeResults();
             steps();
@@ -105,10 +104,18 @@ final class RetryRun implements AutoCloseable {
             steps();
             passMinutes(7);
             steps();
-            passMinutes(round == ROUNDS - 1 ? 25 * 60 : 6);
+            passMinutes(6);
             steps();
         }
+        runPastExpiry();
         return seen;
+    }
+
+    /** Needs no flood to lose the results. */
+    void runPastExpiry() {
+        steps();
+        passMinutes(25 * 60);
+        steps();
     }
 
     /** Needs neither deadlines nor series. */

@@ -16,15 +16,24 @@ import static org.assertj.core.api.Assertions.assertThat;
  */
 @Tag("promise")
 class ServiceRunsTest {
-    private static final long SEEDS = 15;
+    private static final long SEEDS = 5;
+    private static final long LONG_SEEDS = 15;
 
     @TempDir
     Path directory;
 
     @Test
     void allClientResultsAreLinearizable() {
-        long first = Long.getLong("simulation.first", 1);
-        long seeds = Long.getLong("simulation.seeds", SEEDS);
+        run(Long.getLong("simulation.first", 1), Long.getLong("simulation.seeds", SEEDS));
+    }
+
+    @Test
+    @Tag("long")
+    void allClientResultsAreLinearizableInMoreRuns() {
+        run(1, LONG_SEEDS);
+    }
+
+    private void run(long first, long seeds) {
         long commands = MachineRuns.run(first, seeds, ServiceMachine.in(directory));
         assertThat(commands).as("commands applied in " + seeds + " runs").isGreaterThan(20 * seeds);
     }

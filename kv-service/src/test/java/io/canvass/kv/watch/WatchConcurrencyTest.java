@@ -17,6 +17,7 @@ import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.raft.core.Bytes;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -37,9 +38,19 @@ class WatchConcurrencyTest {
     @TempDir
     Path directory;
 
+    @Test
+    void everyStreamSeesEachRevisionOfItsRangeOnceInOrder() {
+        run(1);
+    }
+
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3})
-    void everyStreamSeesEachRevisionOfItsRangeOnceInOrder(long seed) {
+    @ValueSource(longs = {2, 3})
+    @Tag("long")
+    void everyStreamSeesEachRevisionOfItsRangeOnceInOrderInMoreRuns(long seed) {
+        run(seed);
+    }
+
+    private void run(long seed) {
         try (FeedStore feed = new FeedStore(directory.resolve("store"));
                 WatchHub hub = new WatchHub(feed.store().queries(), FeedStore.limits(STREAMS, 64 << 10, 40, 256 << 10))) {
             feed.store().observe(hub);

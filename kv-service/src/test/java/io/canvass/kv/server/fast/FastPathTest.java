@@ -65,7 +65,16 @@ class FastPathTest {
 
     @Test
     void randomRequestsGetTheSameBytesOnBothPaths() throws IOException {
-        int rounds = Integer.getInteger("fast.rounds", 1000);
+        compareRandomRequests(Integer.getInteger("fast.rounds", 400));
+    }
+
+    @Test
+    @Tag("long")
+    void randomRequestsGetTheSameBytesOnBothPathsInALongerRun() throws IOException {
+        compareRandomRequests(1000);
+    }
+
+    private static void compareRandomRequests(int rounds) throws IOException {
         Random random = new Random(Long.getLong("fast.seed", 1));
         RandomRequests requests = new RandomRequests(random, List.of(Rights.ADMIN));
         long before = fast.bean(FastPath.class).requests();
