@@ -431,7 +431,7 @@ public final class WatchHub implements StoreObserver, AutoCloseable {
         advance(FeedPosition.at(compactRevision), compactRevision - 1);
     }
 
-    private void endAll(WatchEnd end) {
+    void endAll(WatchEnd end) {
         lock.lock();
         try {
             for (Subscription subscription : new LinkedHashSet<>(index.all())) {

@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
@@ -34,8 +35,11 @@ import io.canvass.kv.store.KvStore;
 import io.canvass.kv.store.PinnedView;
 import io.canvass.kv.store.RangeQuery;
 import io.canvass.kv.store.RequiredPermission;
+import io.canvass.kv.store.StoreFailures;
 import io.canvass.kv.store.StoreObserver;
 import io.canvass.kv.store.StoredValue;
+import io.canvass.kv.watch.Hubs;
+import io.canvass.kv.watch.WatchHub;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Compact;
 import io.canvass.proto.kv.v1.Delete;
@@ -65,7 +69,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     private boolean leased;
     private int version = RaftConfig.NEWEST_VERSION;
     private final List<Command> commands = new ArrayList<>();
-    private final List<StoreObserver> observers = new ArrayList<>();
+    private final List<StoreObserver> observers = new CopyOnWriteArrayList<>();
     private Path directory;
     private KvStore store;
     private KvQueries queries;
@@ -87,7 +91,18 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     }
 
     /** Replaces the store with an empty one. */
-    public synchronized void reset() {
+    public void reset() {
+        // A remaining watch would keep its hub at the old store's revision, so that later watches spin or miss changes. The
+        // hub calls this store under its own lock, so this must not hold the store's.
+        for (StoreObserver observer : observers) {
+            if (observer instanceof WatchHub hub) {
+                Hubs.endWatches(hub);
+            }
+        }
+        empty();
+    }
+
+    private synchronized void empty() {
         commands.clear();
         beforeQueueRead = () -> {};
         view = HEALTHY;
@@ -400,7 +415,7 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
 
     @Override
     public synchronized void close() {
-        store.close();
+        StoreFailures.crash(store);
         try {
             FileSystemUtils.deleteRecursively(directory);
         } catch (IOException e) {

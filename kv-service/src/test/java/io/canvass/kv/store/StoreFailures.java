@@ -1,8 +1,13 @@
 package io.canvass.kv.store;
 
-/** The store's exceptions, for tests in other packages. */
+/** The store's exceptions and crashes, for tests in other packages. */
 public final class StoreFailures {
     private StoreFailures() {}
+
+    /** Closes the store without writing what it holds in memory. */
+    public static void crash(KvStore store) {
+        store.closeWithoutFlush();
+    }
 
     public static StoreException busy() {
         return new BusyStoreException(StoreReads.MAX_READS);
