@@ -280,7 +280,7 @@ class EveryProblemTest extends ApiTest {
     }
 
     private static Wire.Reply stopsSending() throws IOException {
-        TestServer impatient = TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=200ms");
+        TestServer impatient = TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=2s");
         try (Socket socket = new Wire(impatient.port()).connect()) {
             socket.getOutputStream()
                     .write("PUT /v1/kv/a HTTP/1.1\r\nHost: t\r\nContent-Length: 10\r\n\r\nabc".getBytes(StandardCharsets.UTF_8));

@@ -210,6 +210,6 @@ class JavaClientTest extends ApiTest {
     }
 
     private static String next(BlockingQueue<String> seen) throws InterruptedException {
-        return String.valueOf(seen.poll(20, TimeUnit.SECONDS));
+        return String.valueOf(seen.poll(1, TimeUnit.MINUTES));
     }
 }

@@ -1,7 +1,6 @@
 package io.canvass.kv.api;
 
 import java.nio.charset.StandardCharsets;
-import java.time.Duration;
 
 import io.canvass.kv.store.Right;
 import io.canvass.proto.kv.v1.Command;
@@ -110,7 +109,7 @@ class LeaseOwnersTest {
 
         String last = header(call("POST", "/v1/auth/tokens/ci/rotate", "{\"overlap\":\"300ms\"}", Rights.ADMIN), 200);
         assertThat(keepAlive(lease, last)).isEqualTo(200);
-        await().atMost(Duration.ofSeconds(10)).until(() -> keepAlive(lease, after) == 401 && keepAlive(lease, before) == 401);
+        await().until(() -> keepAlive(lease, after) == 401 && keepAlive(lease, before) == 401);
         assertThat(keepAlive(lease, last)).isEqualTo(200);
     }
 

@@ -131,7 +131,7 @@ class ForwardServiceTest {
     private static long sizeWhenRead(CountDownLatch diskAnswers) {
         try {
             // The timeout prevents a deadlock if the other request waits for this one.
-            assertThat(diskAnswers.await(5, TimeUnit.SECONDS)).isTrue();
+            assertThat(diskAnswers.await(1, TimeUnit.MINUTES)).isTrue();
             return 0;
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);

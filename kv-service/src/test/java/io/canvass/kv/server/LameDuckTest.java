@@ -19,10 +19,9 @@ import static org.awaitility.Awaitility.await;
 
 @Tag("promise")
 class LameDuckTest {
-    /** Much longer than the test's requests take. */
-    private static final Duration PERIOD = Duration.ofSeconds(5);
-
-    private final TestServer server = TestServer.start(TestServer.SMALL, List.of(new LameDuck(PERIOD)));
+    /** The test ends the period itself, so that its requests may take any time. */
+    private final TestServer server = TestServer.start(
+            TestServer.SMALL, List.of(new LameDuck(Duration.ofHours(1))), "--spring.lifecycle.timeout-per-shutdown-phase=1h");
 
     @Test
     void aStoppingServerServesAndClosesConnectionsBeforeItRefusesNewOnes() throws IOException {
@@ -40,6 +39,7 @@ class LameDuckTest {
             assertThat(last.header("connection")).contains("close");
             assertThat(kept.getInputStream().read()).as("what comes after the last answer").isEqualTo(-1);
             assertThat(stopped).isNotDone();
+            Thread.getAllStackTraces().keySet().stream().filter(thread -> thread.getName().equals("lame-duck")).forEach(Thread::interrupt);
             stopped.join();
             assertThatThrownBy(http::connect).isInstanceOf(ConnectException.class);
         }

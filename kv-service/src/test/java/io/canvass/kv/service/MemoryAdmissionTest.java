@@ -6,6 +6,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -199,12 +200,14 @@ class MemoryAdmissionTest {
     @Test
     void stalledSmallRequestsGiveTheirThreadsToOthers() {
         int threads = THREADS - THREADS / 4;
-        for (int n = 0; n < threads; n++) {
-            keep(Requests.begin(SERVER, "PUT /v1/kv/a?prev=true", "", 10, "x"));
-        }
-        await().until(() -> used("active_requests") == threads);
-
-        assertOverloaded(http.put("/v1/kv/small?prev=true", "v").json(), Budgets.ACTIVE_REQUESTS);
+        // The server disconnects them after two seconds, which a slow test may need. Then others take their places.
+        Wire.Reply refused = await().until(() -> {
+            for (int n = (int) used("active_requests"); n < threads; n++) {
+                keep(Requests.begin(SERVER, "PUT /v1/kv/a?prev=true", "", 10, "x"));
+            }
+            return used("active_requests") == threads ? Optional.of(http.put("/v1/kv/early?prev=true", "v")) : Optional.<Wire.Reply>empty();
+        }, reply -> reply.filter(answer -> answer.status() >= 300).isPresent()).orElseThrow();
+        assertOverloaded(refused.json(), Budgets.ACTIVE_REQUESTS);
         assertThat(http.get("/v1/version").status()).as("a control request").isEqualTo(200);
         await().atMost(Duration.ofMinutes(1)).until(() -> http.put("/v1/kv/small?prev=true", "v").status() == 201);
     }

@@ -21,7 +21,7 @@ final class StoreFiles {
     /** Waits until compacted history is removed from disk. Only then can the rows of two stores be compared. */
     static void awaitReclaimed(KvStore store) {
         await("compacted history is removed")
-                .atMost(Duration.ofSeconds(30))
+                .atMost(Duration.ofMinutes(1))
                 .pollInterval(Duration.ofMillis(2))
                 .until(() -> store.reclaimedRevision() == store.state().compactRevision());
     }

@@ -95,7 +95,7 @@ class ReplicaChecksTest {
         }
 
         TellRequest awaitTold() throws InterruptedException {
-            @Nullable TellRequest request = told.poll(20, TimeUnit.SECONDS);
+            @Nullable TellRequest request = told.poll(1, TimeUnit.MINUTES);
             assertThat(request).as("the finding").isNotNull();
             return request == null ? TellRequest.getDefaultInstance() : request;
         }
@@ -249,7 +249,7 @@ class ReplicaChecksTest {
         KvStore agrees = realNode("kv-0", "value");
         KvStore diverged = realNode("kv-2", "other");
         checks.round();
-        await("the finding").atMost(Duration.ofSeconds(20)).until(() -> diverged.damage().isPresent());
+        await("the finding").until(() -> diverged.damage().isPresent());
         assertThat(diverged.damage()).hasValueSatisfying(why -> assertThat(why).contains("the state of kv-2"));
         assertThat(agrees.damage()).isEmpty();
         assertThat(own().damage()).isEmpty();

@@ -25,7 +25,7 @@ class LongPollTest extends ApiTest {
 
     /** Starts a long poll, and returns when it is waiting. */
     private CompletableFuture<Wire.Reply> waiting(String target, String... headers) {
-        // Watches of earlier tests may still be closing. They also keep the hub at a revision of the previous store.
+        // Watches of earlier tests may still be closing.
         await().until(() -> server.hub().openCount() == 0);
         CompletableFuture<Wire.Reply> reply = CompletableFuture.supplyAsync(
                 () -> http.get(target, headers), task -> Thread.ofVirtual().start(task));

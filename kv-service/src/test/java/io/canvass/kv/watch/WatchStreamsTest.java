@@ -445,6 +445,6 @@ class WatchStreamsTest {
         long start = System.nanoTime();
         EventStream slow = events("prefix=rare/&progress=1s");
         assertThat(slow.any().name()).isEqualTo("progress");
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(500));
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThan(Duration.ofMillis(900));
     }
 }

@@ -117,7 +117,7 @@ class BodiesTest extends ApiTest {
 
     @Test
     void aBodyThatStopsArrivingIs408AndWritesNothing() throws IOException {
-        TestServer impatient = TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=200ms");
+        TestServer impatient = TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=2s");
         try (Socket socket = new Wire(impatient.port()).connect()) {
             write(socket.getOutputStream(), put("/v1/kv/a", "Content-Length: 10") + "abc");
             Wire.Reply reply = Wire.Reply.read(socket.getInputStream(), "PUT");
