@@ -72,7 +72,8 @@
     <argLine.compiler>-XX:FreqInlineSize=60 -XX:InlineSmallCode=600 -XX:MaxInlineLevel=8</argLine.compiler>
     <forks.unit>3</forks.unit>
     <forks.integration>3</forks.integration>
-    <argLine.forks>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dtest.process=${surefire.forkNumber}</argLine.forks>
+    <!-- With MarkSweepDeadRatio=0, tests that measure the live heap need fewer full collections. -->
+    <argLine.forks>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dtest.process=${surefire.forkNumber}</argLine.forks>
   </properties>
 
   <dependencyManagement>

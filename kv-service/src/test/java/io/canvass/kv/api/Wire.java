@@ -1,5 +1,6 @@
 package io.canvass.kv.api;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -77,7 +78,7 @@ public final class Wire {
         // Keep the sending side open, as real clients do. A waiting request treats a half-close as a disconnect.
         try (Socket socket = connect()) {
             socket.getOutputStream().write(request.toByteArray());
-            return Reply.read(socket.getInputStream(), method);
+            return Reply.read(new BufferedInputStream(socket.getInputStream()), method);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -95,7 +96,7 @@ public final class Wire {
             if (!(socket instanceof SSLSocket)) {
                 socket.shutdownOutput();
             }
-            return Reply.read(socket.getInputStream(), method);
+            return Reply.read(new BufferedInputStream(socket.getInputStream()), method);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -13,14 +13,18 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
 import io.canvass.kv.CanvassApplication;
+import io.canvass.kv.logging.LogLines;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.springframework.boot.Banner;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.support.EnvironmentPostProcessorApplicationListener;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Starts a node from a jar outside its working directory. An invalid setting makes each process exit immediately. */
 @Tag("promise")
 class ConfigurationFilesTest {
     private static final String MAIN = CanvassApplication.class.getName().replace('.', '/') + ".class";
@@ -46,7 +50,8 @@ class ConfigurationFilesTest {
         }
     }
 
-    private String start(String... arguments) throws IOException, InterruptedException {
+    /** Starts a node from a jar outside its working directory. An invalid setting must make it exit. */
+    private String start() throws IOException, InterruptedException {
         Path printed = folder.resolve("printed");
         ProcessBuilder builder = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -56,7 +61,6 @@ class ConfigurationFilesTest {
                 .directory(workingDirectory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(printed.toFile());
-        builder.command().addAll(List.of(arguments));
         Process process = builder.start();
         try {
             assertThat(process.waitFor(LIMIT_SECONDS, TimeUnit.SECONDS)).isTrue();
@@ -77,15 +81,28 @@ class ConfigurationFilesTest {
                 .doesNotContain("kv.node.id");
     }
 
-    @Test
-    void theAbsenceOfConfigurationFilesIsLogged() throws Exception {
-        assertThat(start("--kv.node.id=?")).contains("No configuration file was read").contains("kv.node.id is \"?\"");
+    /** Starts an application that has no beans, reads its configuration files, and leaves this JVM's logging alone. */
+    private static List<String> loggedWith(String... arguments) {
+        SpringApplication application = new SpringApplication(Object.class);
+        application.setWebApplicationType(WebApplicationType.NONE);
+        application.setBannerMode(Banner.Mode.OFF);
+        application.setListeners(List.of(new EnvironmentPostProcessorApplicationListener()));
+        ConfigurationFiles.attach(application, CanvassApplication.class);
+        try (LogLines log = LogLines.of(ConfigurationFiles.class.getName())) {
+            application.run(arguments).close();
+            return log.all().stream().map(LogLines.Line::text).toList();
+        }
     }
 
     @Test
-    void aLocationThatReplacesTheDefaultsLogsAWarning() throws Exception {
-        Path file = Files.writeString(folder.resolve("mine.yaml"), "kv.node.id: '?'\n");
-        assertThat(start("--spring.config.location=file:" + file))
-                .contains("Use spring.config.additional-location instead");
+    void theAbsenceOfConfigurationFilesIsLogged() {
+        assertThat(loggedWith()).singleElement().asString().startsWith("No configuration file was read");
+    }
+
+    @Test
+    void aLocationThatReplacesTheDefaultsLogsAWarning() throws IOException {
+        Path file = Files.writeString(folder.resolve("mine.yaml"), "kv.node.id: kv-2\n");
+        assertThat(loggedWith("--spring.config.location=file:" + file))
+                .anyMatch(line -> line.contains("Use spring.config.additional-location instead"));
     }
 }

@@ -9,6 +9,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
 
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -44,7 +45,11 @@ class PromtoolTest {
         String rules = Files.readString(MONITORING.resolve("alerts.yaml"));
         Files.writeString(spoilt.resolve("alerts.yaml"),
                 rules.replace("kv_raft_damaged == 1", "vector(0) == 1").replace("kv_raft_apply_lag > 10000", "vector(0) == 1"));
-        Files.copy(MONITORING.resolve("alerts-test.yaml"), spoilt.resolve("alerts-test.yaml"));
+        // Keeps the file's head and the tests of the two rules.
+        Files.writeString(spoilt.resolve("alerts-test.yaml"),
+                Arrays.stream(Files.readString(MONITORING.resolve("alerts-test.yaml")).split("(?m)^(?=  - name: )"))
+                        .filter(part -> part.contains("rule_files:") || part.matches("(?s)  - name: Canvass(Corrupt|ApplyLag) .*"))
+                        .collect(Collectors.joining()));
         Process process = start(spoilt, List.of("test", "rules", "alerts-test.yaml"));
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).isNotZero();

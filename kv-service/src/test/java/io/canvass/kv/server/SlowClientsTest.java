@@ -15,8 +15,12 @@ import io.canvass.kv.api.ApiTest;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.http.request.BodyTime;
+import io.micrometer.core.instrument.MeterRegistry;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import jakarta.servlet.ServletContext;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -26,7 +30,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.boot.test.system.CapturedOutput;
 import org.springframework.boot.test.system.OutputCaptureExtension;
-import org.springframework.boot.web.servlet.ServletContextInitializer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
@@ -50,29 +53,56 @@ class SlowClientsTest {
 
             """.replace("\n", "\r\n");
 
-    private SimpleMeterRegistry meters = new SimpleMeterRegistry();
-    private HeaderTimeouts heads = new HeaderTimeouts(Duration.ofSeconds(1), meters);
-    private TestServer server = TestServer.shared();
+    private static final SimpleMeterRegistry BODY_METERS = new SimpleMeterRegistry();
+    private static final SimpleMeterRegistry HEAD_METERS = new SimpleMeterRegistry();
+
+    private static HeaderTimeouts heads;
+    private static TestServer limitsBodies;
+    private static TestServer limitsHeads;
+
+    private final double refusedBefore = refusals(BODY_METERS, "kv.request.body-timeout");
+    private final double endedBefore = refusals(HEAD_METERS, "kv.request.head-timeout");
+    private TestServer server;
     private Wire http = new Wire(0);
+
+    @BeforeAll
+    static void start() {
+        heads = new HeaderTimeouts(Duration.ofSeconds(1), HEAD_METERS);
+        heads.start();
+        limitsBodies = TestServer.start(TestServer.SMALL, List.of(BODY_METERS));
+        limitsHeads = TestServer.start(TestServer.SMALL, List.of(heads), "--server.tomcat.connection-timeout=1h");
+    }
+
+    @AfterAll
+    static void stop() {
+        heads.close();
+        limitsBodies.stop();
+        limitsHeads.stop();
+    }
 
     @BeforeEach
     void begin() {
-        meters = new SimpleMeterRegistry();
-        heads.close();
-        heads = new HeaderTimeouts(Duration.ofSeconds(1), meters);
-        heads.start();
+        use(limitsBodies);
     }
 
-    private void serve(String connectionTimeout) {
-        server = TestServer.start(
-                TestServer.SMALL, List.of(heads), "--server.tomcat.connection-timeout=" + connectionTimeout);
+    private void use(TestServer chosen) {
+        server = chosen;
+        server.store().reset();
         http = new Wire(server.port());
     }
 
+    /** A connection that outlived its test could be counted in the next one. */
     @AfterEach
     void end() {
-        heads.close();
-        server.stop();
+        if (server.equals(limitsBodies) || server.equals(limitsHeads)) {
+            await().until(() -> server.bean(MeterRegistry.class).get("kv.http.connections").gauge().value() == 0);
+        } else {
+            server.stop();
+        }
+    }
+
+    private static double refusals(MeterRegistry meters, String limit) {
+        return meters.counter("kv.limit.refusals", "limit", limit).count();
     }
 
     private static void send(Socket socket, String text) throws IOException {
@@ -92,9 +122,7 @@ class SlowClientsTest {
     }
 
     private void serveBodiesWithin(Duration limit) {
-        ServletContextInitializer bound = context -> BodyTime.bound(context, limit);
-        server = TestServer.start(TestServer.SMALL, List.of(bound, meters));
-        http = new Wire(server.port());
+        BodyTime.bound(limitsBodies.bean(ServletContext.class), limit);
     }
 
     private static boolean hungUp(Socket socket) throws IOException {
@@ -108,7 +136,7 @@ class SlowClientsTest {
     }
 
     private double refused() {
-        return meters.counter("kv.limit.refusals", "limit", "kv.request.body-timeout").count();
+        return refusals(BODY_METERS, "kv.request.body-timeout") - refusedBefore;
     }
 
     /** Sends pieces of a body until the connection closes, and returns the response. */
@@ -214,12 +242,12 @@ class SlowClientsTest {
     }
 
     private double ended() {
-        return meters.counter("kv.limit.refusals", "limit", "kv.request.head-timeout").count();
+        return refusals(HEAD_METERS, "kv.request.head-timeout") - endedBefore;
     }
 
     @Test
     void tricklingHeadersCloseTheConnectionAndDoNotBlockOthers() throws IOException {
-        serve("1h");
+        use(limitsHeads);
         try (Socket slow = http.connect()) {
             send(slow, "GET /livez HTTP/1.1\r\nHost: t\r\nX-Slow: ");
             boolean over = false;
@@ -239,7 +267,7 @@ class SlowClientsTest {
     /** The timeout of a connection's second request starts at that request's first byte. */
     @Test
     void theHeaderTimeoutSparesConnectionsThatAreNotSendingHeaders() throws IOException {
-        serve("1h");
+        use(limitsHeads);
         try (Socket watching = http.connect(); Socket kept = http.connect(); Socket slow = http.connect()) {
             send(watching, "GET /v1/watch?prefix= HTTP/1.1\r\nHost: t\r\n\r\n");
             BufferedReader events =
@@ -269,23 +297,23 @@ class SlowClientsTest {
 
     @Test
     void theHeaderTimeoutAppliesWhileAnHttp2ConnectionIsOpen() throws IOException {
-        server = TestServer.start(
-                TestServer.SMALL, List.of(heads), "--server.http2.enabled=true", "--server.tomcat.connection-timeout=1h");
-        http = new Wire(server.port());
-        try (Socket multiplexed = http.connect(); Socket slow = http.connect()) {
+        HeaderTimeouts own = new HeaderTimeouts(Duration.ofSeconds(1), new SimpleMeterRegistry());
+        own.start();
+        use(TestServer.start(TestServer.SMALL, List.of(own), "--server.http2.enabled=true", "--server.tomcat.connection-timeout=1h"));
+        try (own; Socket multiplexed = http.connect(); Socket slow = http.connect()) {
             // The preface and an empty SETTINGS frame.
             send(multiplexed, "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0");
             assertThat(multiplexed.getInputStream().read()).isNotNegative();
             send(slow, "GET /livez HTTP/1.1\r\nHost:");
             assertThat(hungUp(slow)).isTrue();
             // The periodic task would survive an exception, but skip the remaining connections each time.
-            assertThatNoException().isThrownBy(heads::look);
+            assertThatNoException().isThrownBy(own::look);
         }
     }
 
     @Test
     void aSilentClientIsDisconnectedAfterTheConnectionTimeout() throws IOException {
-        serve("500ms");
+        use(TestServer.start(TestServer.SMALL, "--server.tomcat.connection-timeout=2s"));
         try (Socket silent = http.connect(); Socket body = http.connect()) {
             send(body, "PUT /v1/kv/slow HTTP/1.1\r\nHost: t\r\nContent-Length: 10\r\n\r\nabc");
             body.setSoTimeout(PATIENCE_MILLIS);

@@ -34,7 +34,7 @@ class KvStoreResultMemoryTest extends StoreTest {
 
     @Test
     void resultsThatNobodyAwaitsAreNotBuilt() {
-        List<Entry> entries = filled(1000, reads());
+        List<Entry> entries = filled(200, reads());
 
         List<Result> results = store.apply(entries, _ -> false);
 

@@ -53,9 +53,10 @@ final class Clients implements AutoCloseable {
 
     /** The heap in use after a full collection, by the server and the clients together. */
     static long liveBytes() {
-        // The serial collector leaves some dead objects in place, except in every fourth full collection.
+        // By default, the serial collector leaves some dead objects in place, except in every fourth full collection.
+        boolean leavesNone = ManagementFactory.getRuntimeMXBean().getInputArguments().contains("-XX:MarkSweepDeadRatio=0");
         long least = Long.MAX_VALUE;
-        for (int i = 0; i < 4; i++) {
+        for (int i = 0; i < (leavesNone ? 2 : 4); i++) {
             ManagementFactory.getMemoryMXBean().gc();
             least = Math.min(least, ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed());
         }

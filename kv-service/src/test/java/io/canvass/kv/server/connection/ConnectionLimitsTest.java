@@ -1,5 +1,6 @@
 package io.canvass.kv.server.connection;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;
@@ -137,7 +138,7 @@ class ConnectionLimitsTest {
             for (int i = 0; i < MANY; i++) {
                 Socket socket = clients.open(http, sent);
                 if (sent.contains("\r\n\r\n")) {
-                    assertThat(Clients.reply(socket).status()).isEqualTo(404);
+                    assertThat(Wire.Reply.read(new BufferedInputStream(socket.getInputStream()), "GET").status()).isEqualTo(404);
                 }
             }
             assertThat(http.get("/livez").status()).isEqualTo(200);
