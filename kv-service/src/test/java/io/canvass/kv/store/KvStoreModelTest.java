@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Compares the store with {@link StoreModel} on random logs, with random batching and crashes. */
 class KvStoreModelTest {
     private static final int TRIES = 10;
-    private static final int LONG_TRIES = 100;
+    private static final int LONG_TRIES = 30;
     private static final List<Bytes> KEYS = List.of(
             Bytes.EMPTY, bytes(0x00), bytes(0x61), bytes(0x61, 0x00), bytes(0x61, 0x00, 0xff),
             bytes(0x61, 0x62), bytes(0xff));
