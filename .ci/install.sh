@@ -38,9 +38,10 @@ unpack_promtool() {
 
 # Adds a browser to `missing`. The headless shell is quicker, but not every distribution has it.
 choose_browser() {
-    if has apt-get && apt-cache show chromium-headless-shell 2>/dev/null | grep '^Package:' >/dev/null; then
+    update_apt chromium
+    if apt-cache show chromium-headless-shell 2>/dev/null | grep '^Package:' >/dev/null; then
         missing+=(chromium-headless-shell)
-    elif ! has chromium && ! has google-chrome; then
+    else
         missing+=(chromium)
     fi
 }
@@ -58,7 +59,7 @@ install_tools() {
     has ss || missing+=(iproute2)
     has nft || has /usr/sbin/nft || missing+=(nftables)
     has prlimit || missing+=(util-linux)
-    has chromium-headless-shell || choose_browser
+    has chromium-headless-shell || has chromium || has google-chrome || choose_browser
     has node || missing+=(nodejs)
     has npm || missing+=(npm)
     find_java_home >/dev/null || missing+=("openjdk-$NEEDED_JAVA-jdk-headless")
