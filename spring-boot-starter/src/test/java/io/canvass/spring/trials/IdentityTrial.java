@@ -146,6 +146,7 @@ final class IdentityTrial implements Trial {
             Watch watch = other().lock(name).watchHolder(holders::add);
             switchOver(random);
             lost.get(PATIENT.toSeconds(), TimeUnit.SECONDS);
+            await().atMost(PATIENT).until(() -> !holders.isEmpty());
             watch.close();
             assertThat(holders).as("the holders in the new cluster").containsExactly(Optional.empty());
             assertRefused(() -> client.put(prefix + "leased", "", WriteOption.lease(lease)));
