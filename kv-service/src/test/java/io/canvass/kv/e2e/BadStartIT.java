@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assumptions.assumeThat;
 
 /** A node that fails to start prints one sentence without a stack trace, and changes no data. */
-@Timeout(180)
+@Timeout(600)
 @Tag("promise")
 class BadStartIT {
     private static final Pattern STACK_FRAME = Pattern.compile("^\\s+at [\\w.$/]+\\(", Pattern.MULTILINE);

@@ -53,6 +53,9 @@ final class Client implements AutoCloseable {
         LockSupport.parkNanos(reply.reach() == Http.Reach.ANSWERED
                 ? Math.clamp(4 * tookNanos, SHORTEST_PAUSE.toNanos(), LONGEST_PAUSE.toNanos())
                 : LONGEST_PAUSE.toNanos());
+        if (!reply.isSuccess()) {
+            NodeStarts.giveWay();
+        }
         return reply;
     }
 }

@@ -19,7 +19,7 @@ import org.springframework.util.FileSystemUtils;
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Runs {@code bin/cluster} as a user would. */
-@Timeout(300)
+@Timeout(600)
 @Tag("promise")
 class ClusterScriptIT {
     private static final Duration LIMIT = Duration.ofMinutes(3);
@@ -38,8 +38,9 @@ class ClusterScriptIT {
 
     @Test
     void aClusterStartsPrintsWorkingExamplesAndSurvivesKillsAndPauses() {
-        // The examples are sent once, and an election could lose their write.
-        settings.add("KV_RAFT_ELECTIONTIMEOUT=4s");
+        settings.add(quickNodes());
+        // A long timeout prevents unplanned elections, which would fail the examples.
+        settings.add("KV_RAFT_ELECTIONTIMEOUT=5s");
         int http = Ports.next();
         // The script uses consecutive ports, so the HTTP and peer ranges must not overlap.
         String[] ports = {"--http-port", Integer.toString(http), "--peer-port", Integer.toString(http + 10)};
@@ -181,6 +182,12 @@ class ClusterScriptIT {
             assertThat(result.err()).startsWith("cluster: ");
             assertThat(result.out()).isEmpty();
         }
+    }
+
+    /** Gives the script's nodes the flags of the other tests' nodes, which share their AOT cache and use less CPU time. */
+    static String quickNodes() {
+        return "CANVASS_JVM_FLAGS=-XX:TieredStopAtLevel=1 "
+                + String.join(" ", Repository.jvmFlags().stream().filter(flag -> flag.startsWith("-X")).toList());
     }
 
     private List<String> states() {

@@ -20,11 +20,9 @@ class DemoIT {
 
     @Test
     void showsAnElectionWithoutPreVoteNoneWithItAndAFailoverAndThenCleansUp() {
-        // The flags of the other tests' nodes, which share their AOT cache and use less CPU time.
-        String flags = "-XX:TieredStopAtLevel=1 " + String.join(" ", Repository.jvmFlags().stream().filter(flag -> flag.startsWith("-X")).toList());
         // A long timeout prevents unplanned elections while other tests run.
         Shell.Result demo = Shell.run(folder, Duration.ofMinutes(8), List.of(
-                "env", "CANVASS_JAR=" + Repository.jar(), "CANVASS_JVM_FLAGS=" + flags, "JAVA_HOME=" + System.getProperty("java.home"),
+                "env", "CANVASS_JAR=" + Repository.jar(), ClusterScriptIT.quickNodes(), "JAVA_HOME=" + System.getProperty("java.home"),
                 "TMPDIR=" + folder, Repository.root().resolve("bin/demo").toString(), "--election-ms", "4000"));
 
         assertThat(demo.exitValue()).as("%s", demo).isZero();

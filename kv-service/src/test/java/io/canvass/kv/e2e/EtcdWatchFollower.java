@@ -36,6 +36,7 @@ final class EtcdWatchFollower implements AutoCloseable {
     private static final Duration CATCH_UP_LIMIT = Duration.ofMinutes(5);
     private static final int LONGEST_STAY_MILLIS = 10_000;
     private static final int PROGRESS_MILLIS = 200;
+    private static final int RESTING_PROGRESS_MILLIS = 2000;
     private static final WatchRequest PROGRESS =
             WatchRequest.newBuilder().setProgressRequest(WatchProgressRequest.getDefaultInstance()).build();
 
@@ -44,6 +45,7 @@ final class EtcdWatchFollower implements AutoCloseable {
     private final List<EtcdConnection> nodes;
     private final String prefix;
     private final Random random;
+    private final Pace pace;
     private final Threads threads = new Threads();
     private final List<Change> seen = new ArrayList<>();
     private final Map<ByteString, KeyValue> entries = new HashMap<>();
@@ -58,10 +60,11 @@ final class EtcdWatchFollower implements AutoCloseable {
      *
      * @param prefix empty, or ends with a slash
      */
-    EtcdWatchFollower(List<EtcdConnection> nodes, String prefix, Random random) {
+    EtcdWatchFollower(List<EtcdConnection> nodes, String prefix, Random random, Pace pace) {
         this.nodes = List.copyOf(nodes);
         this.prefix = prefix;
         this.random = random;
+        this.pace = pace;
         threads.start("etcd-watcher", this::run);
     }
 
@@ -97,7 +100,7 @@ final class EtcdWatchFollower implements AutoCloseable {
         try {
             while (!closed) {
                 follow(nodes.get(random.nextInt(nodes.size())));
-                Thread.sleep(random.nextInt(PROGRESS_MILLIS));
+                Thread.sleep(random.nextInt(progressMillis()));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -118,7 +121,7 @@ final class EtcdWatchFollower implements AutoCloseable {
                             .setPrevKv(true)
                             .setProgressNotify(true))
                     .build());
-            while (!closed && call.write(PROGRESS) && readFor(call, random.nextInt(2 * PROGRESS_MILLIS), node)) {
+            while (!closed && call.write(PROGRESS) && readFor(call, random.nextInt(2 * progressMillis()), node)) {
                 // Asks for progress again.
             }
         } catch (StatusException e) {
@@ -126,6 +129,11 @@ final class EtcdWatchFollower implements AutoCloseable {
         } finally {
             call.cancel("resumes elsewhere", null);
         }
+    }
+
+    /** Progress can overtake events only while clients write. */
+    private int progressMillis() {
+        return pace.isResting() ? RESTING_PROGRESS_MILLIS : PROGRESS_MILLIS;
     }
 
     /** Returns whether the watcher continues. */

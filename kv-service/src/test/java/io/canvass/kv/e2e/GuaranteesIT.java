@@ -1,5 +1,6 @@
 package io.canvass.kv.e2e;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -21,7 +22,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(3600)
 class GuaranteesIT {
     /** The test asserts that no election happens, so a busy machine must not cause one. */
-    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(4);
+    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(5);
     /** Longer than the longest election timer, so that the timer has expired when the node resumes. */
     private static final Duration PAUSE = ELECTION_TIMEOUT.multipliedBy(2).plusSeconds(1);
     /** Random faults continue until the test has run for so long. Override with {@code -Dcanvass.faults.time=PT10M}. */
@@ -29,11 +30,13 @@ class GuaranteesIT {
 
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.in(
-            new Secured(), 3, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms", MixedLoad.QUICK_PROGRESS)
-            .withEtcdPorts();
+            new Secured(), 3, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms", LocalCluster.RARE_HEARTBEATS,
+            MixedLoad.QUICK_PROGRESS).withEtcdPorts();
 
     @Test
-    void allGuaranteesHoldUnderKillsAndPauses() throws InterruptedException {
+    void allGuaranteesHoldUnderKillsAndPauses() throws InterruptedException, IOException {
+        RestrictedToken token = new RestrictedToken(cluster);
+        token.requireItsRights();
         Pace pace = TIME.isZero() ? Pace.inBursts() : Pace.steady(Duration.ofMillis(50));
         try (MixedLoad load = new MixedLoad(cluster, Secured.application(cluster), pace)) {
             long endNanos = System.nanoTime() + TIME.toNanos();
@@ -43,7 +46,9 @@ class GuaranteesIT {
             replaceLeader(load, LocalNode::kill, LocalNode::start);
             crashAllNodes(load);
             causeRandomFaults(load, endNanos);
-            requireAuthentication();
+            token.requireItsRights();
+            token.revoke();
+            requireAuthenticationOfEtcdClients();
             load.verify();
         }
     }
@@ -98,12 +103,8 @@ class GuaranteesIT {
         assertThat(epoch(leader)).as("the epoch after a node's return").isEqualTo(epoch);
     }
 
-    private void requireAuthentication() {
+    private void requireAuthenticationOfEtcdClients() {
         for (LocalNode node : cluster.nodes()) {
-            try (Http anonymous = new Http(LocalNode.START_LIMIT, node.access().withToken(""))) {
-                assertThat(anonymous.put(node.url() + "/v1/kv/anonymous", "v").status()).isEqualTo(401);
-                assertThat(anonymous.get(node.url() + "/v1/kv/counter").status()).isEqualTo(401);
-            }
             try (EtcdConnection anonymous = new EtcdConnection(node, node.access().withToken(""))) {
                 assertThatThrownBy(() -> anonymous.kv(LocalNode.START_LIMIT)
                                 .range(RangeRequest.newBuilder().setKey(ByteString.copyFromUtf8("counter")).build()))

@@ -12,10 +12,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 @Timeout(300)
-@Tag("promise")
+@Tag("long")
 @ExtendWith(SharedCluster.class)
 class HealthReports {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private final LocalCluster cluster;
 
@@ -24,19 +24,6 @@ class HealthReports {
     }
 
     @Test
-    void allNodesReportTheSameLeaderAndReachableVoters() {
-        LocalNode leader = cluster.awaitLeader();
-        awaitTruth(cluster.nodes());
-
-        LocalNode gone = cluster.others(leader).findFirst().orElseThrow();
-        List<LocalNode> rest = cluster.others(gone).toList();
-        gone.kill();
-        awaitTruth(rest);
-        assertThat(gone.health().status()).as("the answer of a node that was killed").isEmpty();
-    }
-
-    @Test
-    @Tag("long")
     void theLastNodeReportsNoLeaderAndNamesTheMissingVoters() {
         LocalNode leader = cluster.awaitLeader();
         LocalNode survivor = cluster.others(leader).findFirst().orElseThrow();
@@ -63,7 +50,6 @@ class HealthReports {
     }
 
     @Test
-    @Tag("long")
     void aLeaderThatLosesItsFollowersResignsAndSaysWhy() {
         LocalNode leader = cluster.awaitLeader();
         List<LocalNode> followers = cluster.others(leader).toList();
@@ -80,8 +66,8 @@ class HealthReports {
     }
 
     /** Waits until the running nodes agree on a leader and can all reach each other. */
-    private void awaitTruth(List<LocalNode> running) {
-        await().atMost(LIMIT).untilAsserted(() -> {
+    static void awaitTruth(LocalCluster cluster, List<LocalNode> running) {
+        await().atMost(LIMIT).pollDelay(Duration.ZERO).pollInterval(Duration.ofSeconds(1)).untilAsserted(() -> {
             LocalNode leader = cluster.awaitLeaderOf(running);
             assertThat(running).allSatisfy(node -> {
                 Health health = node.health();

@@ -28,7 +28,7 @@ class IdempotentWrites {
 
     @Test
     void anIncrementRetriedAfterAnUnknownOutcomeIsAppliedOnce() {
-        LocalNode leader = awaitLeaderThatTakesKeys();
+        LocalNode leader = awaitLeaderThatTakesKeys(cluster);
         List<LocalNode> others = cluster.others(leader).toList();
         try (Http http = new Http(PATIENCE)) {
             others.forEach(LocalNode::pause);
@@ -52,42 +52,8 @@ class IdempotentWrites {
     }
 
     @Test
-    void theStoredResultSurvivesSnapshotsAndRestarts() {
-        LocalNode leader = awaitLeaderThatTakesKeys();
-        LocalNode away = cluster.others(leader).findFirst().orElseThrow();
-        LocalNode third = cluster.others(leader).filter(node -> node != away).findFirst().orElseThrow();
-        try (Http http = new Http(PATIENCE)) {
-            away.kill();
-            String first = added(http, third, "restored");
-            long written = log(leader, "lastIndex");
-            // After compaction, only a snapshot can bring the stored result to the stopped node.
-            await("compacted logs")
-                    .atMost(LocalNode.START_LIMIT)
-                    .pollInterval(Duration.ofMillis(1))
-                    .until(() -> {
-                        http.put(third.url() + "/v1/kv/k", "v");
-                        return log(leader, "snapshotIndex") > written && log(third, "snapshotIndex") > written;
-                    });
-            away.start();
-            away.awaitReady();
-            await("a snapshot for " + away.id())
-                    .atMost(LocalNode.START_LIMIT)
-                    .until(() -> log(away, "snapshotIndex") > written);
-            cluster.transferTo(away);
-            assertThat(added(http, away, "restored")).isEqualTo(first);
-
-            cluster.nodes().parallelStream().forEach(LocalNode::kill);
-            cluster.nodes().forEach(LocalNode::start);
-            cluster.nodes().forEach(LocalNode::awaitReady);
-            for (LocalNode node : cluster.nodes()) {
-                assertThat(added(http, node, "restored")).isEqualTo(first);
-            }
-        }
-    }
-
-    @Test
     void noRetryChangesAResult() {
-        LocalNode leader = awaitLeaderThatTakesKeys();
+        LocalNode leader = awaitLeaderThatTakesKeys(cluster);
         LocalNode follower = cluster.others(leader).findFirst().orElseThrow();
         try (Http http = new Http(PATIENCE)) {
             aWriteAfterItsDeadlineIsRefused(http, follower);
@@ -147,7 +113,7 @@ class IdempotentWrites {
      * Idempotent writes wait until all members' protocol versions are recorded, so that must happen before any node
      * stops.
      */
-    private LocalNode awaitLeaderThatTakesKeys() {
+    static LocalNode awaitLeaderThatTakesKeys(LocalCluster cluster) {
         return await("an increment is accepted")
                 .atMost(LocalNode.START_LIMIT)
                 .until(cluster::awaitLeader, leader -> leader.http()
@@ -159,15 +125,11 @@ class IdempotentWrites {
         return new String[] {"Idempotency-Key", "\"" + counter + "\""};
     }
 
-    private static long log(LocalNode node, String what) {
-        return node.http().get(node.url() + Health.PATH).json().path("details").path("log").path(what).asLong();
-    }
-
     /** Retries with the same idempotency key until it gets a result. */
-    private static String added(Http http, LocalNode node, String counter) {
+    static String added(Http http, LocalNode node, String counter) {
         return await("an answer of " + node.id())
                 .atMost(LocalNode.START_LIMIT)
-                .pollInterval(Duration.ofMillis(100))
+                .pollDelay(Duration.ZERO)
                 .until(() -> http.post(node.url() + "/v1/counters/" + counter + "?add=1", key(counter)), Http.Reply::isSuccess)
                 .body();
     }

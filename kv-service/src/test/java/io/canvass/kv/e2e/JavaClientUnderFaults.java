@@ -106,6 +106,7 @@ class JavaClientUnderFaults {
         public void run() {
             while (!over) {
                 sums.add(client.counter("sum").add(1));
+                NodeStarts.giveWay();
             }
         }
 

@@ -43,6 +43,7 @@ final class Keys implements AutoCloseable {
     Http.Reply read(String key) {
         return await("reading " + key)
                 .atMost(READ_LIMIT)
+                .pollDelay(Duration.ZERO)
                 .until(() -> http.get(url + "/v1/kv/" + key), Http.Reply::isSuccess);
     }
 
@@ -55,6 +56,7 @@ final class Keys implements AutoCloseable {
         String request = url + "/v1/kv?limit=" + 2 * GROUP + "&prefix=" + prefix;
         Http.Reply reply = await("reading keys below " + prefix)
                 .atMost(READ_LIMIT)
+                .pollDelay(Duration.ZERO)
                 .until(() -> http.get(request), Http.Reply::isSuccess);
         JsonNode page = reply.json();
         if (page.path("more").asBoolean()) {

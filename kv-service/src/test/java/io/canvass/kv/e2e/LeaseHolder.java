@@ -94,7 +94,9 @@ final class LeaseHolder implements Runnable {
             if (reply.status() != 200) {
                 turn++;
             }
-            sleep(Duration.ofMillis(100));
+            // Most polls are near the deadline, where they notice the smallest error.
+            long distanceMillis = Math.abs(ttl.toMillis() - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - keptNanos));
+            sleep(Duration.ofMillis(Math.clamp(distanceMillis / 2, 100, 1000)));
         }
     }
 

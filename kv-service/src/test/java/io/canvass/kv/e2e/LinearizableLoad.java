@@ -59,7 +59,7 @@ final class LinearizableLoad implements AutoCloseable {
 
     void stop() {
         stopped = true;
-        threads.join();
+        pace.hurry(threads::join);
     }
 
     /** Stops the clients, and fails if their history is not linearizable. */

@@ -28,9 +28,12 @@ import static org.awaitility.Awaitility.await;
  * field, one cluster serves all tests of the class. If a test fails, it prints the end of each node's log.
  */
 final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, AfterEachCallback, AfterAllCallback, AutoCloseable {
+    /** For nodes with a long election timeout. The default of 100 ms is a large part of what an idle node costs. */
+    static final String RARE_HEARTBEATS = "--kv.raft.heartbeat-interval=400ms";
+
     /** The first node's port in {@code bin/cluster} and in the documentation. */
     private static final int SHOWN_PORT = 8081;
-    private static final Duration ELECTION_LIMIT = Duration.ofSeconds(30);
+    private static final Duration ELECTION_LIMIT = Duration.ofMinutes(2);
 
     private final int size;
     /** The number of nodes, counted from the first, that run without Pre-Vote. */
@@ -251,7 +254,7 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
         return await("one leader of " + some.stream().map(LocalNode::id).toList())
                 .atMost(ELECTION_LIMIT)
                 .pollDelay(Duration.ZERO)
-                .pollInterval(Duration.ofMillis(200))
+                .pollInterval(Duration.ofMillis(500))
                 .until(() -> agreedLeader(some), leader -> !leader.isEmpty())
                 .getFirst();
     }

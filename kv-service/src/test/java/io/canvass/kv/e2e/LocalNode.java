@@ -23,7 +23,11 @@ final class LocalNode implements AutoCloseable {
     /** Generous, because two cores may have to start three JVMs under load. */
     static final Duration START_LIMIT = Duration.ofMinutes(4);
 
-    private static final Duration END_LIMIT = Duration.ofMinutes(1);
+    private static final Duration END_LIMIT = Duration.ofMinutes(2);
+    /** Longer than kv.request.timeout, so that a busy machine fails no request. */
+    private static final Duration PATIENCE = Duration.ofSeconds(30);
+
+    private static final Duration PROBE_LIMIT = Duration.ofSeconds(2);
     private static final Duration POLL = Duration.ofMillis(200);
     private static final int SHOWN_LINES = 80;
 
@@ -31,7 +35,8 @@ final class LocalNode implements AutoCloseable {
     private final Path folder;
     private final Map<String, String> environment;
     private Access access = Access.OPEN;
-    private Http http = new Http(Duration.ofSeconds(2));
+    private Http http = new Http(PATIENCE);
+    private Http probes = new Http(PROBE_LIMIT);
     private List<String> application;
     private List<String> launcher = List.of();
     private int etcdPort;
@@ -94,6 +99,9 @@ final class LocalNode implements AutoCloseable {
                     .redirectErrorStream(true)
                     .redirectOutput(ProcessBuilder.Redirect.appendTo(logFile().toFile()));
             builder.environment().putAll(environment);
+            if (etcdPort != 0) {
+                builder.environment().put("KV_ETCD_PORT", Integer.toString(etcdPort));
+            }
             process = builder.start();
         } catch (IOException e) {
             throw new UncheckedIOException("Cannot start " + id(), e);
@@ -169,7 +177,7 @@ final class LocalNode implements AutoCloseable {
     }
 
     boolean isReady() {
-        return http.get(url() + "/readyz").status() == 200;
+        return probes.get(url() + "/readyz").status() == 200;
     }
 
     /** The number of read and write system calls that the process has made. Linux only. */
@@ -199,11 +207,16 @@ final class LocalNode implements AutoCloseable {
     }
 
     boolean isLive() {
-        return http.get(url() + "/livez").status() == 200;
+        return probes.get(url() + "/livez").status() == 200;
     }
 
     Health health() {
         return Health.of(http.get(url() + Health.PATH));
+    }
+
+    /** An index of the node's log from its health report, such as {@code lastIndex}. */
+    long logIndex(String name) {
+        return http.get(url() + Health.PATH).json().path("details").path("log").required(name).asLong();
     }
 
     void revokeLeases() {
@@ -218,15 +231,12 @@ final class LocalNode implements AutoCloseable {
         });
     }
 
-    /** Sends this token with all later requests. */
-    void asksWith(String token) {
-        asksWith(access.withToken(token));
-    }
-
     void asksWith(Access other) {
         http.close();
+        probes.close();
         access = other;
-        http = new Http(Duration.ofSeconds(2), access);
+        http = new Http(PATIENCE, access);
+        probes = new Http(PROBE_LIMIT, access);
     }
 
     Access access() {
@@ -262,6 +272,7 @@ final class LocalNode implements AutoCloseable {
             kill();
         }
         http.close();
+        probes.close();
     }
 
     private Process running() {
@@ -284,7 +295,7 @@ final class LocalNode implements AutoCloseable {
 
     private void signal(String name) {
         List<String> command = List.of("bash", "-c", "kill -" + name + " " + running().pid());
-        assertThat(Shell.run(folder, Duration.ofSeconds(10), command).exitValue())
+        assertThat(Shell.run(folder, END_LIMIT, command).exitValue())
                 .as("SIG%s to %s", name, id())
                 .isZero();
     }
@@ -294,9 +305,6 @@ final class LocalNode implements AutoCloseable {
         command.add(Repository.java());
         command.addAll(application);
         command.addAll(settings.arguments());
-        if (etcdPort != 0) {
-            command.add("--kv.etcd.port=" + etcdPort);
-        }
         return command;
     }
 

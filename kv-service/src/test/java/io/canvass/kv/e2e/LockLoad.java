@@ -19,9 +19,11 @@ final class LockLoad implements AutoCloseable {
     private final List<LockWorker> workers = new ArrayList<>();
     private final List<LeaseHolder> holders = new ArrayList<>();
     private final Threads threads = new Threads();
+    private final Pace pace;
 
     /** Starts the clients. */
     LockLoad(List<String> urls, Access access, Pace pace) {
+        this.pace = pace;
         for (int lock = 0; lock < LOCKS; lock++) {
             FencedResource resource = new FencedResource();
             resources.add(resource);
@@ -41,7 +43,13 @@ final class LockLoad implements AutoCloseable {
 
     /** Waits until each resource has accepted this many more writes. */
     void awaitWrites(int count) {
+        awaitWrites(count, () -> {});
+    }
+
+    /** Also counts the writes that the resources accept while {@code first} runs. */
+    void awaitWrites(int count, Runnable first) {
         List<Long> before = resources.stream().map(FencedResource::accepted).toList();
+        first.run();
         await("writes under each lock").atMost(PROGRESS_LIMIT).until(() -> {
             for (int i = 0; i < LOCKS; i++) {
                 if (resources.get(i).accepted() < before.get(i) + count) {
@@ -72,7 +80,7 @@ final class LockLoad implements AutoCloseable {
     public void close() {
         workers.forEach(LockWorker::stop);
         holders.forEach(LeaseHolder::stop);
-        threads.join();
+        pace.hurry(threads::join);
     }
 
     private void report() {

@@ -23,7 +23,7 @@ import static org.awaitility.Awaitility.await;
 @Timeout(600)
 @Tag("promise")
 class MembersIT {
-    private static final Duration LIMIT = Duration.ofSeconds(90);
+    private static final Duration LIMIT = LocalNode.START_LIMIT;
     /** Long enough for several bootstrap rounds and an election. */
     private static final Duration WHILE = Duration.ofSeconds(8);
 
@@ -77,9 +77,9 @@ class MembersIT {
     }
 
     @Test
-    void twoVotersWithEmptyDisksDoNotFormASecondCluster() throws IOException {
+    void twoVotersWithEmptyDisksDoNotFormASecondCluster() throws IOException, InterruptedException {
         startAll();
-        assertThat(cluster.node("kv-1").http().put(cluster.node("kv-1").url() + "/v1/kv/kept", "yes").isSuccess()).isTrue();
+        Backups.write(cluster.node("kv-1"), "kept", "yes");
         // Right after bootstrap, kv-3 may not know the others' directory IDs yet (docs/design/membership.md, Pinning).
         cluster.nodes().forEach(LocalNode::kill);
         List<LocalNode> blank = List.of(cluster.node("kv-1"), cluster.node("kv-2"));
@@ -90,7 +90,7 @@ class MembersIT {
         for (LocalNode node : blank) {
             awaitLog(node, "is waiting for kv-3 at");
         }
-        await().during(WHILE).atMost(WHILE.plusSeconds(5)).until(() -> blank.stream().noneMatch(LocalNode::isReady));
+        requireNoneReady(blank);
 
         LocalNode third = cluster.node("kv-3");
         third.start();
@@ -98,7 +98,7 @@ class MembersIT {
             awaitLog(node, "joins cluster");
         }
         // Only one of three nodes has its data, so there must be no majority.
-        await().during(WHILE).atMost(WHILE.plusSeconds(5)).until(() -> cluster.nodes().stream().noneMatch(LocalNode::isReady));
+        requireNoneReady(cluster.nodes());
         assertThat(third.http().put(third.url() + "/v1/kv/after?timeout=2s", "no").isSuccess()).isFalse();
     }
 
@@ -161,6 +161,13 @@ class MembersIT {
         assertThat(follower.log()).contains(follower.id() + " was removed from its cluster (at=", "kvctl member rejoin --wipe");
     }
 
+    private static void requireNoneReady(List<LocalNode> nodes) throws InterruptedException {
+        for (long second = 0; second < WHILE.toSeconds(); second++) {
+            TimeUnit.SECONDS.sleep(1);
+            assertThat(nodes).noneMatch(LocalNode::isReady);
+        }
+    }
+
     private void startAll() {
         cluster.nodes().forEach(LocalNode::start);
         cluster.nodes().forEach(LocalNode::awaitReady);
@@ -185,7 +192,7 @@ class MembersIT {
     private static void awaitLog(LocalNode node, String words) {
         await("\"" + words + "\" in the log of " + node.id())
                 .atMost(LIMIT)
-                .pollInterval(100, TimeUnit.MILLISECONDS)
+                .pollInterval(250, TimeUnit.MILLISECONDS)
                 .until(() -> {
                     assertThat(node.isRunning()).as("%s has ended:%n%s", node.id(), node.logTail()).isTrue();
                     return node.log().contains(words);

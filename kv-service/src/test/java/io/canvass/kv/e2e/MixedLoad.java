@@ -56,7 +56,7 @@ final class MixedLoad implements AutoCloseable {
         if (!etcd.isEmpty()) {
             Random random = new Random(seed);
             registers.addEtcdClients(etcd, ETCD_CLIENTS, random);
-            ETCD_WATCHES.forEach(prefix -> etcdWatches.add(new EtcdWatchFollower(etcd, prefix, new Random(random.nextLong()))));
+            ETCD_WATCHES.forEach(prefix -> etcdWatches.add(new EtcdWatchFollower(etcd, prefix, new Random(random.nextLong()), pace)));
         }
     }
 
@@ -66,13 +66,12 @@ final class MixedLoad implements AutoCloseable {
     }
 
     void awaitProgress() {
-        locks.awaitWrites(1);
-        pace.hurry(() -> {
+        locks.awaitWrites(1, () -> pace.hurry(() -> {
             registers.awaitWrites(10);
             if (!etcd.isEmpty()) {
                 registers.awaitEtcdWrites(5);
             }
-        });
+        }));
         writes.awaitProgress();
     }
 
@@ -80,8 +79,9 @@ final class MixedLoad implements AutoCloseable {
     void verify() {
         watches.readOn();
         writes.stop();
-        registers.verify();
+        registers.stop();
         locks.verify();
+        registers.verify();
         for (LocalNode node : cluster.nodes()) {
             try (Client client = new Client(new NextOnFailure(List.of(node.url()), 0), new Http(PATIENCE, access), () -> true)) {
                 additions.repeatOld(client);

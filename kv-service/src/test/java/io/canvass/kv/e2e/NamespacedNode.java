@@ -26,7 +26,7 @@ final class NamespacedNode {
     private final String id;
     private final String address;
     private final Process process;
-    private final Http http = new Http(Duration.ofSeconds(10));
+    private final Http http = new Http(Duration.ofSeconds(30));
 
     private NamespacedNode(int number, List<String> application, Duration timeout) throws IOException {
         id = "kv-" + number;

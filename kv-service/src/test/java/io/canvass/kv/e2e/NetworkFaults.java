@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 
 import tools.jackson.databind.JsonNode;
+import tools.jackson.databind.json.JsonMapper;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
@@ -16,7 +17,7 @@ import static org.awaitility.Awaitility.await;
 /** The scenario of {@link NetworkFaultsIT}: faults that must cause no election, and then two that must. A client writes throughout. */
 final class NetworkFaults {
     private static final int RESETS = 20;
-    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration POLL = Duration.ofMillis(250);
     private static final String TO_PEER_PORT = "sport = :" + NamespacedNode.PEER_PORT;
 
     private final List<NamespacedNode> nodes;
@@ -166,19 +167,18 @@ final class NetworkFaults {
     /** Waits until these nodes are connected to each other, follow one of them, and accept writes. */
     private NamespacedNode awaitLeader(List<NamespacedNode> some) {
         Set<String> ids = some.stream().map(NamespacedNode::id).collect(Collectors.toSet());
-        Callable<Set<String>> leaders = () -> some.stream().map(node -> node.health().leader()).collect(Collectors.toSet());
-        String id = await("one leader of " + some).atMost(LocalNode.START_LIMIT).pollDelay(Duration.ZERO).pollInterval(POLL)
-                .until(leaders, named -> named.size() == 1
-                        && ids.containsAll(named)
-                        && some.stream().allMatch(node -> isConnected(node, ids))
+        Callable<List<Health>> reports = () -> some.stream().map(NamespacedNode::health).toList();
+        String id = await("one leader of " + some).atMost(LocalNode.START_LIMIT).pollInterval(POLL)
+                .until(reports, healths -> healths.stream().map(Health::leader).distinct().count() == 1
+                        && healths.stream().allMatch(health -> ids.contains(health.leader()) && isConnected(health, ids))
                         && some.stream().allMatch(NamespacedNode::acceptsAWrite))
-                .iterator()
-                .next();
+                .getFirst()
+                .leader();
         return some.stream().filter(node -> node.id().equals(id)).findFirst().orElseThrow();
     }
 
-    private static boolean isConnected(NamespacedNode node, Set<String> ids) {
-        return node.get(Health.PATH).requiredAt("/details/peers").valueStream()
+    private static boolean isConnected(Health health, Set<String> ids) {
+        return JsonMapper.shared().readTree(health.text()).requiredAt("/details/peers").valueStream()
                 .allMatch(peer -> peer.required("connected").asBoolean() || !ids.contains(peer.required("id").asString()));
     }
 
@@ -210,7 +210,7 @@ final class NetworkFaults {
     }
 
     private static void until(String event, Callable<Boolean> condition) {
-        await(event).atMost(Duration.ofMinutes(1)).pollDelay(Duration.ZERO).pollInterval(POLL).until(condition);
+        await(event).atMost(LocalNode.START_LIMIT).pollDelay(Duration.ZERO).pollInterval(POLL).until(condition);
     }
 
     private void print(String text) {

@@ -44,7 +44,7 @@ class NetworkFaultsIT {
         List<String> command = unshare(
                 Repository.java(), "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:-UsePerfData", "-Xmx128m",
                 "-cp", System.getProperty("java.class.path"),
-                NetworkFaults.class.getName(), full ? "PT1S" : "PT4S", full ? "PT1M" : "PT2S");
+                NetworkFaults.class.getName(), full ? "PT1S" : "PT6S", full ? "PT1M" : "PT2S");
         command.addAll(Repository.application());
 
         Shell.Result result = Shell.run(folder, Duration.ofMinutes(15), command);

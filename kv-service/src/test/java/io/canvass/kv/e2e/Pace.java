@@ -1,6 +1,7 @@
 package io.canvass.kv.e2e;
 
 import java.time.Duration;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
@@ -10,6 +11,11 @@ interface Pace {
 
     /** Runs a part of the test that needs the full load. */
     void hurry(Runnable part);
+
+    /** Whether the clients are between two bursts. */
+    default boolean isResting() {
+        return false;
+    }
 
     /** The same pause after every step, unless a node is starting. */
     static Pace steady(Duration pause) {
@@ -37,7 +43,9 @@ interface Pace {
 
     /** See {@link #inBursts}. */
     final class Bursts implements Pace {
-        private static final Duration REST = Duration.ofSeconds(2);
+        /** The average. Each rest has a random length, so that the clients spread out after a burst. */
+        private static final Duration REST = Duration.ofSeconds(5);
+
         private static final Duration TAIL = Duration.ofMillis(500);
 
         private int hurrying;
@@ -47,9 +55,9 @@ interface Pace {
 
         @Override
         public synchronized void next() {
-            long end = System.nanoTime() + REST.toNanos();
+            long end = System.nanoTime() + ThreadLocalRandom.current().nextLong(2 * REST.toNanos());
             try {
-                while (hurrying == 0 && tailEndNanos - System.nanoTime() < 0 && end - System.nanoTime() > 0) {
+                while (isResting() && end - System.nanoTime() > 0) {
                     TimeUnit.NANOSECONDS.timedWait(this, end - System.nanoTime());
                 }
             } catch (InterruptedException e) {
@@ -65,6 +73,11 @@ interface Pace {
             } finally {
                 change(-1);
             }
+        }
+
+        @Override
+        public synchronized boolean isResting() {
+            return hurrying == 0 && tailEndNanos - System.nanoTime() < 0;
         }
 
         private synchronized void change(int by) {

@@ -22,7 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Runs {@code java -jar} in an empty folder. Most other tests run the unpacked jar. */
-@Timeout(180)
+@Timeout(600)
 @Tag("promise")
 class PlainJarIT {
     /** Major version of the class file format. */
@@ -58,7 +58,7 @@ class PlainJarIT {
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())
                 .start();
-        try (Http http = new Http(Duration.ofSeconds(2))) {
+        try (Http http = new Http(Duration.ofSeconds(30))) {
             String url = "http://127.0.0.1:" + port;
             await("readiness").atMost(LocalNode.START_LIMIT).until(() -> {
                 assertThat(node.isAlive()).as(Files.readString(log)).isTrue();

@@ -20,7 +20,7 @@ class ReadmeIT {
     /** A long timeout prevents unplanned elections, which would change the documented output. */
     @RegisterExtension
     private final LocalCluster cluster =
-            LocalCluster.ofRelease(Repository::applicationWithoutCache, (_, _) -> Map.of(), 3, "--kv.raft.election-timeout=3s");
+            LocalCluster.ofRelease(Repository::applicationWithoutCache, (_, _) -> Map.of(), 3, "--kv.raft.election-timeout=5s");
 
     @TempDir
     private Path folder;

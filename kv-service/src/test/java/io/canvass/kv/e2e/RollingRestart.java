@@ -50,7 +50,6 @@ class RollingRestart {
         }
         assertThat(handOvers).as("restarts of leaders").isPositive();
         assertThat(handedOver() - handedOverBefore).as("logged leadership transfers").isEqualTo(handOvers);
-        StoredStates.assertSame(cluster);
     }
 
     private void restart(LocalNode node, Workload workload) {

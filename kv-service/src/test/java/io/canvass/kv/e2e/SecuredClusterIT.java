@@ -23,10 +23,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Follows docs/operate/secure-cluster.md, with local names, ports and folders. */
-@Timeout(600)
+@Timeout(900)
 @Tag("promise")
 class SecuredClusterIT {
-    private static final Duration LIMIT = Duration.ofMinutes(2);
+    private static final Duration LIMIT = LocalNode.START_LIMIT;
     private static final int NODES = 3;
     /** 128 plus the signal number. */
     private static final int AFTER_SIGHUP = 129;
@@ -62,7 +62,7 @@ class SecuredClusterIT {
         assertThat(run(commands.get(0))).isEqualTo("{\"status\":\"UP\"}");
         assertThat(run(commands.get(1))).contains("\"key\":\"app/color\"");
         assertThat(run(commands.get(2))).isEqualTo("green");
-        assertThat(run(commands.get(3).replaceFirst("^java ", Repository.java() + " "))).contains("kv-1", "kv-2", "kv-3", "https://localhost:");
+        assertThat(run(commands.get(3).replaceFirst("^java ", Repository.java() + " -XX:+UseSerialGC -XX:TieredStopAtLevel=1 "))).contains("kv-1", "kv-2", "kv-3", "https://localhost:");
         String anonymous = commands.get(2).replaceFirst("-H \"[^\"]*\"", "-w '%{http_code}'");
         assertThat(run(anonymous)).endsWith("401");
 
@@ -111,7 +111,12 @@ class SecuredClusterIT {
         assertThat(line.find()).isTrue();
         List<String> command = new ArrayList<>(Arrays.asList(local(n, line.group(1)).replace("\\\n", " ").split(" +", -1)));
         assertThat(command.set(0, Repository.java())).isEqualTo("/usr/bin/java");
-        command.addAll(1, List.of("-Xmx256m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
+        // The unit's jar is replaced by its extracted form, which starts from the AOT cache.
+        int jar = command.indexOf("-jar");
+        assertThat(command.subList(jar, jar + 2)).containsExactly("-jar", Repository.jar().toString());
+        command.subList(jar, jar + 2).clear();
+        command.addAll(jar, Repository.application());
+        command.add(SharedCluster.ELECTION_TIMEOUT);
         if (OS.LINUX.isCurrentOs()) {
             // Reset SIGHUP as systemd does. Under nohup, the node would inherit an ignored SIGHUP.
             command.addAll(0, List.of("env", "--default-signal=HUP"));

@@ -17,11 +17,11 @@ import static org.awaitility.Awaitility.await;
  * Passes one cluster of three nodes to the constructors of all test classes in {@link SharedClusterIT}. Before each test, its
  * nodes run and its store is empty. Revisions, epochs and logs continue.
  */
-final class SharedCluster implements ParameterResolver, TestWatcher {
+class SharedCluster implements ParameterResolver, TestWatcher {
     /** A node that misses more entries than this may need a snapshot. */
     static final int KEPT_ENTRIES = 50;
     /** Long enough to prevent unplanned elections on a busy machine. */
-    static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(3);
+    static final String ELECTION_TIMEOUT = "--kv.raft.election-timeout=5s";
 
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
@@ -48,14 +48,16 @@ final class SharedCluster implements ParameterResolver, TestWatcher {
         running(context).cluster().printLogs();
     }
 
-    private static Running running(ExtensionContext context) {
-        return context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).computeIfAbsent(Running.class, _ -> start(), Running.class);
+    private Running running(ExtensionContext context) {
+        return context.getRoot().getStore(ExtensionContext.Namespace.GLOBAL).computeIfAbsent(getClass(), _ -> start(), Running.class);
     }
 
-    private static Running start() {
-        LocalCluster cluster = LocalCluster.of(
-                3, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms", "--kv.raft.log.compact-entries=200",
-                "--kv.raft.log.keep-entries=" + KEPT_ENTRIES).withEtcdPorts();
+    LocalCluster define() {
+        return LocalCluster.of(3, ELECTION_TIMEOUT, "--kv.raft.log.compact-entries=200", "--kv.raft.log.keep-entries=" + KEPT_ENTRIES);
+    }
+
+    private Running start() {
+        LocalCluster cluster = define().withEtcdPorts();
         try {
             cluster.create();
         } catch (IOException e) {
@@ -78,6 +80,14 @@ final class SharedCluster implements ParameterResolver, TestWatcher {
             }
             return keys.isEmpty();
         });
+    }
+
+    /** The cluster of {@link DefaultLogClusterIT}. */
+    static final class WithDefaultLog extends SharedCluster {
+        @Override
+        LocalCluster define() {
+            return LocalCluster.of(3, ELECTION_TIMEOUT);
+        }
     }
 
     /** JUnit closes this after the last test. */

@@ -12,6 +12,6 @@ import org.junit.platform.suite.api.Suite;
 @ConfigurationParameter(key = "junit.jupiter.testclass.order.default", value = "org.junit.jupiter.api.ClassOrderer$OrderAnnotation")
 @SelectClasses({
     Guide.class, SameAsEtcd.class, EtcdctlCommands.class, FreshReads.class, IdempotentWrites.class, HealthReports.class,
-    CatchingUp.class, JavaClientUnderFaults.class, LeaderShutdown.class, RollingRestart.class, KillLoop.class
+    JavaClientUnderFaults.class, LeaderShutdown.class, RollingRestart.class, KillLoop.class
 })
 class SharedClusterIT {}

@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Checks that all replicas store the same state, by comparing their state hashes. */
 final class StoredStates {
-    private static final Duration LIMIT = Duration.ofSeconds(30);
+    private static final Duration LIMIT = Duration.ofMinutes(2);
 
     private record Stored(long revision, long keyCount, long stateHash) {}
 

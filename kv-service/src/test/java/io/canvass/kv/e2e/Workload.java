@@ -11,7 +11,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Concurrent clients that write continuously while a test injects faults, and verify their results afterwards. */
 final class Workload implements AutoCloseable {
-    private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(1);
+    private static final Duration PROGRESS_LIMIT = Duration.ofMinutes(3);
     /** Short, so that a hung node does not block a client for longer than an election. */
     private static final Duration IMPATIENT = Duration.ofSeconds(1);
     /** Longer than kv.request.timeout. */

@@ -3,43 +3,38 @@ package io.canvass.kv.e2e;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.etcd.RawHttp;
 import io.canvass.proto.etcd.KVGrpc;
 import io.canvass.proto.etcd.PutRequest;
-import io.canvass.raft.transport.Ports;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
 import io.grpc.StatusRuntimeException;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** What etcd's clients see when nodes stop. */
 @Tag("promise")
 @Timeout(600)
-class EtcdPortIT {
+@Order(Integer.MAX_VALUE)
+@ExtendWith(SharedCluster.WithDefaultLog.class)
+class EtcdPort {
     private static final String HAS_LEADER = "Grpc-Metadata-Hasleader: true";
     private static final String WATCH = "{\"create_request\":{\"key\":\"eA==\"}}";
 
-    private final Map<String, Integer> ports = new ConcurrentHashMap<>();
+    private final LocalCluster cluster;
 
-    /** A stopping leader has one election timeout to hand over, which must be enough on a busy machine. */
-    @RegisterExtension
-    private final LocalCluster cluster = LocalCluster.in(
-            (id, _) -> Map.of("KV_ETCD_PORT", ports.computeIfAbsent(id, _ -> Ports.next()).toString()), 3, "--kv.raft.election-timeout=4s");
-
-    private int portOf(LocalNode node) {
-        return ports.getOrDefault(node.id(), 0);
+    EtcdPort(LocalCluster cluster) {
+        this.cluster = cluster;
     }
 
     @Test
@@ -50,7 +45,7 @@ class EtcdPortIT {
         writeUntilItHasStopped(leader);
 
         cluster.awaitLeaderOf(others);
-        int port = portOf(others.getFirst());
+        int port = others.getFirst().etcdPort();
         try (RawHttp strict = new RawHttp(port); RawHttp patient = new RawHttp(port); RawHttp late = new RawHttp(port)) {
             strict.post("/v3/watch", WATCH, HAS_LEADER);
             patient.post("/v3/watch", WATCH);
@@ -69,7 +64,7 @@ class EtcdPortIT {
 
     /** Each writer's first failure must be a refused connection, after which a client tries its next endpoint. */
     private void writeUntilItHasStopped(LocalNode node) {
-        ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", portOf(node), InsecureChannelCredentials.create()).build();
+        ManagedChannel channel = Grpc.newChannelBuilderForAddress("127.0.0.1", node.etcdPort(), InsecureChannelCredentials.create()).build();
         KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);
         PutRequest put = PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("written")).build();
         kv.put(put);

@@ -9,25 +9,30 @@ import java.util.ArrayList;
 import java.util.List;
 
 import io.canvass.kv.api.Wire;
+import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
 /** Guards performance by counting the nodes' work under a fixed load. Nothing here is timed. */
 @EnabledOnOs(OS.LINUX)
 @Tag("promise")
-class RequestCostIT {
+@Order(0)
+@ExtendWith(SharedCluster.WithDefaultLog.class)
+class RequestCost {
     private static final int CONNECTIONS = 64;
     private static final int ROUNDS = 100;
     private static final double REQUESTS = CONNECTIONS * ROUNDS;
 
-    /** The costs are those of one leader, so a busy machine must not cause an election. */
-    @RegisterExtension
-    final LocalCluster cluster = LocalCluster.of(3, "--kv.raft.election-timeout=5s");
+    private final LocalCluster cluster;
+
+    RequestCost(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
 
     /**
      * The first four are the leader's.
