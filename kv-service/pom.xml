@@ -13,8 +13,6 @@
 
   <properties>
     <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
-    <!-- Most of this module's tests wait for timeouts and elections, and use little CPU. -->
-    <forks.unit>4</forks.unit>
     <!-- This module is not published as a library. -->
     <maven.deploy.skip>true</maven.deploy.skip>
     <tomcat.version>11.0.29</tomcat.version>
