@@ -356,7 +356,7 @@
       </build>
     </profile>
     <profile>
-      <!-- Generates the settings metadata, and the list of components that spares a starting node reading every class. -->
+      <!-- Generates the settings metadata. -->
       <id>configuration-metadata</id>
       <activation>
         <file>
@@ -374,10 +374,6 @@
                   <groupId>org.springframework.boot</groupId>
                   <artifactId>spring-boot-configuration-processor</artifactId>
                   <version>${spring-boot.version}</version>
-                </path>
-                <path>
-                  <groupId>org.springframework</groupId>
-                  <artifactId>spring-context-indexer</artifactId>
                 </path>
               </annotationProcessorPaths>
             </configuration>
