@@ -13,6 +13,8 @@
 
   <properties>
     <maven.compiler.release>17</maven.compiler.release>
+    <!-- The Raft module is built meanwhile, and takes longer. -->
+    <forks.unit>1</forks.unit>
   </properties>
 
   <dependencies>

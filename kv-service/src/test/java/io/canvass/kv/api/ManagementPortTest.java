@@ -14,6 +14,7 @@ import io.canvass.kv.store.Right;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -21,6 +22,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 /** The actuator on a separate port has the same protection as on the main port. */
 @Timeout(120)
+@Tag("promise")
 class ManagementPortTest {
     private static final HeaderTimeouts HEADS = new HeaderTimeouts(Duration.ofSeconds(2), new SimpleMeterRegistry());
 

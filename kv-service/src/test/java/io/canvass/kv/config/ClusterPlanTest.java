@@ -8,12 +8,14 @@ import java.util.concurrent.atomic.AtomicReference;
 import io.canvass.raft.core.Configuration.Member;
 import io.canvass.raft.core.RaftConfig;
 import io.canvass.raft.core.ReplicaKey;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+@Tag("promise")
 class ClusterPlanTest {
     /** The default from application.yaml. */
     private static final String LOOPBACK = "server.address=127.0.0.1";

@@ -11,7 +11,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.jar.JarFile;
 
 import io.canvass.raft.transport.Ports;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +22,6 @@ import static org.awaitility.Awaitility.await;
 
 /** Runs {@code java -jar} in an empty folder. Most other tests run the unpacked jar. */
 @Timeout(600)
-@Tag("promise")
 class PlainJarIT {
     /** Major version of the class file format. */
     private static final int JAVA_17 = 61;

@@ -4,29 +4,31 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
 import java.util.function.UnaryOperator;
 
+import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-/** Runs the examples of the README and the quick start in a shell. No other cluster starts in the first tier. */
+/** Runs the examples of the README and the quick start in a shell, on a new cluster. */
+@Tag("promise")
+@Order(0)
 @Timeout(300)
-class ReadmeIT {
-    /** A long timeout prevents unplanned elections, which would change the documented output. */
-    @RegisterExtension
-    private final LocalCluster cluster =
-            LocalCluster.ofRelease(Repository::applicationWithoutCache, (_, _) -> Map.of(), 3, "--kv.raft.election-timeout=5s");
+@ExtendWith(SharedCluster.WithDefaultLog.class)
+class Readme {
+    private final LocalCluster cluster;
 
-    @TempDir
-    private Path folder;
+    Readme(LocalCluster cluster) {
+        this.cluster = cluster;
+    }
 
     @Test
-    void everyCommandOfTheReadmePrintsWhatTheReadmeShows() throws IOException {
+    void everyCommandOfTheReadmePrintsWhatTheReadmeShows(@TempDir Path folder) throws IOException {
         String readme = Files.readString(Repository.root().resolve("README.md"))
                 + Files.readString(Repository.root().resolve("docs/getting-started.md"));
         ConsoleSession session = ConsoleSession.parse(cluster.withOurPorts(readme));

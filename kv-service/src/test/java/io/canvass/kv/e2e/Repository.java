@@ -61,13 +61,6 @@ final class Repository {
         return Prepared.prepare(jar);
     }
 
-    /** The flags and jar for a start without an AOT cache, whose training takes longer than it saves one cluster. */
-    static List<String> applicationWithoutCache() {
-        List<String> application = new ArrayList<>(quickFlags());
-        application.addAll(List.of("-jar", jar().toString()));
-        return List.copyOf(application);
-    }
-
     /** The jar of an earlier release, built from the repository's history unless an earlier run has built it. */
     static Path releasedJar(String commit) {
         Shell.Result built = Shell.run(

@@ -21,7 +21,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 /** Guards performance by counting the nodes' work under a fixed load. Nothing here is timed. */
 @EnabledOnOs(OS.LINUX)
 @Tag("promise")
-@Order(0)
+@Order(1)
 @ExtendWith(SharedCluster.WithDefaultLog.class)
 class RequestCost {
     private static final int CONNECTIONS = 64;

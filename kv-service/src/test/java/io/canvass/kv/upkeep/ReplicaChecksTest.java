@@ -31,6 +31,7 @@ import io.canvass.raft.runtime.RaftStatus;
 import io.grpc.stub.StreamObserver;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -40,6 +41,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The leader kv-1 checks kv-0 and kv-2 over real sockets. */
 @Timeout(60)
+@Tag("promise")
 class ReplicaChecksTest {
     private static final Duration INTERVAL = Duration.ofSeconds(5);
     private static final Command PUT = Command.newBuilder().setPut(Put.getDefaultInstance()).build();

@@ -10,6 +10,7 @@ import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.runtime.RaftException;
 import io.canvass.raft.runtime.RaftNode;
 import io.canvass.raft.transport.Ports;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -17,6 +18,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
+@Tag("promise")
 class ReplicaTest {
     @TempDir
     private Path folder;

@@ -16,6 +16,7 @@ import io.canvass.raft.core.LogBase;
 import io.canvass.raft.core.StoredState;
 import io.canvass.raft.storage.RaftStore;
 import io.canvass.raft.storage.StorageIdentity;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,6 +24,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Real nodes whose disks take longer than an election timeout. */
+@Tag("promise")
 class SlowDiskTest {
     private static final Duration THREE_TIMEOUTS = Duration.ofNanos(3 * LocalGroup.STEADY_NANOS);
 

@@ -35,6 +35,7 @@ import io.canvass.raft.storage.RocksRaftStore;
 import io.canvass.raft.storage.StorageIdentity;
 import io.canvass.raft.transport.Transport;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** A leader reads old entries for a follower, and another leader truncates them before the disk answers. */
+@Tag("promise")
 class SlowReadTest {
     private static final UUID CLUSTER = new UUID(1, 2);
     private static final ReplicaKey N2 = new ReplicaKey("n2", new UUID(2, 2));

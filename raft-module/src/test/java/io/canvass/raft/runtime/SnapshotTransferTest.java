@@ -19,6 +19,7 @@ import io.canvass.raft.runtime.SnapshotSender.Limits;
 import org.awaitility.core.ConditionFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Transfers between a sender and a receiver, with lost, corrupted and reordered chunks. */
+@Tag("promise")
 class SnapshotTransferTest {
     private static final int PART_BYTES = 2048;
     private static final int WINDOW = 3;

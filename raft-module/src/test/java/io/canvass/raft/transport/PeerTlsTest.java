@@ -19,6 +19,7 @@ import io.canvass.raft.core.Lane;
 import io.canvass.raft.transport.PeerTls.Mode;
 import io.canvass.raft.transport.TestAuthority.Issued;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -28,6 +29,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Which peers a TLS port accepts, on real sockets, and how both sides report a refusal. */
 @Timeout(120)
+@Tag("promise")
 class PeerTlsTest {
     private static final PeerIdentity IDENTITY = new PeerIdentity(List.of(PeerIdentity.DEFAULT_FORM));
 

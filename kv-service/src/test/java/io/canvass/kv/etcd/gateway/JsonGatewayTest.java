@@ -8,6 +8,7 @@ import io.canvass.kv.etcd.EtcdNode;
 import io.canvass.kv.etcd.RawHttp;
 import io.canvass.kv.etcd.RawHttp.Reply;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -22,6 +23,7 @@ import static io.canvass.kv.etcd.RawHttp.request;
 import static org.assertj.core.api.Assertions.assertThat;
 
 @Timeout(180)
+@Tag("promise")
 class JsonGatewayTest {
     private static final String CHUNKED = "Transfer-Encoding: chunked";
 

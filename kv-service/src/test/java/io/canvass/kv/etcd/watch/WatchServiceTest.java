@@ -20,6 +20,7 @@ import io.canvass.proto.etcd.WatchRequest;
 import io.canvass.proto.etcd.WatchResponse;
 import io.grpc.Channel;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -33,6 +34,7 @@ import static org.awaitility.Awaitility.await;
 
 /** The Watch service of a real node, over gRPC. */
 @Timeout(180)
+@Tag("promise")
 class WatchServiceTest {
     private final Channel channel = EtcdNode.shared().channel();
     private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(channel);

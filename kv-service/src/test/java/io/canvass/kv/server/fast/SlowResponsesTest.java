@@ -15,6 +15,7 @@ import io.micrometer.core.instrument.MeterRegistry;
 import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.springframework.boot.tomcat.TomcatConnectorCustomizer;
@@ -24,6 +25,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Responses of the fast path that take long, because the cluster or the client is slow. */
 @Timeout(120)
+@Tag("promise")
 class SlowResponsesTest {
     private static final int VALUE_BYTES = 8 << 20;
     private static final CompletableFuture<LendingEndpoint> ENDPOINT = new CompletableFuture<>();
