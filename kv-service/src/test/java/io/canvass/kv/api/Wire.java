@@ -25,7 +25,7 @@ import tools.jackson.databind.json.JsonMapper;
 
 /** A raw HTTP/1.1 client, which sends malformed requests unchanged. */
 public final class Wire {
-    private static final int PATIENCE_MILLIS = 60_000;
+    private static final int PATIENCE_MILLIS = 180_000;
 
     private final int port;
     private final SocketFactory sockets;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
  * clusters would starve its leader. {@code .ci/run} runs it by itself.
  */
 @Tag("promise")
-@Timeout(600)
+@Timeout(900)
 class ShortOverload {
     @RegisterExtension
     private final LocalCluster cluster = OverloadRun.cluster("--kv.raft.election-timeout=5s", "--kv.request.timeout=40s");

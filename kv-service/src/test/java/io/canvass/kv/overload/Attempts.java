@@ -20,7 +20,8 @@ final class Attempts {
     static final int QUEUES = 16;
     static final int WATCHED_PREFIXES = 500;
     static final int READS_PER_RESULT = 4;
-    static final Duration ANSWER = Duration.ofSeconds(60);
+    /** Only a request that the node has lost takes this long, even on a slow machine. */
+    static final Duration ANSWER = Duration.ofMinutes(3);
 
     private static final int BATCH_LINES = 32;
     private static final String JSON = "application/json";
@@ -47,7 +48,8 @@ final class Attempts {
 
     Attempt next(Kind kind, int port, Random random) {
         String key = WRITTEN + (kind == Kind.SMALL_TRANSACTION ? "small/" : "large/") + serial++;
-        int seconds = 10 + random.nextInt(30);
+        // Most clients must be waiting, not pausing, to exceed the limits. A few leave soon, so that a short run serves some.
+        int seconds = random.nextInt(4) == 0 ? 5 + random.nextInt(15) : 60 + random.nextInt(60);
         String wait = "?wait=" + seconds + "s";
         String queue = "q" + random.nextInt(QUEUES) + wait;
         List<String> keys = switch (kind) {
