@@ -11,6 +11,8 @@ import io.canvass.kv.server.fast.LendingEndpoint;
 import org.apache.catalina.connector.Connector;
 import org.apache.coyote.Processor;
 import org.apache.coyote.http11.Http11NioProtocol;
+import org.apache.tomcat.util.modeler.NoDescriptorRegistry;
+import org.apache.tomcat.util.modeler.Registry;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,15 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
     /** Must be called before the connector starts. */
     void servedBy(Connector owner) {
         connector = owner;
+    }
+
+    /**
+     * Without a domain, Tomcat does not register each new processor with JMX. It would take a lock for that even while JMX is
+     * off, and a burst of requests would queue there.
+     */
+    @Override
+    public @Nullable String getDomain() {
+        return getEndpoint().isRunning() && Registry.getRegistry(null) instanceof NoDescriptorRegistry ? null : super.getDomain();
     }
 
     @Override

@@ -4,6 +4,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.locks.ReentrantLock;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -40,6 +41,7 @@ final class RecentKeys {
     private static final int STATE = 16;
     private static final int KEY = STATE + KeyState.BYTES;
 
+    private final ReentrantLock lock = new ReentrantLock();
     private final int maxBytes;
     private ByteBuffer ring = ByteBuffer.allocate(FIRST_BYTES);
     private long[] slots = new long[FIRST_BYTES / BYTES_PER_SLOT];
@@ -54,13 +56,41 @@ final class RecentKeys {
     }
 
     /** The key's newest state, or null if it is not cached. Only the apply thread may rely on the result. */
-    synchronized @Nullable KeyState state(byte[] key) {
-        int at = find(key);
-        return at == NONE ? null : stateAt(at);
+    @Nullable KeyState state(byte[] key) {
+        lock.lock();
+        try {
+            int at = find(key);
+            return at == NONE ? null : stateAt(at);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** The key at the given revision; empty if the cache cannot tell. */
-    synchronized Optional<KvReader.Lookup> get(Bytes key, long wanted) {
+    Optional<KvReader.Lookup> get(Bytes key, long wanted) {
+        if (!lockForReader()) {
+            return Optional.empty();
+        }
+        try {
+            return lookUp(key, wanted);
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /**
+     * A virtual thread does without the cache instead of waiting for it. It would continue only after all others that are ready
+     * to run, and the apply thread would wait behind it.
+     */
+    private boolean lockForReader() {
+        if (Thread.currentThread().isVirtual()) {
+            return lock.tryLock();
+        }
+        lock.lock();
+        return true;
+    }
+
+    private Optional<KvReader.Lookup> lookUp(Bytes key, long wanted) {
         int at = find(key.array());
         if (at == NONE || wanted > revision || wanted < ring.getLong(at + SINCE) || ring.getInt(at + VALUE_LENGTH) == NONE) {
             return Optional.empty();
@@ -76,25 +106,43 @@ final class RecentKeys {
     }
 
     /** Records a batch that was just written to the database. */
-    synchronized void applied(Map<byte[], ApplyBatch.PendingKey> keys, long reached) {
-        revision = reached;
+    void applied(Map<byte[], ApplyBatch.PendingKey> keys, long reached) {
+        lock.lock();
         try {
+            revision = reached;
             keys.forEach((key, written) -> put(key, written.state(), written.value()));
         } catch (RuntimeException | Error e) {
             // The remaining keys would keep their old values, for example if the cache had no memory to grow.
             Arrays.fill(slots, 0);
             throw e;
+        } finally {
+            lock.unlock();
         }
     }
 
     /** Forgets all records, for a batch that changed keys outside the order of revisions. */
-    synchronized void clear(long reached) {
-        revision = reached;
-        Arrays.fill(slots, 0);
+    void clear(long reached) {
+        lock.lock();
+        try {
+            revision = reached;
+            Arrays.fill(slots, 0);
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Records what a reader found, unless a batch was applied meanwhile. */
-    synchronized void read(Bytes key, KvReader.Lookup lookup) {
+    void read(Bytes key, KvReader.Lookup lookup) {
+        if (lockForReader()) {
+            try {
+                remember(key, lookup);
+            } finally {
+                lock.unlock();
+            }
+        }
+    }
+
+    private void remember(Bytes key, KvReader.Lookup lookup) {
         if (revision != NONE && revision != lookup.revision()) {
             return;
         }

@@ -1,11 +1,13 @@
 package io.canvass.kv.store;
 
+import java.time.Duration;
 import java.util.AbstractMap;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import io.canvass.raft.core.Bytes;
@@ -32,6 +34,28 @@ class RecentKeysTest {
         assertThatThrownBy(() -> cache.applied(failing, 2)).isInstanceOf(OutOfMemoryError.class);
         assertThat(cache.get(KEY, 2)).isEmpty();
         assertThat(cache.state(KEY.array())).isNull();
+    }
+
+    @Test
+    @SuppressWarnings("UndefinedEquals") // The map is only iterated.
+    void aRequestThreadDoesNotWaitWhileABatchIsRecorded() {
+        KvReader.Lookup lookup = new KvReader.Lookup(1, Optional.of(write(KEY, new byte[] {1}, 1)));
+        CompletableFuture<Optional<KvReader.Lookup>> found = new CompletableFuture<>();
+        cache.applied(
+                new AbstractMap<>() {
+                    @Override
+                    public Set<Map.Entry<byte[], ApplyBatch.PendingKey>> entrySet() {
+                        Thread.startVirtualThread(() -> {
+                            cache.read(KEY, lookup);
+                            found.complete(cache.get(KEY, 1));
+                        });
+                        assertThat(found).succeedsWithin(Duration.ofMinutes(1)).isEqualTo(Optional.empty());
+                        return Set.of();
+                    }
+                },
+                2);
+        assertThat(found).isDone();
+        assertThat(cache.get(KEY, 1)).contains(lookup);
     }
 
     @Test

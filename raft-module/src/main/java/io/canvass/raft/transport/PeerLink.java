@@ -30,16 +30,18 @@ final class PeerLink implements LaneLink.Watcher {
     private final LogLimiter changes = new LogLimiter(CHANGE_LOG_INTERVAL);
     private final LogLimiter failures = new LogLimiter(UNREACHABLE_LOG_INTERVAL);
 
+    // Written under this lock. The status reads them without it, so that request threads never delay the transport's loop.
+    private volatile ReplicaKey peer;
+    private volatile String controlDetail = "Not dialled yet";
+    private volatile String dataDetail = "Not dialled yet";
+    private volatile String snapshotDetail = "";
+    private volatile boolean connected;
+    private volatile long sinceNanos = System.nanoTime();
+    private volatile Transport.@Nullable Seen seen;
+
     // Guarded by this.
-    private ReplicaKey peer;
-    private String controlDetail = "Not dialled yet";
-    private String dataDetail = "Not dialled yet";
-    private String snapshotDetail = "";
-    private boolean connected;
-    private long sinceNanos = System.nanoTime();
     private boolean closed;
     private @Nullable ServiceChannel services;
-    private Transport.@Nullable Seen seen;
 
     /** @param peer the expected peer, whose directory ID may be unassigned */
     PeerLink(PeerContext context, ReplicaKey peer, PeerAddress address) {
@@ -162,8 +164,8 @@ final class PeerLink implements LaneLink.Watcher {
         if (now == connected) {
             return;
         }
-        connected = now;
         sinceNanos = System.nanoTime();
+        connected = now;
         changes.tryPass()
                 .ifPresent(heldBack -> LOG.info(
                         "{} at {} is {}{} ({} earlier connection changes were not logged)",
@@ -174,7 +176,7 @@ final class PeerLink implements LaneLink.Watcher {
                         heldBack));
     }
 
-    synchronized Transport.PeerConnection status() {
+    Transport.PeerConnection status() {
         // Check the lanes too: the "connected" flag may be stale just after a loss was reported.
         boolean now = connected && control.isUp() && data.isUp();
         String detail = controlDetail.isEmpty() ? dataDetail : controlDetail;

@@ -152,7 +152,6 @@ public class BoundedEndpoint extends NioEndpoint {
         closingCount.incrementAndGet();
         closing.add(connection.channel());
         idle.remove(connection);
-        stalls.update(connection);
     }
 
     @Override

@@ -5,6 +5,7 @@ import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 
 import org.apache.coyote.Processor;
 import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
@@ -24,6 +25,7 @@ public final class Connection {
 
     private final BoundedEndpoint endpoint;
     private final LazyBuffers buffers;
+    private final AtomicReference<IdleConnections.@Nullable Place> idlePlace = new AtomicReference<>();
     private @Nullable SocketChannel channel;
     private @Nullable NioSocketWrapper wrapper;
     private volatile @Nullable UnreadBody unread;
@@ -44,6 +46,9 @@ public final class Connection {
     void attach(@Nullable SocketChannel opened, @Nullable NioSocketWrapper owner) {
         if (opened == null || owner == null) {
             endpoint.closed(this);
+            if (requestBytes + unsentBytes > 0) {
+                endpoint.stalls().update(this);
+            }
             return;
         }
         channel = opened;
@@ -56,6 +61,10 @@ public final class Connection {
 
     LazyBuffers buffers() {
         return buffers;
+    }
+
+    AtomicReference<IdleConnections.@Nullable Place> idlePlace() {
+        return idlePlace;
     }
 
     NioSocketWrapper wrapper() {

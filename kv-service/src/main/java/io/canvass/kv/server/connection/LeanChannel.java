@@ -40,6 +40,11 @@ sealed interface LeanChannel {
             super.reset(channel, wrapper);
             connection.attach(channel, wrapper);
         }
+
+        @Override
+        public void close() {
+            SocketCloser.close(connection.channel());
+        }
     }
 
     /** No method blocks, so one lock can guard the buffers against being dropped while they are in use. */
@@ -141,6 +146,18 @@ sealed interface LeanChannel {
         public synchronized void close() throws IOException {
             allocateOutput();
             super.close();
+        }
+
+        @Override
+        public void close(boolean force) throws IOException {
+            try {
+                close();
+            } finally {
+                if (force || closed) {
+                    closed = true;
+                    SocketCloser.close(connection.channel());
+                }
+            }
         }
     }
 }
