@@ -247,8 +247,10 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
                 unread.clear();
             }
             if (!closed && owedRequests > 0 && responses.isReady()) {
-                responses.request(owedRequests);
+                // On gRPC's thread, this delivers the next writes at once, and their refusals come back here.
+                int owed = owedRequests;
                 owedRequests = 0;
+                responses.request(owed);
             }
         });
     }
@@ -267,8 +269,16 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         requestMore();
     }
 
+    @SuppressWarnings("ThreadPriorityCheck") // A virtual thread always yields.
     private void locked(Runnable action) {
-        lock.lock();
+        if (Thread.currentThread().isVirtual()) {
+            // In the lock's queue, it would delay gRPC's thread, and the heartbeats, until all other virtual threads have run.
+            while (!lock.tryLock()) {
+                Thread.yield();
+            }
+        } else {
+            lock.lock();
+        }
         try {
             action.run();
         } finally {

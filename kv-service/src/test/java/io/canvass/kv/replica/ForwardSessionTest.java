@@ -1,0 +1,43 @@
+package io.canvass.kv.replica;
+
+import java.util.ArrayList;
+import java.util.List;
+
+import io.canvass.proto.kv.v1.WriteRequest;
+import io.canvass.proto.kv.v1.WriteResponse;
+import io.grpc.stub.ServerCallStreamObserver;
+import io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.Test;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.mockito.ArgumentMatchers.anyInt;
+import static org.mockito.Mockito.doAnswer;
+import static org.mockito.Mockito.mock;
+import static org.mockito.Mockito.when;
+
+class ForwardSessionTest {
+    private final List<Integer> requested = new ArrayList<>();
+
+    /** The service is not attached, so it refuses each write at once. */
+    @Test
+    @SuppressWarnings("unchecked")
+    void eachResponseAdmitsOneWriteEvenIfGrpcDeliversItAtOnce() {
+        ServerCallStreamObserver<WriteResponse> responses = mock(ServerCallStreamObserver.class);
+        when(responses.isReady()).thenReturn(true);
+        StreamObserver<WriteRequest> session =
+                new ForwardService(1, VersionGate.ofThisRelease(), Disks.withRoom(), KeepAlives.NONE).write(responses);
+        doAnswer(call -> {
+                    requested.add(call.getArgument(0));
+                    if (requested.size() < 3) {
+                        session.onNext(WriteRequest.getDefaultInstance());
+                    }
+                    return null;
+                })
+                .when(responses)
+                .request(anyInt());
+
+        session.onNext(WriteRequest.getDefaultInstance());
+
+        assertThat(requested).containsExactly(1, 1, 1);
+    }
+}
