@@ -26,7 +26,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 @Tag("long")
 class StuckLoopIT {
     private static final String SOCKETS = "com.sun.jdi.SocketAttach";
-    private static final String LOOP = "raft-core-";
+    private static final String LOOP = "canvass-peer-.*-io-\\d+-1";
 
     private final Map<String, Integer> debugPorts = new ConcurrentHashMap<>();
 
@@ -48,7 +48,7 @@ class StuckLoopIT {
         VirtualMachine machine = attach(requireNonNull(debugPorts.get(stuck.id())));
         try {
             ThreadReference loop = machine.allThreads().stream()
-                    .filter(thread -> thread.name().startsWith(LOOP))
+                    .filter(thread -> thread.name().matches(LOOP))
                     .findFirst()
                     .orElseThrow();
             loop.suspend();

@@ -24,9 +24,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The core thread. Each pass, called a drain, feeds the events in the inbox to the core, submits the writes as one
- * batch and sends the messages that are ready. It then waits for the next event or deadline. It never blocks on a disk
- * or a peer.
+ * Drives the core. Each pass, called a drain, feeds the events in the inbox to the core, submits the writes as one
+ * batch and sends the messages that are ready. The next one follows the next event or deadline. A pass never blocks on a
+ * disk or a peer. "The core thread" in this package is whichever thread runs the passes.
  */
 final class CoreLoop implements Runnable {
     private static final boolean[] EITHER = {false, true};
@@ -71,7 +71,9 @@ final class CoreLoop implements Runnable {
     private int fullDrains;
     private boolean stallReported;
     private boolean damaged;
+    private boolean started;
     private boolean closing;
+    private boolean halted;
     private volatile boolean ended;
 
     CoreLoop(
@@ -121,31 +123,48 @@ final class CoreLoop implements Runnable {
         this.diskStallNanos = config.diskStallLimit().toNanos();
     }
 
+    /** The core thread. It runs the passes itself only if the transport has no thread for them, or has been closed. */
     @Override
     public void run() {
+        transport.loop().ifPresent(loop -> new SharedLoop(loop, inbox, this::pass).run());
+        while (!ended) {
+            inbox.await(pass());
+        }
+        // Closing waits for the transport's threads, so it cannot be part of a pass.
+        if (halted) {
+            transport.close();
+        }
+    }
+
+    /** Returns how long the next pass may wait for an event, or {@link SharedLoop#ENDED}. */
+    private long pass() {
         try {
-            long begun = now();
-            Outcome start = steps.start(core, begun);
-            journal.stepped(null, start.effects(), begun, -1);
-            carryOut(start);
-            flush();
-            while (!closing) {
-                drain();
-                if (ended) {
-                    return;
-                }
+            if (!started) {
+                start();
+            }
+            drain();
+            if (!ended) {
                 flush();
                 watch();
                 board.publishIfDue(core, now());
-                if (inbox.isEmpty()) {
-                    inbox.await(Math.min(MAX_WAIT_NANOS, Math.min(nextDeadline, earlyPreVote.deadlineNanos()) - now()));
-                }
             }
-            end("The replica is stopping");
+            if (closing && !ended) {
+                end("The replica is stopping");
+            }
         } catch (RuntimeException | Error e) {
             LOG.error("Internal invariant violated, stopping the replica", e);
             halt("Internal invariant violated: " + e.getMessage());
         }
+        return ended ? SharedLoop.ENDED : Math.min(MAX_WAIT_NANOS, Math.min(nextDeadline, earlyPreVote.deadlineNanos()) - now());
+    }
+
+    private void start() {
+        started = true;
+        long begun = now();
+        Outcome start = steps.start(core, begun);
+        journal.stepped(null, start.effects(), begun, -1);
+        carryOut(start);
+        flush();
     }
 
     private long now() {
@@ -422,6 +441,9 @@ final class CoreLoop implements Runnable {
 
     /** Starts the disk write and then sends messages, so that the disk and the network work in parallel. */
     private void flush() {
+        if (halted) {
+            return;
+        }
         if (!writes.isEmpty()) {
             writer.submit(writes);
             writes.clear();
@@ -486,7 +508,7 @@ final class CoreLoop implements Runnable {
         board.halted(reason, damaged);
         listener.halted(reason);
         flushNothing();
-        transport.close();
+        halted = true;
         end("The replica has stopped: " + reason);
         closing = true;
     }

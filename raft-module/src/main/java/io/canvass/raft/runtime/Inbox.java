@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 final class Inbox {
     private final Queue<Event> events = new ConcurrentLinkedQueue<>();
     private final Wakeup wakeup;
+    private volatile @Nullable Runnable signal;
     private volatile @Nullable String whyEnded;
 
     Inbox(Host host) {
@@ -28,11 +29,19 @@ final class Inbox {
         events.add(event);
         // Check again: the core thread may have emptied the queue for the last time meanwhile.
         why = whyEnded;
-        if (why == null) {
-            wakeup.signal();
-        } else {
+        Runnable elsewhere = signal;
+        if (why != null) {
             refuseAll(why);
+        } else if (elsewhere != null) {
+            elsewhere.run();
+        } else {
+            wakeup.signal();
         }
+    }
+
+    /** Sets what runs after each event is queued. With null, an event ends {@link #await} again. */
+    void signalWith(@Nullable Runnable action) {
+        signal = action;
     }
 
     @Nullable Event poll() {

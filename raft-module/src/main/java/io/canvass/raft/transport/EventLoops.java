@@ -1,5 +1,6 @@
 package io.canvass.raft.transport;
 
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
 import io.grpc.netty.shaded.io.netty.channel.Channel;
@@ -49,6 +50,11 @@ final class EventLoops {
 
     EventLoopGroup workers() {
         return workers;
+    }
+
+    /** One of the workers, always the same. */
+    ScheduledExecutorService first() {
+        return workers.iterator().next();
     }
 
     ServerChannel newServerChannel() {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
@@ -241,6 +242,11 @@ public final class GrpcTransport implements Transport {
             throw new TransportException(config.self().nodeId() + " has closed its transport; nothing was sent to " + nodeId);
         }
         return parts.dialler().channelTo(nodeId);
+    }
+
+    @Override
+    public Optional<ScheduledExecutorService> loop() {
+        return Optional.ofNullable(running.get()).map(parts -> parts.eventLoops().first());
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.canvass.raft.transport;
 
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ScheduledExecutorService;
 
 import io.canvass.raft.core.Configuration;
 import io.canvass.raft.core.Lane;
@@ -42,6 +43,15 @@ public interface Transport extends AutoCloseable {
      * refuses it, as an older release does. May be called from any thread.
      */
     boolean prepare(ReplicaKey to, Lane lane);
+
+    /**
+     * A thread of the started transport on which the replica runs its core, which saves waking a thread for each message. A
+     * task that this thread schedules without a delay must run after the thread has served its sockets. If there is none, the
+     * core has a thread of its own.
+     */
+    default Optional<ScheduledExecutorService> loop() {
+        return Optional.empty();
+    }
 
     /** The connection status of each peer, by node ID. */
     Map<String, PeerConnection> peers();

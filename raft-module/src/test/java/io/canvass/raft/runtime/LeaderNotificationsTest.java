@@ -97,7 +97,7 @@ class LeaderNotificationsTest {
     }
 
     private static void assertInOrder(Recorder recorder) {
-        assertThat(recorder.threads).allMatch(name -> name.startsWith("raft-core-"));
+        assertThat(recorder.threads).allMatch(name -> name.matches("canvass-peer-.*-io.*"));
         Told before = new Told(RoleName.UNATTACHED, 0, ReplicaKey.NONE);
         for (Told told : recorder.told) {
             assertThat(told).as("told after %s", before).isNotEqualTo(before);

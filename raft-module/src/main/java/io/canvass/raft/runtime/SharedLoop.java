@@ -1,0 +1,95 @@
+package io.canvass.raft.runtime;
+
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongSupplier;
+
+import io.canvass.raft.transport.Transport;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs the passes of the {@link CoreLoop} on the {@linkplain Transport#loop transport's thread}. A message is then received,
+ * handled and answered without waking another thread.
+ */
+final class SharedLoop {
+    /** What a pass returns when it was the last. */
+    static final long ENDED = Long.MIN_VALUE;
+
+    private final ScheduledExecutorService loop;
+    private final Inbox inbox;
+    private final LongSupplier pass;
+    private final CountDownLatch ended = new CountDownLatch(1);
+    /** Whether a pass is queued, is running, or will be followed by {@link #rest}. */
+    private final AtomicBoolean busy = new AtomicBoolean();
+
+    // Only the loop uses these.
+    private long deadlineNanos;
+    private long timerNanos;
+    private @Nullable Future<?> timer;
+
+    /** @param pass handles the events in the inbox, and returns how long the next pass may wait for another one */
+    SharedLoop(ScheduledExecutorService loop, Inbox inbox, LongSupplier pass) {
+        this.loop = loop;
+        this.inbox = inbox;
+        this.pass = pass;
+    }
+
+    /** Returns after the last pass, or when the transport's thread has ended. */
+    void run() {
+        inbox.signalWith(this::wake);
+        wake();
+        try {
+            while (!loop.isTerminated() && !ended.await(1, TimeUnit.SECONDS)) {
+                // An executor does not report that it has dropped its tasks.
+            }
+        } catch (InterruptedException e) {
+            throw new AssertionError("Nothing interrupts the core thread", e);
+        }
+        inbox.signalWith(null);
+    }
+
+    private void wake() {
+        if (!busy.get() && busy.compareAndSet(false, true)) {
+            try {
+                loop.execute(this::pass);
+            } catch (RejectedExecutionException _) {
+                // The transport is closed. The core thread takes over.
+            }
+        }
+    }
+
+    private void pass() {
+        long waitNanos = pass.getAsLong();
+        if (waitNanos == ENDED) {
+            ended.countDown();
+            return;
+        }
+        deadlineNanos = System.nanoTime() + waitNanos;
+        // The loop serves its sockets first, so that a stream of local requests cannot keep the peers' messages out.
+        Future<?> _ = loop.schedule(this::rest, 0, TimeUnit.NANOSECONDS);
+    }
+
+    private void rest() {
+        busy.set(false);
+        long waitNanos = deadlineNanos - System.nanoTime();
+        if (waitNanos <= 0 || !inbox.isEmpty()) {
+            wake();
+        } else if (timer == null || deadlineNanos - timerNanos < 0) {
+            // A timer that is too early stays, because an empty pass costs less than a new timer after every pass.
+            if (timer != null) {
+                timer.cancel(false);
+            }
+            timerNanos = deadlineNanos;
+            timer = loop.schedule(this::expire, waitNanos, TimeUnit.NANOSECONDS);
+        }
+    }
+
+    private void expire() {
+        timer = null;
+        wake();
+    }
+}
