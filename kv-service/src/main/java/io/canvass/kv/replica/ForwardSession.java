@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.store.Commands;
@@ -39,7 +38,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
 
     // Guards the fields below and the response observer, which both the apply thread and gRPC's threads use. Sending
     // only enqueues, so the lock is held briefly.
-    private final ReentrantLock lock = new ReentrantLock();
+    private final PeerLoopLock lock = new PeerLoopLock();
     private int unanswered;
     private int owedRequests;
     /** Memory reserved for responses that the peer may not have read yet. */
@@ -269,16 +268,8 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         requestMore();
     }
 
-    @SuppressWarnings("ThreadPriorityCheck") // A virtual thread always yields.
     private void locked(Runnable action) {
-        if (Thread.currentThread().isVirtual()) {
-            // In the lock's queue, it would delay gRPC's thread, and the heartbeats, until all other virtual threads have run.
-            while (!lock.tryLock()) {
-                Thread.yield();
-            }
-        } else {
-            lock.lock();
-        }
+        lock.lock();
         try {
             action.run();
         } finally {

@@ -30,6 +30,7 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
     private static final Logger LOG = LoggerFactory.getLogger(OpenHttp11Protocol.class);
 
     private @Nullable Connector connector;
+    private volatile boolean withoutJmx;
 
     public OpenHttp11Protocol() {
         super(new LendingEndpoint());
@@ -51,7 +52,15 @@ public final class OpenHttp11Protocol extends Http11NioProtocol implements FastP
      */
     @Override
     public @Nullable String getDomain() {
-        return getEndpoint().isRunning() && Registry.getRegistry(null) instanceof NoDescriptorRegistry ? null : super.getDomain();
+        return withoutJmx ? null : super.getDomain();
+    }
+
+    /** Initializing needs the domain. */
+    @Override
+    public void init() throws Exception {
+        withoutJmx = false;
+        super.init();
+        withoutJmx = Registry.getRegistry(null) instanceof NoDescriptorRegistry;
     }
 
     @Override

@@ -505,12 +505,15 @@ final class CoreLoop implements Runnable {
 
     /** Permanently stops sending and writing. The status can still be read. */
     private void halt(String reason) {
-        board.halted(reason, damaged);
-        listener.halted(reason);
-        flushNothing();
         halted = true;
-        end("The replica has stopped: " + reason);
         closing = true;
+        flushNothing();
+        try {
+            board.halted(reason, damaged);
+            listener.halted(reason);
+        } finally {
+            end("The replica has stopped: " + reason);
+        }
     }
 
     /** Whether the loop has stopped reading the inbox. */

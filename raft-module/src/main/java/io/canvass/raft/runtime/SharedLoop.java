@@ -38,7 +38,7 @@ final class SharedLoop {
         this.pass = pass;
     }
 
-    /** Returns after the last pass, or when the transport's thread has ended. */
+    /** Returns after the last pass, after one that throws, or when the transport's thread has ended. */
     void run() {
         inbox.signalWith(this::wake);
         wake();
@@ -63,14 +63,18 @@ final class SharedLoop {
     }
 
     private void pass() {
-        long waitNanos = pass.getAsLong();
-        if (waitNanos == ENDED) {
-            ended.countDown();
-            return;
+        long waitNanos = ENDED;
+        try {
+            waitNanos = pass.getAsLong();
+        } finally {
+            if (waitNanos == ENDED) {
+                ended.countDown();
+            } else {
+                deadlineNanos = System.nanoTime() + waitNanos;
+                // The loop serves its sockets first, so that a stream of local requests cannot keep the peers' messages out.
+                Future<?> _ = loop.schedule(this::rest, 0, TimeUnit.NANOSECONDS);
+            }
         }
-        deadlineNanos = System.nanoTime() + waitNanos;
-        // The loop serves its sockets first, so that a stream of local requests cannot keep the peers' messages out.
-        Future<?> _ = loop.schedule(this::rest, 0, TimeUnit.NANOSECONDS);
     }
 
     private void rest() {

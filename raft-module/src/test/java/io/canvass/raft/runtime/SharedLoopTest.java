@@ -87,6 +87,13 @@ class SharedLoopTest {
         assertThat(loops.next().isTerminated()).isTrue();
     }
 
+    @Test
+    void aPassThatThrowsIsTheLast() {
+        assertThat(run(() -> {
+            throw new IllegalStateException("injected");
+        })).succeedsWithin(PATIENCE);
+    }
+
     private CompletableFuture<Void> run(LongSupplier pass) {
         return CompletableFuture.runAsync(
                 new SharedLoop(loops.next(), inbox, pass)::run, task -> Thread.ofPlatform().daemon(true).start(task));
