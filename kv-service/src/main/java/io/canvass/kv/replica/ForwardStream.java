@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.ReentrantLock;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -34,7 +35,7 @@ final class ForwardStream {
     private final ForwardClient.Bounds bounds;
     private final Delays delays;
 
-    private final PeerLoopLock lock = new PeerLoopLock();
+    private final ReentrantLock lock = new ReentrantLock();
     // The fields below are guarded by the lock.
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final Map<Long, ForwardCall> sent = new LinkedHashMap<>();
