@@ -411,10 +411,7 @@ final class CoreLoop implements Runnable {
             }
             case Effect.SendSnapshot send -> snapshots.send(send);
             case Effect.InstallSnapshot install -> snapshots.install(install.base());
-            case Effect.Halt halt -> {
-                flushNothing();
-                halt(halt.reason());
-            }
+            case Effect.Halt halt -> halt(halt.reason());
         }
     }
 
@@ -498,16 +495,12 @@ final class CoreLoop implements Runnable {
 
     // ---- shutdown
 
-    private void flushNothing() {
-        writes.clear();
-        outbox.clear();
-    }
-
     /** Permanently stops sending and writing. The status can still be read. */
     private void halt(String reason) {
         halted = true;
         closing = true;
-        flushNothing();
+        writes.clear();
+        outbox.clear();
         try {
             board.halted(reason, damaged);
             listener.halted(reason);

@@ -47,7 +47,8 @@ class SharedLoopTest {
         for (int i = 0; i < events; i++) {
             inbox.offer(EVENT);
             // Every tenth event meets the end of a pass, where a signal is easiest to lose.
-            while (i % 10 == 0 && taken.get() <= i && System.nanoTime() < deadline) {
+            while (i % 10 == 0 && taken.get() <= i) {
+                assertThat(deadline - System.nanoTime()).as("time left for event %d", i).isPositive();
                 Thread.yield();
             }
         }
@@ -68,6 +69,7 @@ class SharedLoopTest {
             default -> SharedLoop.ENDED;
         });
         assertThat(ended).succeedsWithin(PATIENCE);
+        assertThat(passes).as("a pass that throws ends the loop too").hasValue(3);
     }
 
     @Test
@@ -78,7 +80,7 @@ class SharedLoopTest {
     }
 
     @Test
-    void theCoreThreadTakesOverWhenTheTransportCloses() {
+    void runReturnsWhenTheTransportCloses() {
         CompletableFuture<Void> ended = run(() -> {
             var _ = loops.shutdownGracefully(0, 0, TimeUnit.SECONDS);
             return HOUR_NANOS;
