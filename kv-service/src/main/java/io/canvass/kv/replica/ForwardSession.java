@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 import io.canvass.kv.logging.RequestScope;
 import io.canvass.kv.store.Commands;
@@ -39,7 +38,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
 
     // Guards the fields below and the response observer, which both the apply thread and gRPC's threads use. Sending
     // only enqueues, so the lock is held briefly.
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ImpatientLock lock = new ImpatientLock();
     private int unanswered;
     private int owedRequests;
     /** Memory reserved for responses that the peer may not have read yet. */

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.ReentrantLock;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
@@ -35,7 +34,7 @@ final class ForwardStream {
     private final ForwardClient.Bounds bounds;
     private final Delays delays;
 
-    private final ReentrantLock lock = new ReentrantLock();
+    private final ImpatientLock lock = new ImpatientLock();
     // The fields below are guarded by the lock.
     private final ArrayDeque<Waiting> waiting = new ArrayDeque<>();
     private final Map<Long, ForwardCall> sent = new LinkedHashMap<>();
