@@ -48,6 +48,11 @@ public interface RaftAccess extends AutoCloseable {
     /** Does no I/O. The leader contact age is kept across role changes, so a candidate reports it too. */
     RaftStatus status();
 
+    /** The same as in {@link #status}, but cheap enough to call for every request. */
+    default boolean isDamaged() {
+        return status().damaged();
+    }
+
     /** The number of voting rounds since startup, by outcome. */
     Map<RoundOutcome, Long> rounds();
 

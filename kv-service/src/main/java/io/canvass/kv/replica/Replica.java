@@ -266,6 +266,11 @@ public final class Replica implements RaftAccess, PeerAccess {
     }
 
     @Override
+    public boolean isDamaged() {
+        return node.isDamaged();
+    }
+
+    @Override
     public Map<RoundOutcome, Long> rounds() {
         return node.rounds();
     }

@@ -170,10 +170,9 @@ final class ReplicatedStore implements Replication {
         if (context.gate().isRemoved()) {
             throw removed();
         }
-        RaftStatus status = context.raft().status();
-        if (status.damaged()) {
+        if (context.raft().isDamaged()) {
             throw new ReplicationException(
-                    Reason.DAMAGED, "The replica has stopped: " + status.halted().orElse("its data is damaged"));
+                    Reason.DAMAGED, "The replica has stopped: " + context.raft().status().halted().orElse("its data is damaged"));
         }
     }
 

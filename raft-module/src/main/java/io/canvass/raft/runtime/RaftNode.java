@@ -345,6 +345,11 @@ public final class RaftNode<R> implements AutoCloseable {
         return board.leadership();
     }
 
+    /** Returns the same as {@link RaftStatus#damaged}. Cheap enough to call for every request. */
+    public boolean isDamaged() {
+        return board.isDamaged();
+    }
+
     /** Returns this replica's status. Does no I/O. */
     public RaftStatus status() {
         return board.status(now(), applier.appliedIndex(), writer.stalledNanos(), transport.peers());

@@ -121,6 +121,11 @@ final class StatusBoard {
         return latest().leadership();
     }
 
+    boolean isDamaged() {
+        Halt halt = halted;
+        return halt != null && halt.damaged();
+    }
+
     private Snapshot latest() {
         Snapshot last = snapshot;
         if (last == null) {
