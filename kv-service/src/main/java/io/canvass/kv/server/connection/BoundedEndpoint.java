@@ -46,6 +46,7 @@ public class BoundedEndpoint extends NioEndpoint {
     public record Limits(int connections, int activeRequests, long slowClientBytes, int spareFiles) {}
 
     private final IdleConnections idle = new IdleConnections();
+    private final ProbeThreads probes = new ProbeThreads();
     private final Queue<SocketChannel> closing = new ConcurrentLinkedQueue<>();
     private final AtomicInteger closingCount = new AtomicInteger();
     private Limits limits = new Limits(Integer.MAX_VALUE - 1, Integer.MAX_VALUE - SPARE_THREADS, Long.MAX_VALUE, 0);
@@ -100,6 +101,7 @@ public class BoundedEndpoint extends NioEndpoint {
             if (threads.tryAcquire(all, STOP_SECONDS, TimeUnit.SECONDS)) {
                 threads.release(all);
             }
+            probes.awaitIdle(STOP_SECONDS);
         } catch (InterruptedException _) {
             Thread.currentThread().interrupt();
         }
@@ -156,8 +158,36 @@ public class BoundedEndpoint extends NioEndpoint {
 
     @Override
     public boolean processSocket(SocketWrapperBase<NioChannel> wrapper, SocketEvent event, boolean dispatch) {
-        Connection.of(wrapper).ifPresent(idle::remove);
+        Connection connection = Connection.of(wrapper).orElse(null);
+        if (connection != null) {
+            idle.remove(connection);
+            if (event == SocketEvent.OPEN_READ && dispatch && overtakes(connection)) {
+                return true;
+            }
+        }
         return super.processSocket(wrapper, event, dispatch);
+    }
+
+    /**
+     * Looks at the start of a request on the poller's thread, and starts it at once if it needs no virtual thread. So probes and
+     * requests for one key do not wait behind a burst. With TLS, looking would take too much time and memory.
+     */
+    private boolean overtakes(Connection connection) {
+        SocketWrapperBase<NioChannel> wrapper = connection.wrapper();
+        if (isSSLEnabled() || !wrapper.getLock().tryLock()) {
+            return false;
+        }
+        try {
+            if (wrapper.isClosed() || isLent(wrapper) || !connection.isBetweenRequests()) {
+                return false;
+            }
+            connection.buffers().narrow();
+            return lend(wrapper)
+                    || (ProbeThreads.isProbe(connection.peek())
+                            && probes.tryToRun(() -> processSocket(wrapper, SocketEvent.OPEN_READ, false)));
+        } finally {
+            wrapper.getLock().unlock();
+        }
     }
 
     /** Whether another thread than Tomcat's serves the connection now. */
@@ -202,8 +232,10 @@ public class BoundedEndpoint extends NioEndpoint {
             boolean lent = false;
             if (event != SocketEvent.OPEN_READ || isParked(wrapper) || connection.isUpgraded()) {
                 super.doRun();
+            } else if (ProbeThreads.isCurrent()) {
+                lent = !wrapper.isClosed() && read(connection, wrapper);
             } else {
-                // A burst waits here, where it has no buffers yet.
+                // A burst waits here, where it has no large buffers yet.
                 threads.acquireUninterruptibly();
                 try {
                     lent = !wrapper.isClosed() && read(connection, wrapper);
@@ -218,10 +250,12 @@ public class BoundedEndpoint extends NioEndpoint {
 
         /** Returns true if the connection was lent. */
         private boolean read(Connection connection, SocketWrapperBase<NioChannel> wrapper) {
+            boolean cutShort = connection.buffers().widen();
             if (!discardUnread(connection, wrapper)) {
                 return false;
             }
-            if (lend(wrapper)) {
+            // Other bytes in the buffer are a request that the fast path has declined.
+            if ((cutShort || connection.buffers().isReadBufferEmpty()) && lend(wrapper)) {
                 return true;
             }
             super.doRun();

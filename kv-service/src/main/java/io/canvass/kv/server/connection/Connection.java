@@ -1,6 +1,7 @@
 package io.canvass.kv.server.connection;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.util.Objects;
 import java.util.Optional;
@@ -93,6 +94,30 @@ public final class Connection {
         return buffers.dropRead() + dropEncrypted();
     }
 
+    /** Restores the size of a read buffer that was small while the request waited. No other thread may be reading. */
+    public void widenInput() {
+        boolean _ = buffers.widen();
+    }
+
+    /** Whether the last request is over, and the next input begins a new one. */
+    boolean isBetweenRequests() {
+        return wrapper().getCurrentProcessor() == null && unread == null && buffers.isReadBufferEmpty();
+    }
+
+    /** The first bytes of the next request, which stay in the read buffer. Does not block. */
+    ByteBuffer peek() {
+        if (buffers.isReadBufferEmpty()) {
+            buffers.configureReadBufferForWrite();
+            try {
+                wrapper().getSocket().read(buffers.getReadBuffer());
+            } catch (IOException e) {
+                LOG.debug("The client has disconnected", e);
+            }
+        }
+        buffers.configureReadBufferForRead();
+        return buffers.getReadBuffer();
+    }
+
     /** Drops the empty buffers for output. No other thread may be writing. */
     void dropOutputBuffers() {
         buffers.dropWrite();
@@ -142,7 +167,8 @@ public final class Connection {
             if (wrapper().getCurrentProcessor() instanceof Processor processor && isServing(processor)) {
                 return false;
             }
-            if (hasInput()) {
+            // Without a place, it has had input since it was chosen.
+            if (idlePlace.get() == null || hasInput()) {
                 return false;
             }
             wrapper().close();

@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
 final class LazyBuffers extends SocketBufferHandler {
     /** Enough to notice that a waiting client has disconnected. TLS expands the buffer if a record arrives. */
     static final int PARKED_READ_BYTES = 64;
+    /** Enough for the headers of most requests. */
+    private static final int NARROW_READ_BYTES = 1024;
 
     private volatile int readBytes;
     private volatile int writeBytes;
@@ -51,6 +53,24 @@ final class LazyBuffers extends SocketBufferHandler {
             parked = false;
             resizeRead();
         }
+    }
+
+    /** Gives a connection without a read buffer a small one, until {@link #widen}. */
+    void narrow() {
+        if (reading == null) {
+            reading = new SocketBufferHandler(NARROW_READ_BYTES, 0, false);
+        }
+    }
+
+    /** Leaves the bytes ready to be taken. Returns true if the small buffer was full, so that a read may have been cut short. */
+    boolean widen() {
+        SocketBufferHandler now = reading;
+        if (now == null || now.getReadBuffer().capacity() != NARROW_READ_BYTES) {
+            return false;
+        }
+        resizeRead();
+        configureReadBufferForRead();
+        return getReadBuffer().remaining() == NARROW_READ_BYTES;
     }
 
     private void resizeRead() {

@@ -72,6 +72,7 @@ public final class LendingEndpoint extends BoundedEndpoint {
         if (input != LentSocket.Input.SIMPLE_REQUEST && input != LentSocket.Input.HEAD) {
             return false;
         }
+        Connection.of(wrapper).ifPresent(Connection::widenInput);
         lent.add(wrapper);
         if (borrowers.get(Math.floorMod(wrapper.hashCode(), borrowers.size())).borrow(socket, input)) {
             return true;
@@ -80,12 +81,10 @@ public final class LendingEndpoint extends BoundedEndpoint {
         return false;
     }
 
-    /** The read buffer must be empty, because any bytes in it are a request that an event loop has declined. */
     private static boolean isBetweenRequests(SocketWrapperBase<NioChannel> wrapper) {
         return wrapper.getCurrentProcessor() == null
                 && wrapper.getSocket().isHandshakeComplete()
-                && !"h2".equals(wrapper.getNegotiatedProtocol())
-                && wrapper.getSocketBufferHandler().isReadBufferEmpty();
+                && !"h2".equals(wrapper.getNegotiatedProtocol());
     }
 
     void takeBack(SocketWrapperBase<NioChannel> wrapper) {
