@@ -3,6 +3,7 @@ package io.canvass.kv;
 import java.security.Security;
 
 import io.canvass.kv.config.ConfigurationFiles;
+import io.canvass.kv.tasks.CompactionPriority;
 import io.canvass.kv.tasks.OutOfMemoryExit;
 import io.canvass.kv.tools.Kvctl;
 import org.springframework.boot.Banner;
@@ -11,6 +12,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurationExcludeFilter;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.boot.context.TypeExcludeFilter;
 import org.springframework.boot.context.event.ApplicationPreparedEvent;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
 import org.springframework.boot.web.server.context.WebServerPortFileWriter;
 import org.springframework.context.ApplicationEvent;
 import org.springframework.context.ApplicationListener;
@@ -50,6 +52,8 @@ public class CanvassApplication {
             // By now logging is configured, and no bean exists yet.
             if (event instanceof ApplicationPreparedEvent) {
                 OutOfMemoryExit.install();
+            } else if (event instanceof ApplicationStartedEvent) {
+                CompactionPriority.lower();
             }
         });
         application.run(args);

@@ -206,6 +206,15 @@ final class LocalNode implements AutoCloseable {
         return switches;
     }
 
+    /** The nice values of the threads with this name. Linux only. */
+    List<Integer> niceValues(String threadName) {
+        return Shell.run(folder, END_LIMIT, List.of("ps", "-L", "-o", "ni=,comm=", "-p", Long.toString(running().pid()))).out().lines()
+                .map(line -> line.strip().split(" +", 2))
+                .filter(columns -> columns[1].equals(threadName))
+                .map(columns -> Integer.valueOf(columns[0]))
+                .toList();
+    }
+
     boolean isLive() {
         return probes.get(url() + "/livez").status() == 200;
     }

@@ -64,6 +64,14 @@ class RequestCost {
         assertThat(get.switches()).isLessThan(10);
     }
 
+    @Test
+    void compactionsGiveWayToOtherThreads() {
+        for (LocalNode node : cluster.nodes()) {
+            int usual = node.niceValues("VM Thread").getFirst();
+            assertThat(node.niceValues("rocksdb:low")).isNotEmpty().containsOnly(Math.min(usual + 5, 19));
+        }
+    }
+
     private Cost measure(LocalNode node, String method, String body) throws IOException {
         // Warm up first, so that class loading is not counted.
         load(node, method, body, 2);
