@@ -71,8 +71,10 @@
     <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
     <forks.unit>3</forks.unit>
     <forks.integration>3</forks.integration>
+    <!-- Huge pages save a tenth of the CPU time in a virtual machine. Only Linux knows the flag. -->
+    <argLine.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine.pages>
     <!-- With MarkSweepDeadRatio=0, tests that measure the live heap need fewer full collections. -->
-    <argLine.forks>--enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dtest.process=${surefire.forkNumber}</argLine.forks>
+    <argLine.forks>${argLine.pages} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dtest.process=${surefire.forkNumber}</argLine.forks>
   </properties>
 
   <dependencyManagement>
@@ -481,6 +483,9 @@
                 <!-- Avoids full collections while the compiler loads and warms up. -->
                 <arg>-J-XX:ReservedCodeCacheSize=240m</arg>
                 <arg>-J-XX:MetaspaceSize=256m</arg>
+                <arg>-J-XX:+IgnoreUnrecognizedVMOptions</arg>
+                <arg>-J-XX:+UseTransparentHugePages</arg>
+                <arg>-J-Xlog:pagesize=off</arg>
               </compilerArgs>
             </configuration>
           </plugin>

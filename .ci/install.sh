@@ -58,7 +58,7 @@ install_tools() {
     has ps || missing+=(procps)
     has ss || missing+=(iproute2)
     has nft || has /usr/sbin/nft || missing+=(nftables)
-    has prlimit || missing+=(util-linux)
+    { has prlimit && has setsid; } || missing+=(util-linux)
     has chromium-headless-shell || has chromium || has google-chrome || choose_browser
     has node || missing+=(nodejs)
     has npm || missing+=(npm)

@@ -45,6 +45,9 @@ final class Repository {
         flags.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:C1MaxInlineLevel=2", "-XX:ReservedCodeCacheSize=240m"));
         // Spring calls most methods once, so a method handle for each does not pay off.
         flags.add("-Djdk.reflect.useNativeAccessorOnly=true");
+        // Fewer page faults. Only Linux knows the flag for huge pages.
+        flags.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "-XX:+IgnoreUnrecognizedVMOptions",
+                "-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
         return flags;
     }
 
