@@ -1,7 +1,6 @@
 package io.canvass.client;
 
 import java.net.URI;
-import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -9,8 +8,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 
 import org.jspecify.annotations.Nullable;
 
@@ -22,21 +23,24 @@ final class Attempts {
     private static final int PASSED_OVER = 5;
 
     private final Calls calls;
+    private final Request request;
     private final List<Attempt> open = new ArrayList<>();
     /** The number of each route's latest attempt. */
     private final Map<URI, Integer> latest = new HashMap<>();
-    private final Map<URI, Connections.Pool> suspects = new HashMap<>();
+    /** For each route whose connections may be silent, what replaces them. */
+    private final Map<URI, Runnable> suspects = new HashMap<>();
     private final Set<URI> failedSincePause = new HashSet<>();
     private int count;
 
-    Attempts(Calls calls) {
+    Attempts(Calls calls, Request request) {
         this.calls = calls;
+        this.request = request;
     }
 
     /** An attempt is open from the request for its token until its response or failure. */
     static final class Attempt {
         private final URI route;
-        private Connections.@Nullable Pool pool;
+        private Runnable distrust = () -> {};
         private @Nullable CompletableFuture<Reply> exchange;
 
         private Attempt(URI route) {
@@ -84,24 +88,44 @@ final class Attempts {
     private URI nextRoute() {
         List<URI> all = calls.nodes().inOrder();
         return count == 0
-                ? all.get(0)
+                ? (suitsLeader() ? calls.nodes().leader().next().orElse(all.get(0)) : all.get(0))
                 : all.stream().min(Comparator.comparing(this::isBusy).thenComparing(route -> latest.getOrDefault(route, 0))).orElseThrow();
+    }
+
+    /** Reads, watches and waits stay spread over the nodes. */
+    private boolean suitsLeader() {
+        return !request.isRead() && request.isAboutKeys();
     }
 
     private boolean isBusy(URI route) {
         return count - latest.getOrDefault(route, 0) < PASSED_OVER && open.stream().anyMatch(attempt -> attempt.route.equals(route));
     }
 
-    CompletableFuture<Reply> send(Attempt attempt, HttpRequest request) {
-        Connections.Pool suspect = suspects.remove(attempt.route);
-        if (suspect != null) {
-            calls.connections().distrust(suspect);
+    /** @param finished runs on a worker, with the response or the failure */
+    @SuppressWarnings("FutureReturnValueIgnored")
+    void send(Attempt attempt, String secret, BiConsumer<@Nullable Reply, @Nullable Throwable> finished) {
+        Optional.ofNullable(suspects.remove(attempt.route)).ifPresent(Runnable::run);
+        if (calls.sockets().takes(attempt.route, request)) {
+            CompletableFuture<Reply> response = new CompletableFuture<>();
+            // Only a cancellation completes the response on another thread than a worker.
+            response.whenComplete((reply, failure) -> {
+                if (response.isCancelled()) {
+                    calls.execute(() -> finished.accept(reply, failure));
+                } else {
+                    finished.accept(reply, failure);
+                }
+            });
+            calls.sockets().send(attempt.route, request, secret, response);
+            attempt.distrust = () -> calls.sockets().distrust(attempt.route);
+            attempt.exchange = response;
+            return;
         }
-        Connections.Exchange<Reply> exchange = calls.connections().send(request, HttpResponse.BodySubscribers::ofByteArray,
+        Connections.Exchange<Reply> exchange = calls.connections().send(
+                Calls.request(attempt.route, request, secret).build(), HttpResponse.BodySubscribers::ofByteArray,
                 (response, body) -> new Reply(response.statusCode(), response.headers(), body));
-        attempt.pool = exchange.pool();
+        attempt.distrust = () -> calls.connections().distrust(exchange.pool());
         attempt.exchange = exchange.response();
-        return exchange.response();
+        exchange.response().whenCompleteAsync(finished, calls::execute);
     }
 
     boolean isOpen(Attempt attempt) {
@@ -115,8 +139,8 @@ final class Attempts {
 
     /** The attempt's connection was silent or broken. If its route is tried again, that must be on a new connection. */
     void suspect(Attempt attempt) {
-        if (attempt.pool != null) {
-            suspects.put(attempt.route, attempt.pool);
+        if (attempt.isSent()) {
+            suspects.put(attempt.route, attempt.distrust);
             calls.nodes().failed(attempt.route);
         }
     }
@@ -127,7 +151,11 @@ final class Attempts {
     }
 
     /** A node that waited for an election was passed over as slow, and the next in line may be the hung leader. */
-    void answered(Attempt attempt) {
+    void answered(Attempt attempt, Reply reply) {
+        if (suitsLeader()) {
+            reply.headers().firstValue("Kv-Leader").ifPresent(leader ->
+                    calls.nodes().leader().answered(attempt.route, reply.headers().firstValue("Kv-Served-By").orElse(""), leader));
+        }
         if (latest.size() > 1) {
             calls.nodes().prefer(attempt.route);
         }

@@ -70,7 +70,7 @@ final class Call {
         this.request = request;
         this.deadlineNanos = System.nanoTime() + within.toNanos();
         this.patience = calls.nodes().patience(within);
-        this.attempts = new Attempts(calls);
+        this.attempts = new Attempts(calls, request);
     }
 
     /** Cancelling the result closes the call's connections, and no further attempt begins. */
@@ -161,8 +161,7 @@ final class Call {
         }
         cluster.ifPresent(identity -> request.header(Request.CLUSTER, identity));
         try {
-            attempts.send(attempt, Calls.request(attempt.route(), request, secret.join()).build())
-                    .whenCompleteAsync((reply, thrown) -> finished(attempt, since, reply, thrown), calls::execute);
+            attempts.send(attempt, secret.join(), (reply, thrown) -> finished(attempt, since, reply, thrown));
         } catch (RuntimeException e) {
             notSent(attempt, Results.reason(e));
             return;
@@ -229,7 +228,7 @@ final class Call {
             cluster = reply.cluster();
         }
         if (reply.status() < 300) {
-            attempts.answered(attempt);
+            attempts.answered(attempt, reply);
             stop();
             return true;
         }
@@ -309,7 +308,7 @@ final class Call {
             // These errors are not stored under the idempotency key, so an earlier attempt may still have been applied.
             giveUp(withOutcome(refusal));
         } else {
-            attempts.answered(attempt);
+            attempts.answered(attempt, reply);
             giveUp(refusal);
         }
     }

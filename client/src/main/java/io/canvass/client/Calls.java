@@ -23,6 +23,7 @@ final class Calls implements AutoCloseable {
     private static final Duration HOLDER_LIMIT = Duration.ofSeconds(2);
 
     private final Connections connections;
+    private final DirectSockets sockets;
     private final Lanes lanes = new Lanes(this::execute);
     private final Probes probes = new Probes(this);
     private final AtomicInteger watchesInOutage = new AtomicInteger();
@@ -52,6 +53,7 @@ final class Calls implements AutoCloseable {
     Calls(HttpClient.Builder http, Nodes nodes, Supplier<String> token, Duration timeout, CallObserver observer, LongUnaryOperator pauses) {
         this.pauses = pauses;
         this.connections = new Connections(http.executor(this::execute));
+        this.sockets = new DirectSockets(this, nodes, connections.http().sslContext());
         this.observer = observer;
         this.nodes = nodes;
         this.tokens = new Tokens(this, token);
@@ -121,6 +123,10 @@ final class Calls implements AutoCloseable {
 
     Connections connections() {
         return connections;
+    }
+
+    DirectSockets sockets() {
+        return sockets;
     }
 
     Tokens tokens() {
@@ -211,6 +217,7 @@ final class Calls implements AutoCloseable {
         holdings.loseAll();
         inFlight.forEach(Call::clientClosed);
         connections.close();
+        sockets.close();
         workers.shutdown();
     }
 }

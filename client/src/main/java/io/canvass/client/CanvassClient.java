@@ -109,7 +109,7 @@ public final class CanvassClient implements AutoCloseable {
         public CanvassClient build() {
             HttpClient.Builder http = HttpClient.newBuilder()
                     .version(HttpClient.Version.HTTP_1_1)
-                    .connectTimeout(Nodes.PATIENCE.multipliedBy(2));
+                    .connectTimeout(Nodes.CONNECT_TIMEOUT);
             Nodes cluster = new Nodes(nodes, patience);
             if (cluster.anyUsesHttps()) {
                 http.sslContext(DeferredTls.withNames(sslContext, cluster.addresses()));

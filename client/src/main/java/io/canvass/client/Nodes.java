@@ -15,12 +15,15 @@ final class Nodes {
     /** Time without a response after which the next node is tried. */
     static final Duration PATIENCE = Duration.ofSeconds(1);
 
+    static final Duration CONNECT_TIMEOUT = PATIENCE.multipliedBy(2);
+
     private static final int NODES_BEHIND_A_URL = 3;
 
     private final List<URI> urls;
     private final Duration longestPatience;
     private final Addresses addresses;
     private final AtomicReference<URI> preferred;
+    private final LeaderRoute leader;
 
     /** @throws IllegalArgumentException if a URL is not a valid HTTP or HTTPS URL */
     Nodes(List<String> urls) {
@@ -40,6 +43,7 @@ final class Nodes {
         // Each client starts with a random node, so that the nodes share the load.
         this.preferred = new AtomicReference<>(this.urls.get(ThreadLocalRandom.current().nextInt(this.urls.size())));
         this.addresses = new Addresses(resolver, this.urls);
+        this.leader = new LeaderRoute(this.urls, System::nanoTime);
     }
 
     private static URI parse(String url) {
@@ -68,6 +72,14 @@ final class Nodes {
                     + " network alias, or an IP address." + Hints.NODES;
         }
         return "\"" + url + "\" is not a valid node URL. Use a URL such as http://kv-1:8080." + Hints.NODES;
+    }
+
+    List<URI> urls() {
+        return urls;
+    }
+
+    LeaderRoute leader() {
+        return leader;
     }
 
     int size() {
@@ -121,6 +133,7 @@ final class Nodes {
     void failed(URI route) {
         if (isUrl(route)) {
             addresses.failed(route);
+            leader.failed(route);
         }
         URI current = preferred.get();
         List<URI> routes = inOrder();

@@ -3,9 +3,12 @@ package io.canvass.client;
 import java.net.http.HttpHeaders;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** The response to a request. */
 final class Reply {
+    private static final Pattern TIME = Pattern.compile("[0-9]{1,18}");
+
     private final int status;
     private final HttpHeaders headers;
     private final byte[] body;
@@ -43,7 +46,7 @@ final class Reply {
 
     /** The cluster's time when it answered a write. Earlier releases do not send it. */
     Optional<Long> clusterTime() {
-        return headers.firstValue("Kv-Time").filter(value -> value.matches("[0-9]{1,18}")).map(Long::valueOf);
+        return headers.firstValue("Kv-Time").filter(TIME.asMatchPredicate()).map(Long::valueOf);
     }
 
     /** The identity of the cluster that answered. Earlier releases and proxies do not send it. */

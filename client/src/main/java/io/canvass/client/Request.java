@@ -157,6 +157,11 @@ final class Request {
         return repetition == Repetition.NONE;
     }
 
+    /** Whether this reads or writes keys, and does not wait at the node. */
+    boolean isAboutKeys() {
+        return wait.isZero() && (path.startsWith("/v1/kv") || path.startsWith("/v1/counters") || path.equals("/v1/txn"));
+    }
+
     boolean isUrgent() {
         return urgent;
     }

@@ -1,0 +1,194 @@
+package io.canvass.client;
+
+import java.io.IOException;
+import java.net.Proxy;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+
+import javax.net.ssl.SSLContext;
+
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Sends small reads and writes on blocking sockets, each on a worker. The JDK's HTTP client needs several times the CPU time for
+ * them, and this client must not depend on a library. Thread-safe.
+ */
+final class DirectSockets {
+    /** A node can refuse a request without reading its body. A body of this size is written without waiting for the node. */
+    static final int MAX_BODY_BYTES = 16 << 10;
+
+    /** A connection is closed after one to two of these without a request. A node would close it after a minute. */
+    private static final long IDLE_NANOS = TimeUnit.SECONDS.toNanos(15);
+
+    private final Calls calls;
+    private final SSLContext tls;
+    private final Set<URI> routes;
+
+    // Guarded by this.
+    /** For each route, the most recently used first. */
+    private final Map<URI, Deque<DirectSocket>> idle = new HashMap<>();
+
+    private boolean sweepScheduled;
+    private boolean closed;
+
+    DirectSockets(Calls calls, Nodes nodes, SSLContext tls) {
+        this.calls = calls;
+        this.tls = tls;
+        this.routes = nodes.urls().stream().filter(DirectSockets::needsNoSettingOfTheJdk).collect(Collectors.toUnmodifiableSet());
+    }
+
+    private static boolean needsNoSettingOfTheJdk(URI url) {
+        ProxySelector proxies = ProxySelector.getDefault();
+        return (proxies == null || proxies.select(url).stream().allMatch(proxy -> proxy.type() == Proxy.Type.DIRECT))
+                && System.getProperty("jdk.internal.httpclient.disableHostnameVerification") == null
+                && url.toString().equals(url.toASCIIString());
+    }
+
+    /** Everything else goes through the JDK's client, which also rejects invalid headers. */
+    boolean takes(URI route, Request request) {
+        if (!routes.contains(route) || !request.isAboutKeys() || request.body().length > MAX_BODY_BYTES) {
+            return false;
+        }
+        for (Map.Entry<String, String> header : request.headers().entrySet()) {
+            if (!isPlainName(header.getKey()) || !isPrintable(header.getValue())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    private static boolean isPlainName(String name) {
+        return !name.isEmpty() && isPrintable(name) && name.indexOf(':') < 0 && name.indexOf(' ') < 0
+                && !name.equalsIgnoreCase("Host") && !name.equalsIgnoreCase("Content-Length");
+    }
+
+    private static boolean isPrintable(String text) {
+        for (int i = 0; i < text.length(); i++) {
+            if (text.charAt(i) < ' ' || text.charAt(i) > '~') {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** @param response completes on a worker. Cancelling it closes the connection */
+    void send(URI route, Request request, String secret, CompletableFuture<Reply> response) {
+        request.beginAttempt();
+        byte[] bytes = encode(route, request, secret);
+        calls.execute(() -> {
+            try {
+                response.complete(exchange(route, bytes, response));
+            } catch (IOException | RuntimeException | Error e) {
+                response.completeExceptionally(e);
+            }
+        });
+    }
+
+    private static byte[] encode(URI route, Request request, String secret) {
+        StringBuilder text = new StringBuilder(512).append(request.method()).append(' ').append(route.getRawPath()).append(request.target());
+        boolean usualPort = route.getPort() == (route.getScheme().equals("https") ? 443 : 80);
+        text.append(" HTTP/1.1\r\nHost: ").append(usualPort ? route.getHost() : route.getRawAuthority());
+        text.append("\r\nUser-Agent: canvass-client");
+        request.headers().forEach((name, value) -> text.append("\r\n").append(name).append(": ").append(value));
+        if (!secret.isEmpty()) {
+            text.append("\r\nAuthorization: Bearer ").append(secret);
+        }
+        if (!request.isRead()) {
+            text.append("\r\nContent-Length: ").append(request.body().length);
+        }
+        byte[] headers = text.append("\r\n\r\n").toString().getBytes(StandardCharsets.ISO_8859_1);
+        return ByteBuffer.allocate(headers.length + request.body().length).put(headers).put(request.body()).array();
+    }
+
+    private Reply exchange(URI route, byte[] request, CompletableFuture<Reply> response) throws IOException {
+        DirectSocket socket = take(route);
+        // A late cancellation must not close a connection that another call has taken.
+        AtomicBoolean inUse = new AtomicBoolean(true);
+        CompletableFuture<?> unused = response.whenComplete((reply, failure) -> {
+            if (inUse.getAndSet(false)) {
+                socket.close();
+            }
+        });
+        if (!socket.isConnected()) {
+            socket.connect(route, tls);
+        }
+        Reply reply = socket.exchange(request);
+        if (socket.isReusable() && inUse.getAndSet(false)) {
+            keep(route, socket);
+        }
+        return reply;
+    }
+
+    private DirectSocket take(URI route) throws IOException {
+        for (DirectSocket socket = poll(route); socket != null; socket = poll(route)) {
+            if (socket.isQuiet()) {
+                return socket;
+            }
+            socket.close();
+        }
+        return new DirectSocket();
+    }
+
+    private synchronized @Nullable DirectSocket poll(URI route) {
+        Deque<DirectSocket> sockets = idle.get(route);
+        return sockets == null ? null : sockets.pollFirst();
+    }
+
+    private synchronized void keep(URI route, DirectSocket socket) {
+        if (closed) {
+            socket.close();
+        } else {
+            idle.computeIfAbsent(route, key -> new ArrayDeque<>()).addFirst(socket);
+            scheduleSweep();
+        }
+    }
+
+    private void scheduleSweep() {
+        if (!sweepScheduled && !idle.isEmpty()) {
+            sweepScheduled = true;
+            try {
+                Future<?> unused = calls.timer().schedule(this::sweep, IDLE_NANOS, TimeUnit.NANOSECONDS);
+            } catch (RejectedExecutionException e) {
+                // The client is closing, which closes the connections.
+            }
+        }
+    }
+
+    private synchronized void sweep() {
+        for (Deque<DirectSocket> sockets : idle.values()) {
+            while (!sockets.isEmpty() && sockets.getLast().idleNanos() >= IDLE_NANOS) {
+                sockets.removeLast().close();
+            }
+        }
+        idle.values().removeIf(Deque::isEmpty);
+        sweepScheduled = false;
+        scheduleSweep();
+    }
+
+    /** Closes the route's idle connections, because a load balancer or a firewall may have silenced them all. */
+    synchronized void distrust(URI route) {
+        Deque<DirectSocket> sockets = idle.remove(route);
+        if (sockets != null) {
+            sockets.forEach(DirectSocket::close);
+        }
+    }
+
+    /** Each call closes the connections that it is using. */
+    synchronized void close() {
+        closed = true;
+        routes.forEach(this::distrust);
+    }
+}

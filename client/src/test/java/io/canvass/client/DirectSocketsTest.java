@@ -1,0 +1,135 @@
+package io.canvass.client;
+
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.net.ProxySelector;
+import java.net.URI;
+import java.nio.file.Path;
+import java.security.KeyStore;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManagerFactory;
+
+import com.sun.net.httpserver.HttpsConfigurator;
+import com.sun.net.httpserver.HttpsServer;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+class DirectSocketsTest {
+    private static final FakeNode.Behaviour WRITTEN = FakeNode.answers(200, "{\"revision\":7}");
+
+    private static CanvassClient.Builder patient(String url) {
+        return CanvassClient.builder().nodes(url).timeout(Duration.ofMinutes(3)).patience(Duration.ofMinutes(1));
+    }
+
+    @Test
+    void smallWritesShareAConnectionAndLookLikeLargeOnes() {
+        List<Integer> ports = new CopyOnWriteArrayList<>();
+        List<String> targets = new CopyOnWriteArrayList<>();
+        try (FakeNode node = new FakeNode(exchange -> {
+                    ports.add(exchange.getRemoteAddress().getPort());
+                    targets.add(exchange.getRequestHeaders().getFirst("Host") + exchange.getRequestURI());
+                    WRITTEN.answer(exchange);
+                });
+                CanvassClient client = patient(node.url() + "/store/").token("secret").build()) {
+            client.put("k", new byte[0]);
+            client.put("k", new byte[DirectSockets.MAX_BODY_BYTES]);
+            client.put("k", new byte[DirectSockets.MAX_BODY_BYTES + 1]);
+
+            assertThat(ports.get(1)).isEqualTo(ports.get(0)).isNotEqualTo(ports.get(2));
+            assertThat(targets).containsOnly(URI.create(node.url()).getAuthority() + "/store/v1/kv/k");
+            assertThat(node.requests().get(1).keySet()).isEqualTo(node.requests().get(2).keySet());
+        }
+    }
+
+    @Test
+    void theCertificateMustNameTheHost(@TempDir Path folder) throws Exception {
+        SSLContext tls = selfSigned(folder.resolve("node.p12"));
+        HttpsServer server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
+        List<Integer> ports = new CopyOnWriteArrayList<>();
+        server.setHttpsConfigurator(new HttpsConfigurator(tls));
+        server.createContext("/", exchange -> {
+            ports.add(exchange.getRemoteAddress().getPort());
+            exchange.getRequestBody().readAllBytes();
+            WRITTEN.answer(exchange);
+        });
+        server.start();
+        try (CanvassClient named = patient("https://localhost:" + server.getAddress().getPort()).sslContext(tls).build();
+                CanvassClient unnamed = patient("https://127.0.0.1:" + server.getAddress().getPort()).sslContext(tls).build()) {
+            assertThatThrownBy(() -> unnamed.put("k", "v")).isInstanceOfSatisfying(CanvassException.class, failure -> assertThat(failure)
+                    .extracting(CanvassException::type, CanvassException::outcome)
+                    .containsExactly("untrusted-certificate", CanvassException.Outcome.NOT_APPLIED));
+            named.put("k", "v");
+            named.put("k", "v");
+
+            assertThat(ports).hasSize(2).containsOnly(ports.get(0));
+        } finally {
+            server.stop(0);
+        }
+    }
+
+    private static SSLContext selfSigned(Path file) throws Exception {
+        String password = "test-only";
+        Process keytool = new ProcessBuilder(System.getProperty("java.home") + "/bin/keytool", "-genkeypair", "-keyalg", "EC",
+                "-dname", "CN=node", "-ext", "san=dns:localhost", "-keystore", file.toString(), "-storepass", password).start();
+        assertThat(keytool.waitFor()).isZero();
+        KeyStore store = KeyStore.getInstance(file.toFile(), password.toCharArray());
+        KeyManagerFactory keys = KeyManagerFactory.getInstance("PKIX");
+        keys.init(store, password.toCharArray());
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(store);
+        SSLContext tls = SSLContext.getInstance("TLS");
+        tls.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        return tls;
+    }
+
+    @Test
+    void theJvmsProxyIsUsed() {
+        ProxySelector original = ProxySelector.getDefault();
+        try (FakeNode node = new FakeNode(WRITTEN);
+                FakeNode proxy = new FakeNode(WRITTEN)) {
+            ProxySelector.setDefault(ProxySelector.of(new InetSocketAddress(InetAddress.getLoopbackAddress(), URI.create(proxy.url()).getPort())));
+            try (CanvassClient client = patient(node.url()).build()) {
+                client.put("k", "v");
+            }
+
+            assertThat(proxy.requests()).hasSize(1);
+            assertThat(node.requests()).isEmpty();
+        } finally {
+            ProxySelector.setDefault(original);
+        }
+    }
+
+    @Test
+    void anObserversHeaderCannotAddALine() {
+        CallObserver observer = (method, resource, headers) -> {
+            headers.put("baggage", "a\r\nIf-Match: *");
+            return result -> {};
+        };
+        try (FakeNode node = new FakeNode(WRITTEN);
+                CanvassClient client = patient(node.url()).observer(observer).build()) {
+            assertThatThrownBy(() -> client.put("k", "v")).hasCauseInstanceOf(IllegalArgumentException.class);
+            assertThat(node.requests()).isEmpty();
+        }
+    }
+
+    @Test
+    void aWriteIsNotSentOnAConnectionThatTheNodeHasClosed() {
+        FakeNode node = new FakeNode(WRITTEN);
+        try (CanvassClient client = patient(node.url()).timeout(Duration.ofSeconds(3)).build()) {
+            try (node) {
+                client.put("k", "v");
+            }
+
+            assertThatThrownBy(() -> client.put("k", "v")).isInstanceOfSatisfying(
+                    UnavailableException.class, failure -> assertThat(failure.outcome()).isEqualTo(CanvassException.Outcome.NOT_APPLIED));
+        }
+    }
+}
