@@ -23,7 +23,15 @@ final class LogSender {
     }
 
     void pumpAll() {
-        leader.peers().forEach(this::pump);
+        boolean noticeNeeded = false;
+        for (Progress peer : leader.peers()) {
+            pump(peer);
+            noticeNeeded |= lacksCommit(peer);
+        }
+        if (!noticeNeeded) {
+            // Appends have carried the commit index. The next commit gets the whole delay again.
+            commitNoticeNanos = Outcome.NEVER;
+        }
     }
 
     /** Sends the peer as much as its mode and the in-flight limits allow. */

@@ -19,6 +19,9 @@ final class SharedLoop {
     /** What a pass returns when it was the last. */
     static final long ENDED = Long.MIN_VALUE;
 
+    /** A timer that is due within this time follows the deadline in both directions. */
+    private static final long SOON_NANOS = 20_000_000;
+
     private final ScheduledExecutorService loop;
     private final Inbox inbox;
     private final LongSupplier pass;
@@ -82,8 +85,8 @@ final class SharedLoop {
         long waitNanos = deadlineNanos - System.nanoTime();
         if (waitNanos <= 0 || !inbox.isEmpty()) {
             wake();
-        } else if (timer == null || deadlineNanos - timerNanos < 0) {
-            // A timer that is too early stays, because an empty pass costs less than a new timer after every pass.
+        } else if (timer == null || deadlineNanos - timerNanos < 0 || timerNanos - System.nanoTime() < SOON_NANOS) {
+            // A distant timer that is too early stays, because a rare empty pass costs less than a new timer after every pass.
             if (timer != null) {
                 timer.cancel(false);
             }

@@ -84,6 +84,7 @@ class LeaderReplicationTest {
         assertThat(replica.deadline()).isEqualTo(ELECTED + 2 * delay);
         assertThat(sentTo(N2, Message.AppendRequest.class, replica.propose(2, "x")))
                 .containsExactly(leads(N2, 1, at(5, 5), 5, ELECTED + delay, entry(6)));
+        assertThat(replica.deadline()).as("no timer is left to cut the next delay short").isEqualTo(ELECTED + HEARTBEAT);
         assertThat(replica.timeReached(ELECTED + 2 * delay)).as("the append carried the commit index").isEmpty();
         assertThat(replica.deadline()).isEqualTo(ELECTED + HEARTBEAT);
     }
