@@ -30,6 +30,7 @@ final class Cursor implements AutoCloseable {
     private final ReadOptions unbounded;
     private final KeySpan span;
     private final @Nullable Shortcuts shortcuts;
+    private final boolean stopsAtLongRun;
     private final Slice start;
     private final @Nullable Slice end;
     private final ReadOptions bounded;
@@ -37,6 +38,12 @@ final class Cursor implements AutoCloseable {
     private byte @Nullable [] key;
 
     Cursor(RocksDB rocks, ColumnFamilyHandle family, ReadOptions options, KeySpan span, @Nullable Shortcuts shortcuts) {
+        this(rocks, family, options, span, shortcuts, shortcuts != null);
+    }
+
+    /** @param stopsAtLongRun without shortcuts, the cursor then becomes invalid, although rows may follow */
+    Cursor(RocksDB rocks, ColumnFamilyHandle family, ReadOptions options, KeySpan span, @Nullable Shortcuts shortcuts, boolean stopsAtLongRun) {
+        this.stopsAtLongRun = stopsAtLongRun;
         this.rocks = rocks;
         this.family = family;
         this.unbounded = options;
@@ -48,7 +55,7 @@ final class Cursor implements AutoCloseable {
         if (end != null) {
             bounded.setIterateUpperBound(end);
         }
-        if (shortcuts != null) {
+        if (stopsAtLongRun) {
             bounded.setMaxSkippableInternalKeys(LONG_RUN);
         }
         rows = rocks.newIterator(family, bounded);
@@ -130,7 +137,7 @@ final class Cursor implements AutoCloseable {
         return rows.value(beginning);
     }
 
-    /** Returns false if RocksDB gave up the move at a long run of deleted rows. */
+    /** Returns false if RocksDB gave up the move at a long run of deleted rows, and a jump must finish it. */
     private boolean arrived() {
         key = rows.isValid() ? rows.key() : null;
         try {
@@ -139,8 +146,8 @@ final class Cursor implements AutoCloseable {
             }
             return true;
         } catch (RocksDBException e) {
-            if (shortcuts != null && e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
-                return false;
+            if (stopsAtLongRun && e.getStatus() != null && e.getStatus().getCode() == Status.Code.Incomplete) {
+                return shortcuts == null;
             }
             throw Database.cannotRead(e);
         }

@@ -330,6 +330,11 @@ final class Database implements AutoCloseable {
         return new Cursor(rocks, family, options, span, null);
     }
 
+    /** Opens a cursor that becomes invalid at a long run of deleted rows. */
+    Cursor cursorUntilLongRun(ColumnFamilyHandle family, ReadOptions options, KeySpan span) {
+        return new Cursor(rocks, family, options, span, null, true);
+    }
+
     /**
      * Opens a cursor over current keys. It jumps over long runs of deleted keys that an earlier cursor has stepped over.
      *

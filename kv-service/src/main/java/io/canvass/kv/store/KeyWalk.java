@@ -40,11 +40,13 @@ abstract sealed class KeyWalk implements AutoCloseable {
         private final Database database;
         private final ReadOptions options;
         private final Cursor index;
+        private final AscendingValues values;
 
         Current(Database database, ReadView view, KeySpan span) {
             this.database = database;
             this.options = view.options();
             index = view.keys(span);
+            values = new AscendingValues(database, options, span);
         }
 
         @Override
@@ -84,7 +86,7 @@ abstract sealed class KeyWalk implements AutoCloseable {
 
         @Override
         StoredValue entry() {
-            return Reads.existing(database, options, Bytes.wrap(index.key()), state());
+            return values.read(Bytes.wrap(index.key()), state());
         }
 
         @Override
@@ -100,6 +102,7 @@ abstract sealed class KeyWalk implements AutoCloseable {
         @Override
         public void close() {
             index.close();
+            values.close();
         }
     }
 
