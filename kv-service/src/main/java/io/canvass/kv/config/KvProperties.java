@@ -244,7 +244,8 @@ public record KvProperties(
      *     restarted. Otherwise they wait for the election timeout
      * @param heartbeatInterval Time between the heartbeats of an idle leader. At most half the election timeout
      * @param commitDelay How long the leader waits for another message to carry a new commit index before it sends the
-     *     index separately
+     *     index separately. Under steady load, a follower that the majority does not need waits up to five times as long for
+     *     entries
      * @param diskStallLimit How long a write may wait for the disk before the leader resigns
      * @param protocolVersion Highest peer protocol version to use. Version 1 adds Pre-Vote. Version 2 adds member
      *     metadata. Version 3 adds commands other than put and delete. Version 4 adds roles. Version 5 lets a

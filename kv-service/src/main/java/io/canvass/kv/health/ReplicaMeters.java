@@ -25,6 +25,7 @@ final class ReplicaMeters implements RaftListener {
     private final Timer readIndex;
     private final Timer leaderless;
     private final Timer failover;
+    private final Counter messages;
     private final Map<Election.Cause, Counter> elections = new EnumMap<>(Election.Cause.class);
     private final Map<SnapshotEnding, Counter> sent;
     private final Map<SnapshotEnding, Counter> taken;
@@ -53,6 +54,9 @@ final class ReplicaMeters implements RaftListener {
                             .description("Completed elections seen by this node, by cause")
                             .register(registry));
         }
+        messages = Counter.builder("kv.raft.messages.sent")
+                .description("Raft requests and responses for peers, without the parts of snapshots")
+                .register(registry);
         sent = snapshots(registry, "sent");
         taken = snapshots(registry, "taken");
     }
@@ -77,6 +81,11 @@ final class ReplicaMeters implements RaftListener {
 
     private static String lower(Enum<?> name) {
         return name.name().toLowerCase(Locale.ROOT);
+    }
+
+    @Override
+    public void messageSent() {
+        messages.increment();
     }
 
     @Override

@@ -40,8 +40,10 @@ class RequestCost {
      * @param calls system calls that read or write
      * @param followerCalls the same on both followers, where most of them pass a message to a socket or to another thread
      * @param switches voluntary context switches of all nodes
+     * @param messages Raft requests and responses of all nodes
      */
-    private record Cost(double allocatedBytes, double calls, double syncs, double fastShare, double followerCalls, double switches) {}
+    private record Cost(
+            double allocatedBytes, double calls, double syncs, double fastShare, double followerCalls, double switches, double messages) {}
 
     @Test
     void aRequestStaysWithinItsBudget() throws IOException {
@@ -56,12 +58,14 @@ class RequestCost {
         assertThat(1 / put.syncs()).as("entries per sync").isBetween(3.0, (double) CONNECTIONS);
         assertThat(put.followerCalls()).isStrictlyBetween(0.0, 5.0);
         assertThat(put.switches()).isLessThan(15);
+        assertThat(put.messages()).isStrictlyBetween(0.0, 2.0);
         assertThat(get.fastShare()).isGreaterThan(0.9);
         assertThat(get.allocatedBytes()).isBetween(256.0, 16_000.0);
         assertThat(get.calls()).isBetween(2.0, 6.0);
         assertThat(get.syncs()).isLessThan(0.01);
         assertThat(get.followerCalls()).isStrictlyBetween(0.0, 3.0);
         assertThat(get.switches()).isLessThan(10);
+        assertThat(get.messages()).isStrictlyBetween(0.0, 1.0);
     }
 
     @Test
@@ -85,7 +89,8 @@ class RequestCost {
                 (after.syncs() - before.syncs()) / REQUESTS,
                 (after.fastShare() - before.fastShare()) / REQUESTS,
                 (after.followerCalls() - before.followerCalls()) / REQUESTS,
-                (after.switches() - before.switches()) / REQUESTS);
+                (after.switches() - before.switches()) / REQUESTS,
+                (after.messages() - before.messages()) / REQUESTS);
     }
 
     private static void load(LocalNode node, String method, String body, int rounds) throws IOException {
@@ -112,15 +117,14 @@ class RequestCost {
 
     /** The JVM reports allocations at each young collection, which adds an error of up to 4 KB per request. */
     private Cost totals(LocalNode node) throws IOException {
-        String metrics;
-        try (Http patient = new Http(LocalNode.START_LIMIT)) {
-            metrics = patient.get(node.url() + "/actuator/prometheus").body();
-        }
+        String metrics = metrics(node);
+        double messages = 0;
         long followerCalls = 0;
         long switches = 0;
         for (LocalNode each : cluster.nodes()) {
             followerCalls += each.url().equals(node.url()) ? 0 : each.readAndWriteCalls();
             switches += each.voluntarySwitches();
+            messages += value(metrics(each), "kv_raft_messages_sent_total");
         }
         return new Cost(
                 value(metrics, "jvm_gc_memory_allocated_bytes_total"),
@@ -128,7 +132,14 @@ class RequestCost {
                 value(metrics, "kv_raft_append_fsync_seconds_count"),
                 value(metrics, "kv_http_fast_requests_total"),
                 (double) followerCalls,
-                (double) switches);
+                (double) switches,
+                messages);
+    }
+
+    private static String metrics(LocalNode node) {
+        try (Http patient = new Http(LocalNode.START_LIMIT)) {
+            return patient.get(node.url() + "/actuator/prometheus").body();
+        }
     }
 
     private static double value(String metrics, String name) {

@@ -58,6 +58,7 @@ final class CoreLoop implements Runnable {
 
     private final List<Effect.Persist> writes = new ArrayList<>();
     private final Outbox outbox;
+    private final Pacer pacer;
     private final ClientRequests clients;
     private final MemberRequests operators = new MemberRequests();
     private final Connections connections;
@@ -102,7 +103,8 @@ final class CoreLoop implements Runnable {
         this.clients = new ClientRequests(applier, listener, this::now, host);
         this.store = store;
         this.transport = transport;
-        this.outbox = new Outbox(transport, snapshots);
+        this.outbox = new Outbox(transport, snapshots, listener);
+        this.pacer = new Pacer(config.raft(), outbox::add);
         this.connections = connections;
         this.membership = new RemovalNotifier(applier, board, listener);
         this.journal = new ElectionJournal(
@@ -155,7 +157,8 @@ final class CoreLoop implements Runnable {
             LOG.error("Internal invariant violated, stopping the replica", e);
             halt("Internal invariant violated: " + e.getMessage());
         }
-        return ended ? SharedLoop.ENDED : Math.min(MAX_WAIT_NANOS, Math.min(nextDeadline, earlyPreVote.deadlineNanos()) - now());
+        long deadline = Math.min(nextDeadline, Math.min(earlyPreVote.deadlineNanos(), pacer.deadlineNanos()));
+        return ended ? SharedLoop.ENDED : Math.min(MAX_WAIT_NANOS, deadline - now());
     }
 
     private void start() {
@@ -254,8 +257,10 @@ final class CoreLoop implements Runnable {
             snapshots.take(in, part);
             return;
         }
-        step(new Input.Received(now(), in.from(), in.lane(), in.correlation(), in.message()));
-        board.heard(in.from(), now());
+        long now = now();
+        pacer.received(in.from(), in.message(), now);
+        step(new Input.Received(now, in.from(), in.lane(), in.correlation(), in.message()));
+        board.heard(in.from(), now);
         if (in.message() instanceof Message.SnapshotResponse response) {
             snapshots.answered(in.from(), response);
         }
@@ -380,7 +385,7 @@ final class CoreLoop implements Runnable {
                     compaction.wrote(write.log());
                 }
             }
-            case Effect.Send send -> outbox.add(send);
+            case Effect.Send send -> pacer.send(send, now());
             case Effect.ReadLog read -> readLog(read);
             case Effect.Apply apply -> {
                 apply(apply);
@@ -397,6 +402,7 @@ final class CoreLoop implements Runnable {
                 board.publish(core, now());
                 listener.roleChanged(changed.role(), changed.epoch(), changed.leader());
                 if (changed.role() != RoleName.LEADER) {
+                    pacer.clear();
                     commits.forget();
                     snapshots.endAll();
                 }
@@ -446,6 +452,9 @@ final class CoreLoop implements Runnable {
             writes.clear();
         }
         snapshots.writeNote();
+        if (core.role() instanceof Role.Leader) {
+            pacer.review(core.configuration(), now());
+        }
         outbox.flush();
         clients.count();
     }

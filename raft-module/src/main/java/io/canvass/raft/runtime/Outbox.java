@@ -16,12 +16,14 @@ import org.jspecify.annotations.Nullable;
 final class Outbox {
     private final Transport transport;
     private final @Nullable Snapshots snapshots;
+    private final RaftListener listener;
     private final List<Effect.Send> sends = new ArrayList<>();
     private final Deque<Effect.Send> held = new ArrayDeque<>();
     private long durableToken;
     private volatile int heldCount;
 
-    Outbox(Transport transport, @Nullable Snapshots snapshots) {
+    Outbox(Transport transport, @Nullable Snapshots snapshots, RaftListener listener) {
+        this.listener = listener;
         this.transport = transport;
         this.snapshots = snapshots;
     }
@@ -70,6 +72,7 @@ final class Outbox {
                 ? snapshots.completed(response)
                 : send.message();
         transport.send(send.to(), send.lane(), send.correlation(), message);
+        listener.messageSent();
     }
 
     void clear() {

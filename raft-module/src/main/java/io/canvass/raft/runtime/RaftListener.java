@@ -55,6 +55,9 @@ public interface RaftListener {
     /** A batch of reads received its read index after waiting for {@code nanos}. */
     default void readConfirmed(long nanos) {}
 
+    /** A request or response was passed to the transport. The parts of snapshots do not count. */
+    default void messageSent() {}
+
     /** The current configuration changed. Also called at startup. */
     default void membersChanged(Configuration configuration) {}
 

@@ -61,6 +61,11 @@ final class RaftListeners implements RaftListener {
     }
 
     @Override
+    public void messageSent() {
+        all.forEach(RaftListener::messageSent);
+    }
+
+    @Override
     public void membersChanged(Configuration configuration) {
         all.forEach(each -> each.membersChanged(configuration));
     }

@@ -9,6 +9,7 @@ import io.canvass.raft.core.CoreStatus;
 import io.canvass.raft.core.Effect;
 import io.canvass.raft.core.Input;
 import io.canvass.raft.core.Message;
+import io.canvass.raft.core.ReplicaKey;
 import io.canvass.raft.core.Role;
 import io.canvass.raft.core.RoundId;
 import io.canvass.raft.core.VoteRefusal;
@@ -31,6 +32,9 @@ final class RareEvents implements Observer {
     /** For each replica, the round that was open when it heard from a leader. */
     private final Map<Integer, RoundId> endedByContact = new HashMap<>();
 
+    /** The append with entries that the core made last for each peer. */
+    private final Map<ReplicaKey, Effect.Send> newestAppends = new HashMap<>();
+
     RareEvents(Simulation simulation) {
         this.simulation = simulation;
         this.tally = simulation.tally();
@@ -38,9 +42,15 @@ final class RareEvents implements Observer {
 
     @Override
     public void sent(SimulatedReplica from, Effect.Send send) {
+        tally.count(Tally.Count.MESSAGES_SENT);
         if (send.message() instanceof Message.AppendRequest append) {
             int peer = simulation.replica(send.to().nodeId()).number();
             sessions.merge(new Way(from.number(), from.life(), peer), append.session(), Math::max);
+            Effect.Send made = newestAppends.get(send.to());
+            if (made != null && made.correlation() == send.correlation() && made.message() instanceof Message.AppendRequest part
+                    && part.epoch() == append.epoch() && part.entries().size() < append.entries().size()) {
+                tally.count(Tally.Count.APPENDS_JOINED);
+            }
         } else if (send.message() instanceof Message.VoteResponse answer
                 && answer.preVote()
                 && answer.refusal() == VoteRefusal.JUST_STARTED) {
@@ -50,6 +60,11 @@ final class RareEvents implements Observer {
 
     @Override
     public void stepped(Step step) {
+        for (Effect effect : step.outcome().effects()) {
+            if (effect instanceof Effect.Send send && send.message() instanceof Message.AppendRequest append && !append.entries().isEmpty()) {
+                newestAppends.put(send.to(), send);
+            }
+        }
         snapshots(step);
         if (!(step.input() instanceof Input.Received received)) {
             return;

@@ -79,7 +79,19 @@ record RunOptions(
             long slowestReadNanos,
             long slowestApplyNanos,
             long clientPauseNanos,
-            int driftPermille) {}
+            int driftPermille) {
+        static final long STEADY_PAUSE_NANOS = TIMEOUT_NANOS / 40;
+
+        /** All clients call the leader, often enough that it joins the appends for its spare followers. */
+        Pace withSteadyLoad() {
+            return new Pace(
+                    heartbeatNanos, TIMEOUT_NANOS / 100, slowestSyncNanos, slowestReadNanos, slowestApplyNanos, STEADY_PAUSE_NANOS, driftPermille);
+        }
+
+        boolean hasSteadyLoad() {
+            return clientPauseNanos == STEADY_PAUSE_NANOS;
+        }
+    }
 
     /**
      * @param maxTailBytes the log cache size; a small value forces disk reads for lagging peers
@@ -264,7 +276,7 @@ record RunOptions(
                 pace.heartbeatNanos(),
                 pace.commitDelayNanos(),
                 bounds.maxAppendBytes(),
-                4,
+                pace.hasSteadyLoad() ? 64 : 4,
                 4 * bounds.maxAppendBytes(),
                 bounds.maxUncommittedBytes(),
                 bounds.maxPendingReads(),

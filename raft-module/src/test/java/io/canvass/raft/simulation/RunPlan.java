@@ -14,6 +14,8 @@ import java.util.TreeSet;
  */
 record RunPlan(
         long seed, PlantedFault planted, int size, Set<Integer> leftOut, boolean calmWeather, boolean trueClocks) {
+    private static final int RUNS_PER_STEADY_LOAD = 50;
+
     RunPlan {
         leftOut = Set.copyOf(leftOut);
     }
@@ -43,6 +45,9 @@ record RunPlan(
     /** Draws the options. This must be the first use of the seed's generator. */
     RunOptions draw(SplittableRandom random) {
         RunOptions drawn = RunOptions.draw(random, planted, size);
+        if (seed % RUNS_PER_STEADY_LOAD == RUNS_PER_STEADY_LOAD - 1) {
+            drawn = drawn.with(drawn.pace().withSteadyLoad());
+        }
         if (calmWeather) {
             drawn = drawn.with(Network.Weather.CALM);
         }

@@ -12,6 +12,8 @@ import io.canvass.raft.core.RoundSummary;
 final class Tally implements Observer {
     enum Count {
         STEPS,
+        MESSAGES_SENT,
+        APPENDS_JOINED,
         PROSPECTIVE,
         CANDIDATE_BY_ROUND,
         CANDIDATE_BY_TRANSFER,

@@ -1,0 +1,73 @@
+package io.canvass.raft.simulation;
+
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static io.canvass.raft.simulation.Scenario.T;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** One caller writes without a pause to three voters, with a quick network and the default commit delay. */
+class SteadyLoadScenariosTest {
+    private static final long INTERVAL = T / 100;
+    private static final long HOP = T / 5000;
+    private static final int WRITES = 200;
+
+    private final Scenario cluster = new Scenario(RunOptions.calm(3)
+            .with(Network.Weather.settled(HOP))
+            .with(new RunOptions.Pace(T / 10, T / 500, HOP, RunOptions.QUICK_READ_NANOS, 0, RunOptions.Pace.STEADY_PAUSE_NANOS, 0)));
+    private final SimulatedReplica leader = cluster.steadyLeader();
+    private final SimulatedReplica needed = cluster.simulation.replica((leader.number() + 1) % 3);
+    private final SimulatedReplica spare = cluster.simulation.replica((leader.number() + 2) % 3);
+
+    @Test
+    void aWriteTakesLittleMoreThanOneAppendAndItsResponse() {
+        write(WRITES);
+        long before = cluster.count(Tally.Count.MESSAGES_SENT);
+
+        write(WRITES);
+
+        assertThat(cluster.count(Tally.Count.MESSAGES_SENT) - before).isBetween(2L * WRITES, 5L * WRITES / 2);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {WRITES, WRITES + 1, WRITES + 2})
+    void aVoterThatHangsCostsOneIntervalOnce(int before) {
+        write(before);
+        needed.pause();
+
+        assertThat(write(2)).isLessThan(INTERVAL + 10 * HOP);
+        assertThat(write(10)).isLessThan(INTERVAL);
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {WRITES, WRITES + 1, WRITES + 2})
+    void theSpareFollowerSoonLearnsOfTheLastWrite(int writes) {
+        write(writes);
+
+        cluster.simulation.runFor(2 * INTERVAL + 10 * HOP);
+
+        assertThat(spare.core().status().commitIndex()).isEqualTo(leader.core().status().commitIndex());
+    }
+
+    @Test
+    void theFirstInLineReplacesAKilledLeader() {
+        write(WRITES);
+        leader.kill();
+
+        cluster.simulation.runFor(T / 20);
+
+        assertThat(cluster.leader()).isSameAs(needed);
+    }
+
+    /** Returns the time that the writes took. */
+    private long write(int count) {
+        long begun = cluster.simulation.now();
+        for (int i = 0; i < count; i++) {
+            long index = leader.core().status().end().index() + 1;
+            cluster.simulation.clients().propose(leader, 1);
+            assertThat(cluster.simulation.runUntil(() -> cluster.simulation.clients().isAcknowledged(index), T)).isTrue();
+        }
+        return cluster.simulation.now() - begun;
+    }
+}
