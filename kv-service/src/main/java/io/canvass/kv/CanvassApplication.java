@@ -39,6 +39,8 @@ public class CanvassApplication {
             System.exit(Kvctl.run(args));
         }
         shortenDnsCaching();
+        // Netty would record a stack trace for one buffer in 128.
+        System.getProperties().putIfAbsent("io.grpc.netty.shaded.io.netty.leakDetection.level", "disabled");
         SpringApplication application = new SpringApplication(CanvassApplication.class);
         application.setBannerMode(Banner.Mode.OFF);
         // StartLine logs a shorter summary.

@@ -33,6 +33,16 @@ final class TrainingCluster implements AutoCloseable {
     /** Machine code in a cache crashes a processor that has fewer features than this one (JDK-8388703). */
     private static final List<String> NO_MACHINE_CODE = List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching");
 
+    /**
+     * A node compiles each method as the training did. These are busy only during the start, which optimizing them would slow
+     * down.
+     */
+    private static final String START_UP_CODE = """
+            [{match: ["org/springframework/*.*", "org/hibernate/*.*", "jdk/internal/classfile/*.*", "jdk/internal/constant/*.*",
+                      "jdk/internal/loader/*.*", "java/lang/classfile/*.*", "java/lang/constant/*.*", "java/util/jar/*.*",
+                      "java/util/zip/Zip*.*", "sun/reflect/*.*", "sun/net/www/*.*", "sun/util/locale/*.*"],
+              c2: {Exclude: true}}]""";
+
     private final Path cache;
     private final Path folder;
     private final String adminToken = UUID.randomUUID().toString();
@@ -64,10 +74,12 @@ final class TrainingCluster implements AutoCloseable {
         String voters = IntStream.range(0, count)
                 .mapToObj(node -> nodeId(node) + "@127.0.0.1:" + ports.get(1 + node))
                 .collect(Collectors.joining(","));
+        Path directives = Files.writeString(folder.resolve("directives.json"), START_UP_CODE);
         for (int node = 0; node < count; node++) {
             List<String> command = new ArrayList<>(List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
             command.addAll(LESS_INLINING);
             command.addAll(NO_MACHINE_CODE);
+            command.add("-XX:CompilerDirectivesFile=" + directives);
             command.addAll(flags);
             command.addAll(List.of(
                     node == 0 ? "-XX:AOTCacheOutput=" + folder.resolve("cache") : "-XX:TieredStopAtLevel=1",

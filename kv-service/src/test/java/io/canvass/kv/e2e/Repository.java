@@ -86,6 +86,7 @@ final class Repository {
             List<String> application = new ArrayList<>(quickFlags());
             application.addAll(List.of(
                     "-Xlog:aot=off", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching",
+                    "-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=1",
                     "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));
             return List.copyOf(application);
         }
