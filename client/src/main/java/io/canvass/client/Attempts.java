@@ -40,11 +40,18 @@ final class Attempts {
     /** An attempt is open from the request for its token until its response or failure. */
     static final class Attempt {
         private final URI route;
+        private final boolean detour;
         private Runnable distrust = () -> {};
         private @Nullable CompletableFuture<Reply> exchange;
 
-        private Attempt(URI route) {
+        private Attempt(URI route, boolean detour) {
             this.route = route;
+            this.detour = detour;
+        }
+
+        /** Whether the attempt left the client's usual route only to reach the leader. */
+        boolean isDetour() {
+            return detour;
         }
 
         URI route() {
@@ -78,7 +85,9 @@ final class Attempts {
     }
 
     Attempt begin() {
-        Attempt attempt = new Attempt(nextRoute());
+        URI usual = nextRoute();
+        URI route = count == 0 && suitsLeader() ? calls.nodes().leader().next().orElse(usual) : usual;
+        Attempt attempt = new Attempt(route, !route.equals(usual));
         latest.put(attempt.route, ++count);
         open.add(attempt);
         return attempt;
@@ -88,7 +97,7 @@ final class Attempts {
     private URI nextRoute() {
         List<URI> all = calls.nodes().inOrder();
         return count == 0
-                ? (suitsLeader() ? calls.nodes().leader().next().orElse(all.get(0)) : all.get(0))
+                ? all.get(0)
                 : all.stream().min(Comparator.comparing(this::isBusy).thenComparing(route -> latest.getOrDefault(route, 0))).orElseThrow();
     }
 

@@ -221,6 +221,9 @@ final class Call {
             failed(attempt, failure instanceof CompletionException wrapped ? wrapped.getCause() : failure);
             return false;
         }
+        if (attempt.isDetour() && reply.status() >= 300 && endedDetour(attempt, reply)) {
+            return false;
+        }
         reply.cluster().ifPresent(calls::answeredBy);
         Optional<Long> time = reply.clusterTime();
         time.ifPresent(millis -> calls.clusterTime().seen(millis, started));
@@ -242,6 +245,17 @@ final class Call {
             refused(attempt, reply, refusal);
         }
         return false;
+    }
+
+    /** The search for the leader must neither fail a write that the usual node would accept, nor lead to another cluster. */
+    private boolean endedDetour(Attempts.Attempt attempt, Reply reply) {
+        CanvassException refusal = CanvassException.of(reply);
+        if (isTemporary(reply.status(), refusal) || refusal.type().equals(SINCE_UNKNOWN) || !isLocal(reply.status(), refusal)) {
+            return false;
+        }
+        mayBeApplied |= refusal.outcome() == CanvassException.Outcome.UNKNOWN;
+        next(attempt, Optional.of(reply));
+        return true;
     }
 
     /** An attempt in flight may have reached the earlier cluster, or may only be slow. Its answer decides. */
@@ -304,13 +318,17 @@ final class Call {
         } else if (calls.nodes().isMisdirected(attempt.route(), refusal)) {
             mayBeApplied |= refusal.outcome() == CanvassException.Outcome.UNKNOWN;
             next(attempt, Optional.of(reply));
-        } else if (refusal instanceof DeniedException || status >= 500 || LOCAL_REFUSAL.matcher(refusal.type()).matches()) {
+        } else if (isLocal(status, refusal)) {
             // These errors are not stored under the idempotency key, so an earlier attempt may still have been applied.
             giveUp(withOutcome(refusal));
         } else {
             attempts.answered(attempt, reply);
             giveUp(refusal);
         }
+    }
+
+    private static boolean isLocal(int status, CanvassException refusal) {
+        return refusal instanceof DeniedException || status >= 500 || LOCAL_REFUSAL.matcher(refusal.type()).matches();
     }
 
     /** Whether the same request may succeed soon, or at another node. */

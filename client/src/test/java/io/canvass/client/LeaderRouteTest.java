@@ -4,9 +4,12 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicReference;
 
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,6 +54,35 @@ class LeaderRouteTest {
         assertThat(write(MANY, "c")).endsWith(C, C).doesNotContain(B);
     }
 
+    @ParameterizedTest
+    @CsvSource({"401, unauthenticated", "404, not-found", "413, value-too-large", "500, internal", "412, cluster-changed"})
+    void aWrongGuessNeitherFailsAWriteNorChangesTheCluster(int status, String type) {
+        FakeNode.Behaviour node = FakeNode.byOrder(
+                follower("ours", 200, "{\"revision\":7}"),
+                follower("another", status, "{\"type\":\"/problems/" + type + "\",\"outcome\":\"not-applied\"}"));
+        try (FakeNode one = new FakeNode(node);
+                FakeNode other = new FakeNode(node);
+                CanvassClient client = patient(one, other)) {
+            for (int i = 0; i <= LeaderRoute.FORWARDED_BEFORE_MOVE; i++) {
+                assertThat(client.put("k", "v").revision()).isEqualTo(7);
+            }
+
+            assertThat(Math.min(one.requests().size(), other.requests().size())).isOne();
+            assertThat(client.clusterId()).contains("ours");
+        }
+    }
+
+    private static FakeNode.Behaviour follower(String cluster, int status, String body) {
+        return exchange -> {
+            Map.of("Kv-Served-By", "a", "Kv-Leader", "b", Request.CLUSTER, cluster, "Connection", "close").forEach(exchange.getResponseHeaders()::set);
+            FakeNode.answers(status, body).answer(exchange);
+        };
+    }
+
+    private static CanvassClient patient(FakeNode one, FakeNode other) {
+        return CanvassClient.builder().nodes(one.url(), other.url()).timeout(Duration.ofMinutes(2)).patience(Duration.ofMinutes(1)).build();
+    }
+
     @Test
     void aClientsWritesFollowTheLeaderAndItsReadsStay() {
         AtomicReference<String> leader = new AtomicReference<>("");
@@ -65,8 +97,7 @@ class LeaderRouteTest {
         };
         try (FakeNode one = new FakeNode(node);
                 FakeNode other = new FakeNode(node);
-                CanvassClient client = CanvassClient.builder()
-                        .nodes(one.url(), other.url()).timeout(Duration.ofMinutes(2)).patience(Duration.ofMinutes(1)).build()) {
+                CanvassClient client = patient(one, other)) {
             long readAt = client.get("k").orElseThrow().revision();
             for (FakeNode leading : List.of(one, other)) {
                 leader.set(leading.url());
