@@ -104,7 +104,7 @@ final class Pacer {
             follower.hasReadersUntilNanos = now + config.electionTimeoutNanos();
         } else if (message instanceof Message.AppendResponse response && response.result() instanceof Message.AppendResult.Matched matched) {
             follower.match = Math.max(follower.match, matched.index());
-            follower.readSequence = response.readSequence();
+            follower.readSequence = Math.max(follower.readSequence, response.readSequence());
         }
     }
 

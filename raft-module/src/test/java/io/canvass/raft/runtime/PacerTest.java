@@ -93,6 +93,8 @@ class PacerTest {
     void nothingIsHeldWhileTheSpareFollowerIsAhead(long match, long readSequence) {
         send(append(SPARE, 1, 2, 2, 10));
         answer(SPARE, match, readSequence);
+        // The other lane may answer an older request later.
+        answer(SPARE, 0, 0);
         review(3);
         send(append(SPARE, 1, 3, 3, 10));
         assertThat(sent).hasSize(2);
