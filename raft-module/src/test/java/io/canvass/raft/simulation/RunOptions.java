@@ -84,8 +84,9 @@ record RunOptions(
 
         /** All clients call the leader, often enough that it joins the appends for its spare followers. */
         Pace withSteadyLoad() {
-            return new Pace(
-                    heartbeatNanos, TIMEOUT_NANOS / 100, slowestSyncNanos, slowestReadNanos, slowestApplyNanos, STEADY_PAUSE_NANOS, driftPermille);
+            // The slowest state machines can apply fewer entries than these clients write, and could not catch up in time.
+            long apply = Math.min(slowestApplyNanos, TIMEOUT_NANOS / 200);
+            return new Pace(heartbeatNanos, TIMEOUT_NANOS / 100, slowestSyncNanos, slowestReadNanos, apply, STEADY_PAUSE_NANOS, driftPermille);
         }
 
         boolean hasSteadyLoad() {
