@@ -180,7 +180,11 @@ class ForwardServiceTest {
             // An invalid request ID.
             requests.onNext(request(3, LONG_MILLIS).toBuilder().setRequestId("a\nWARN b").build());
             await().until(() -> answers.count() == 3);
-            assertThat(lines.all()).extracting(LogLines.Line::requestId).containsExactly("shop-1", "", "");
+            // Writes that earlier tests left unanswered may time out meanwhile.
+            assertThat(lines.all())
+                    .filteredOn(line -> !line.text().contains("in time"))
+                    .extracting(LogLines.Line::requestId)
+                    .containsExactly("shop-1", "", "");
         }
     }
 

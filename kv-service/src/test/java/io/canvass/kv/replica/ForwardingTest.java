@@ -88,8 +88,10 @@ class ForwardingTest {
                 LogLines leader = LogLines.of(ForwardSession.class.getName())) {
             assertThat(ended(writeFor("shop-1"))).isCompletedExceptionally();
             assertThat(origin.all()).extracting(LogLines.Line::requestId).containsExactly("shop-1");
-            assertThat(leader.all()).extracting(LogLines.Line::requestId).containsExactly("shop-1", "shop-1");
-            assertThat(leader.all().getLast().text()).endsWith("failed with OVERLOADED: 64 MB are uncommitted");
+            // Writes that earlier tests left unanswered time out on the JVM's shared timer, and use the same logger.
+            List<LogLines.Line> own = leader.all().stream().filter(line -> !line.text().contains("in time")).toList();
+            assertThat(own).extracting(LogLines.Line::requestId).containsExactly("shop-1", "shop-1");
+            assertThat(own.getLast().text()).endsWith("failed with OVERLOADED: 64 MB are uncommitted");
         }
     }
 
