@@ -36,6 +36,7 @@ final class DirectSockets {
     private final Calls calls;
     private final SSLContext tls;
     private final Set<URI> routes;
+    private final @Nullable ProxySelector proxies = ProxySelector.getDefault();
 
     // Guarded by this.
     /** For each route, the most recently used first. */
@@ -51,15 +52,18 @@ final class DirectSockets {
     }
 
     private static boolean needsNoSettingOfTheJdk(URI url) {
-        ProxySelector proxies = ProxySelector.getDefault();
-        return (proxies == null || proxies.select(url).stream().allMatch(proxy -> proxy.type() == Proxy.Type.DIRECT))
-                && System.getProperty("jdk.internal.httpclient.disableHostnameVerification") == null
+        return System.getProperty("jdk.internal.httpclient.disableHostnameVerification") == null
                 && url.toString().equals(url.toASCIIString());
+    }
+
+    /** Asked for each request, as the JDK's client does, because an application can set its proxy later. */
+    private boolean hasProxy(URI route) {
+        return proxies != null && proxies.select(route).stream().anyMatch(proxy -> proxy.type() != Proxy.Type.DIRECT);
     }
 
     /** Everything else goes through the JDK's client, which also rejects invalid headers. */
     boolean takes(URI route, Request request) {
-        if (!routes.contains(route) || !request.isAboutKeys() || request.body().length > MAX_BODY_BYTES) {
+        if (!routes.contains(route) || !request.isAboutKeys() || request.body().length > MAX_BODY_BYTES || hasProxy(route)) {
             return false;
         }
         for (Map.Entry<String, String> header : request.headers().entrySet()) {

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.security.KeyStore;
 import java.time.Duration;
 import java.util.List;
+import java.util.Properties;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 import javax.net.ssl.KeyManagerFactory;
@@ -104,6 +105,24 @@ class DirectSocketsTest {
             assertThat(node.requests()).isEmpty();
         } finally {
             ProxySelector.setDefault(original);
+        }
+    }
+
+    @Test
+    void aProxyThatIsSetAfterTheClientWasBuiltIsUsed() {
+        Properties original = (Properties) System.getProperties().clone();
+        try (FakeNode node = new FakeNode(WRITTEN);
+                FakeNode proxy = new FakeNode(WRITTEN);
+                CanvassClient client = patient(node.url()).build()) {
+            System.setProperty("http.proxyHost", "127.0.0.1");
+            System.setProperty("http.proxyPort", Integer.toString(URI.create(proxy.url()).getPort()));
+            System.setProperty("http.nonProxyHosts", "");
+            client.put("k", "v");
+
+            assertThat(proxy.requests()).hasSize(1);
+            assertThat(node.requests()).isEmpty();
+        } finally {
+            System.setProperties(original);
         }
     }
 
