@@ -45,6 +45,8 @@ final class Repository {
         flags.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:C1MaxInlineLevel=2", "-XX:ReservedCodeCacheSize=240m"));
         // Spring calls most methods once, so a method handle for each does not pay off.
         flags.add("-Djdk.reflect.useNativeAccessorOnly=true");
+        // Off by default. A leaked buffer must appear in the logs that the tests check.
+        flags.add("-Dio.grpc.netty.shaded.io.netty.leakDetection.level=simple");
         // Fewer page faults. Only Linux knows the flag for huge pages.
         flags.addAll(List.of("-XX:+UnlockDiagnosticVMOptions", "-XX:ArchiveRelocationMode=0", "-XX:+IgnoreUnrecognizedVMOptions",
                 "-XX:+UseTransparentHugePages", "-Xlog:pagesize=off"));
