@@ -124,7 +124,7 @@ class RequestCost {
         for (LocalNode each : cluster.nodes()) {
             followerCalls += each.url().equals(node.url()) ? 0 : each.readAndWriteCalls();
             switches += each.voluntarySwitches();
-            messages += value(metrics(each), "kv_raft_messages_sent_total");
+            messages += value(each.url().equals(node.url()) ? metrics : metrics(each), "kv_raft_messages_sent_total");
         }
         return new Cost(
                 value(metrics, "jvm_gc_memory_allocated_bytes_total"),
