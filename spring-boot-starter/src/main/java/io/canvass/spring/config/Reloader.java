@@ -72,17 +72,13 @@ final class Reloader implements ConfigStatus {
                     opened.open();
                     follow(opened);
                     String text = "Reading " + imports.entries() + " again, because the cluster changed or its history was compacted";
-                    if (report(text, text)) {
-                        LOG.warn(text);
-                    }
+                    report(text, text, () -> LOG.warn(text));
                     Thread.sleep(REREAD_MILLIS);
                 } catch (CanvassException e) {
                     if (Thread.currentThread().isInterrupted()) {
                         return;
                     }
-                    if (report(cannotWatch(e), e.type())) {
-                        LOG.warn(cannotWatch(e));
-                    }
+                    report(cannotWatch(e), e.type(), () -> LOG.warn(cannotWatch(e)));
                     Thread.sleep(RECONNECT_MILLIS);
                 }
             }
@@ -106,9 +102,7 @@ final class Reloader implements ConfigStatus {
             // If a later snapshot is empty, the watch has seen the keys being deleted.
             if (first && fallback.inPlaceOf(revision.get().snapshot(), imports.entries()).isPresent()) {
                 String text = "Keeping the configuration " + imports.entries() + ". " + Fallback.EMPTY_CLUSTER;
-                if (report(text, text)) {
-                    LOG.warn(text);
-                }
+                report(text, text, () -> LOG.warn(text));
             } else {
                 first = false;
                 applyingSinceNanos = Optional.of(System.nanoTime());
@@ -128,9 +122,7 @@ final class Reloader implements ConfigStatus {
         } catch (RuntimeException | Error e) {
             String text = "Revision " + revision.number() + " of " + imports.entries()
                     + " is not valid. Keeping the last valid configuration. ";
-            if (report(text + summary(e), text)) {
-                LOG.error(text + Messages.describe(e));
-            }
+            report(text + summary(e), text, () -> LOG.error(text + Messages.describe(e)));
             return false;
         }
         try {
@@ -159,13 +151,14 @@ final class Reloader implements ConfigStatus {
         }
     }
 
-    /** Returns whether the problem is new, and so belongs in the log. */
-    private boolean report(String text, String identity) {
+    /** Logs a new problem before health shows it, because health may refer to the log. */
+    private void report(String text, String identity, Runnable log) {
+        if (!identity.equals(logged)) {
+            log.run();
+        }
+        logged = identity;
         problem = Optional.of(text);
         firstAttempt.countDown();
-        boolean fresh = !identity.equals(logged);
-        logged = identity;
-        return fresh;
     }
 
     /** Other messages may quote a secret value. */
