@@ -38,6 +38,7 @@ final class Pacer {
     private List<Configuration.Member> voters = List.of();
     private List<Configuration.Member> observers = List.of();
     private long deadlineNanos = Outcome.NEVER;
+    private long epoch;
 
     private final class Follower {
         final HeldAppends heartbeats = new HeldAppends(config, out);
@@ -83,6 +84,9 @@ final class Pacer {
 
     /** Passes the message on, now or within one interval. */
     void send(Effect.Send send, long now) {
+        if (send.message() instanceof Message.AppendRequest request) {
+            epoch = request.epoch();
+        }
         Follower follower = followers.get(send.to().nodeId());
         if (follower != null && !needed.contains(follower) && send.message() instanceof Message.AppendRequest request) {
             (send.lane() == Lane.DATA ? follower.data : follower.heartbeats).add(send, request);
@@ -102,7 +106,9 @@ final class Pacer {
         if (message instanceof Message.ReadIndexRequest) {
             // Its reads wait until it has applied the log.
             follower.hasReadersUntilNanos = now + config.electionTimeoutNanos();
-        } else if (message instanceof Message.AppendResponse response && response.result() instanceof Message.AppendResult.Matched matched) {
+        } else if (message instanceof Message.AppendResponse response
+                && response.epoch() == epoch
+                && response.result() instanceof Message.AppendResult.Matched matched) {
             follower.match = Math.max(follower.match, matched.index());
             follower.readSequence = Math.max(follower.readSequence, response.readSequence());
         }

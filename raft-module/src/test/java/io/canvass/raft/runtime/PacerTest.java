@@ -105,6 +105,14 @@ class PacerTest {
     }
 
     @Test
+    void aResponseOfAnEarlierEpochDoesNotHideASlowVoter() {
+        pacer.received(NEEDED, new Message.AppendResponse(0, node(2), 1, 900, 0, new Message.AppendResult.Matched(900), 0), now);
+        answer(SPARE, 1, 1);
+        send(append(SPARE, 1, 2, 2, 10));
+        assertThat(sent).hasSize(1);
+    }
+
+    @Test
     void nothingIsHeldForAFollowerWithReaders() {
         send(append(SPARE, 1, 1, 1, 10));
         pacer.received(SPARE, new Message.ReadIndexRequest(CLUSTER, node(2), 1, 1), now);
