@@ -119,7 +119,8 @@ class MembersIT {
             cluster.nodes().stream().filter(LocalNode::isRunning).filter(node -> !node.id().equals("kv-4")).limit(1)
                     .forEach(LocalNode::kill);
             LocalNode next = cluster.awaitLeader();
-            assertThat(next.health().reachable()).isEqualTo(3);
+            // The second node may have answered the new leader before it was killed, which counts for one election timeout.
+            await().atMost(LIMIT).untilAsserted(() -> assertThat(cluster.awaitLeader().health().reachable()).isEqualTo(3));
             workload.awaitProgress();
             workload.verify(cluster.nodes().stream().filter(LocalNode::isRunning).filter(node -> node != next).findFirst().orElseThrow());
         }
