@@ -204,12 +204,12 @@ export class Cluster {
 
 /**
  * Returns the first of some consecutive free ports. They are below the range that the system gives to outgoing connections,
- * so a killed node finds its ports free again.
+ * so a killed node finds its ports free again. They are also below those of the Java tests, which run at the same time in CI.
  * @param {number} count
  */
 function freePorts(count) {
     return until(async () => {
-        const first = randomInt(20000, 30000);
+        const first = randomInt(10000, 18000);
         for (let port = first; port < first + count; port++) {
             const server = createServer().listen(port, '127.0.0.1');
             await once(server, 'listening');
