@@ -280,7 +280,7 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
      * Timeouts and resets can have the same exception type, so only the message tells them apart. On Linux its words may be
      * translated, but it also has the error number.
      */
-    private static boolean isConnectionRefused(@Nullable Throwable cause) {
+    static boolean isConnectionRefused(@Nullable Throwable cause) {
         String message = cause instanceof ConnectException ? cause.getMessage() : null;
         return message != null && (message.contains("Connection refused") || message.contains("error(-111)"));
     }

@@ -45,6 +45,9 @@ final class LaneLink implements DialledStream.Owner {
     private final DialBackoff backoff = new DialBackoff(ThreadLocalRandom.current());
     private final RefusedDials<InetAddress> refusedDials = new RefusedDials<>();
     private @Nullable Dial dialled;
+    /** Set from the break of a control stream for as long as the port refuses. A gRPC channel takes milliseconds to find that out. */
+    private boolean knocksFirst;
+
     private boolean backingOff;
     private long attempts;
     private int rotation;
@@ -168,6 +171,7 @@ final class LaneLink implements DialledStream.Owner {
             return;
         }
         long attempt = ++attempts;
+        dialled = null;
         deadline = context.loop().schedule(() -> expire(attempt), context.config().connectTimeout().toNanos());
         context.resolver()
                 .resolve(address.host(), answer -> context.loop().execute(() -> resolved(attempt, answer)));
@@ -189,6 +193,30 @@ final class LaneLink implements DialledStream.Owner {
         rotation++;
         dialled = new Dial(chosen, addresses, System.nanoTime());
         InetSocketAddress target = new InetSocketAddress(chosen, address.port());
+        if (knocksFirst) {
+            knocksFirst = false;
+            long attempt = attempts;
+            context.channels().knock(target, refused -> context.loop().execute(() -> knocked(attempt, target, refused)));
+        } else {
+            openStream(target);
+        }
+    }
+
+    private void knocked(long attempt, InetSocketAddress target, boolean refused) {
+        if (closed || attempt != attempts) {
+            return;
+        }
+        if (refused) {
+            knocksFirst = true;
+            weigh(true);
+            watcher.unreached(lane, "UNAVAILABLE, Connection refused");
+            retry(false);
+        } else {
+            openStream(target);
+        }
+    }
+
+    private void openStream(InetSocketAddress target) {
         DialledStream next =
                 new DialledStream(context, this, context.channels().forStream(peer.nodeId(), address, target), peer, lane);
         stream = next;
@@ -202,7 +230,7 @@ final class LaneLink implements DialledStream.Owner {
         String why = "No answer within " + context.config().connectTimeout().toMillis() + " ms";
         DialledStream current = stream;
         if (current == null) {
-            fail("The name " + address.host() + " was not resolved. " + why);
+            fail(dialled == null ? "The name " + address.host() + " was not resolved. " + why : why);
         } else {
             current.cancel(why);
         }
@@ -261,12 +289,13 @@ final class LaneLink implements DialledStream.Owner {
         stream = null;
         if (wasUp) {
             refusedDials.broke();
+            knocksFirst = lane == Lane.CONTROL;
             watcher.down(lane, why);
             if (System.nanoTime() - upSinceNanos >= STABLE_NANOS) {
                 backoff.reset();
             }
         } else if (!closed) {
-            weigh(ended);
+            weigh(ended.foundPortClosed());
             watcher.unreached(lane, why);
         }
         if (closed) {
@@ -290,9 +319,9 @@ final class LaneLink implements DialledStream.Owner {
     }
 
     /** Reports that the peer's process is gone, if this failed attempt completes the evidence. */
-    private void weigh(DialledStream failed) {
+    private void weigh(boolean portClosed) {
         Dial dial = dialled;
-        if (lane != Lane.CONTROL || dial == null || !failed.foundPortClosed()) {
+        if (lane != Lane.CONTROL || dial == null || !portClosed) {
             refusedDials.failed();
             return;
         }

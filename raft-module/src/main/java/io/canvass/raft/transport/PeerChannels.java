@@ -5,9 +5,13 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 
 import io.grpc.ManagedChannel;
 import io.grpc.netty.shaded.io.grpc.netty.NettyChannelBuilder;
+import io.grpc.netty.shaded.io.netty.bootstrap.Bootstrap;
+import io.grpc.netty.shaded.io.netty.channel.ChannelFutureListener;
+import io.grpc.netty.shaded.io.netty.channel.ChannelInboundHandlerAdapter;
 import io.grpc.netty.shaded.io.netty.channel.ChannelOption;
 import io.grpc.netty.shaded.io.netty.channel.epoll.EpollChannelOption;
 
@@ -34,6 +38,18 @@ final class PeerChannels {
                 .overrideAuthority(peer.toString())
                 .disableRetry()
                 .build();
+    }
+
+    /** Opens a bare TCP connection and closes it. Reports, on an I/O thread, whether the connection was refused. */
+    void knock(InetSocketAddress address, Consumer<Boolean> refused) {
+        var _ = new Bootstrap()
+                .group(loops.workers())
+                .channel(loops.clientChannelType())
+                .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, Math.toIntExact(config.connectTimeout().toMillis()))
+                .handler(new ChannelInboundHandlerAdapter())
+                .connect(address)
+                .addListener(done -> refused.accept(DialledStream.isConnectionRefused(done.cause())))
+                .addListener(ChannelFutureListener.CLOSE);
     }
 
     /** Strips the host name from an address, because gRPC rejects names with underscores. */

@@ -38,6 +38,19 @@ class CrashEvidenceTest {
     }
 
     @Test
+    void peerThatReturnsTakesTheKnockForNoFault() {
+        int port = Ports.next();
+        try (TestNode one = TestNode.start("n1", counting)) {
+            connectAndClose(one, TestNode.start(TestNode.config("n2", port)));
+            await().until(() -> !one.gone.isEmpty() && one.detail("n2").contains("Connection refused"));
+            try (TestNode two = TestNode.start(TestNode.config("n2", port))) {
+                one.awaitConnectedTo(two);
+                assertThat(RefusalReason.values()).allMatch(reason -> two.refusals(reason) == 0);
+            }
+        }
+    }
+
+    @Test
     void refusalIsRecognizedWithTls() {
         TestAuthority authority = new TestAuthority("ours");
         try (TestNode one = TestNode.start("n1", tls(authority, "n1"), counting)) {
