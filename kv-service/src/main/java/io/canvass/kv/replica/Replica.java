@@ -229,7 +229,9 @@ public final class Replica implements RaftAccess, PeerAccess {
 
     @Override
     public CompletableFuture<Applied<Result>> propose(Bytes command) {
-        return node.propose(command).thenApply(Replica::requireResult);
+        CompletableFuture<Applied<Result>> proposal = node.propose(command);
+        // A follower refuses each write before it forwards it. A dependent future would record a stack trace for that.
+        return proposal.isCompletedExceptionally() ? proposal : proposal.thenApply(Replica::requireResult);
     }
 
     static Applied<Result> requireResult(Applied<Result> applied) {
