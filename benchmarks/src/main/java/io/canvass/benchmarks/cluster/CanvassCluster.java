@@ -124,6 +124,11 @@ public final class CanvassCluster extends Cluster {
     }
 
     @Override
+    void askForTransfer(int leader, int successor) throws IOException, InterruptedException {
+        send(request(leader, "POST", "/v1/cluster/leader", "{\"to\":\"kv-" + successor + "\"}"));
+    }
+
+    @Override
     NodeState state(int node) throws IOException, InterruptedException {
         String health = send(request(node, "GET", "/actuator/health/cluster/raft", ""));
         return new NodeState(

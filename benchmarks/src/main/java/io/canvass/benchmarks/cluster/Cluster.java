@@ -51,6 +51,8 @@ public abstract class Cluster {
 
     abstract boolean leads(int node) throws IOException, InterruptedException;
 
+    abstract void askForTransfer(int leader, int successor) throws IOException, InterruptedException;
+
     abstract NodeState state(int node) throws IOException, InterruptedException;
 
     /** Returns the {@code load} command options that select this cluster's protocol and credentials. */
@@ -129,6 +131,17 @@ public abstract class Cluster {
             return false;
         });
         return leader.get();
+    }
+
+    /** Makes the node the leader. */
+    public void transferTo(int node) throws IOException, InterruptedException {
+        Processes.await("leadership of " + url(node), () -> {
+            int leader = leader();
+            if (leader != node) {
+                askForTransfer(leader, node);
+            }
+            return leads(node);
+        });
     }
 
     /** Waits until all nodes are connected, have a leader in the same epoch, and have applied the same entries. Needs an idle cluster. */

@@ -85,6 +85,12 @@ public final class EtcdCluster extends Cluster {
         return field(status, "member_id").equals(field(status, "leader"));
     }
 
+    @Override
+    void askForTransfer(int leader, int successor) throws IOException, InterruptedException {
+        String id = field(send(request(successor, "POST", "/v3/maintenance/status", "{}")), "member_id");
+        send(request(leader, "POST", "/v3/maintenance/transfer-leadership", "{\"targetID\":\"" + id + "\"}"));
+    }
+
     /** The gateway omits fields that are zero, so a node without a leader has no such field. */
     @Override
     NodeState state(int node) throws IOException, InterruptedException {

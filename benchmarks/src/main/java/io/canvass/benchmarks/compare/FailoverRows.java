@@ -1,7 +1,9 @@
 package io.canvass.benchmarks.compare;
 
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -14,16 +16,22 @@ import java.util.stream.Collectors;
 
 import io.canvass.benchmarks.cluster.CanvassCluster;
 import io.canvass.benchmarks.cluster.Cluster;
+import io.canvass.benchmarks.cluster.Processes;
 
 /** The time from a fault of the leader to the first acknowledged write, in election timeouts (T). */
 record FailoverRows(Options options, Clusters clusters, Results results) {
+    private static final int WARM_UP_WRITERS = 16;
+
     void againstEtcd() throws IOException, InterruptedException {
         for (int voters : options.voters) {
             // etcd goes first, while a restarted Canvass node has to wait for T in any case.
             List<Cluster> systems = voters == 3 ? clusters.forElections("etcd", "canvass") : clusters.forElections("canvass-5");
+            if (!options.newSurvivors) {
+                warmUp(systems);
+            }
             for (Fault fault : options.faults) {
                 for (int writers : options.writers) {
-                    List<Failovers> all = measure(systems, fault, writers);
+                    List<Failovers> all = measure(systems, fault, writers, fault == Fault.KILL && !options.newSurvivors);
                     Failovers ours = all.getLast();
                     double share = all.size() == 1 ? Double.NaN : ours.median() / all.getFirst().median();
                     FailoverTarget target = FailoverTarget.of(fault, voters);
@@ -33,9 +41,27 @@ record FailoverRows(Options options, Clusters clusters, Results results) {
                             all.size() == 1 ? "-" : "etcd: " + all.getFirst().summary(),
                             all.size() == 1 ? "-" : ratio(share),
                             target.text(),
-                            target.judge(ours.median(), ours.p99(), share) + deviations()));
+                            target.judge(ours.median(), ours.p99(), share) + deviations()
+                                    + (options.newSurvivors ? "; with new survivors" : options.deviations(Setting.SETTLE))));
                 }
             }
+        }
+    }
+
+    /** Writes through every node, on kept and on new connections. It causes no election, so the first fault is each JVM's first. */
+    private void warmUp(List<Cluster> systems) throws IOException, InterruptedException {
+        for (Cluster cluster : systems) {
+            List<URI> nodes = cluster.nodes().stream().map(cluster::url).toList();
+            try (FirstWrite clients = new FirstWrite(cluster.loadOptions("--op put"))) {
+                for (int writer = 0; writer < WARM_UP_WRITERS; writer++) {
+                    clients.startWriter(nodes, writer);
+                }
+                long end = System.nanoTime() + Duration.ofSeconds(2L * options.get(Setting.SETTLE)).toNanos();
+                while (end - System.nanoTime() > 0) {
+                    nodes.forEach(clients::probe);
+                }
+            }
+            Processes.awaitQuiet(cluster.pids());
         }
     }
 
@@ -52,7 +78,7 @@ record FailoverRows(Options options, Clusters clusters, Results results) {
                 ((CanvassCluster) systems.get(upgraded)).upgrade(node, options.root, jar);
             }
         }
-        List<Failovers> all = measure(systems, Fault.KILL, 0);
+        List<Failovers> all = measure(systems, Fault.KILL, 0, false);
         Failovers baseline = all.getFirst();
         for (int upgraded = 1; upgraded < all.size(); upgraded++) {
             Failovers mixed = all.get(upgraded);
@@ -67,7 +93,8 @@ record FailoverRows(Options options, Clusters clusters, Results results) {
     }
 
     /** No cluster is repaired while another is measured, because a starting JVM takes most of a small machine. */
-    private List<Failovers> measure(List<Cluster> systems, Fault fault, int writers) throws IOException, InterruptedException {
+    private List<Failovers> measure(List<Cluster> systems, Fault fault, int writers, boolean sameSurvivors)
+            throws IOException, InterruptedException {
         List<Failovers> all = new ArrayList<>();
         for (Cluster cluster : systems) {
             all.add(new Failovers(cluster, fault, writers, options, results.file("failovers.csv")));
@@ -80,6 +107,11 @@ record FailoverRows(Options options, Clusters clusters, Results results) {
                 repair.run();
                 return repair;
             }).toList());
+            if (sameSurvivors) {
+                for (Failovers system : all) {
+                    system.handBack();
+                }
+            }
             System.err.println("  leader " + fault.participle + " " + i + ": " + all.stream()
                     .map(system -> String.format(Locale.ROOT, "%s %.3f T", system.name(), system.last()))
                     .collect(Collectors.joining(", ")));

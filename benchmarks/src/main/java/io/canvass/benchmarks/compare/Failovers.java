@@ -31,6 +31,7 @@ final class Failovers {
     private final Path file;
     private final LoadOptions put;
     private final List<Double> times = new ArrayList<>();
+    private int victim;
     private long epoch;
     private long startedAtNanos = System.nanoTime();
 
@@ -54,6 +55,7 @@ final class Failovers {
         // A Canvass node refuses pre-votes for T after its start.
         TimeUnit.NANOSECONDS.sleep(startedAtNanos + timeout.minus(leadIn).toNanos() - System.nanoTime());
         int leader = cluster.leader();
+        victim = leader;
         ProcessHandle process = cluster.process(leader);
         long nanos = timeToFirstWrite(leader, process);
         times.add((double) nanos / timeout.toNanos());
@@ -71,6 +73,12 @@ final class Failovers {
                     cluster.name(), fault.participle, writers, leader, nanos / 1e6, times.getLast(), epoch - before);
             Files.writeString(file, line, StandardOpenOption.APPEND);
         };
+    }
+
+    /** Returns leadership to the node of the last fault, so that the others survive the next one too. */
+    void handBack() throws IOException, InterruptedException {
+        cluster.transferTo(victim);
+        settle();
     }
 
     private long timeToFirstWrite(int leader, ProcessHandle process) throws IOException, InterruptedException {

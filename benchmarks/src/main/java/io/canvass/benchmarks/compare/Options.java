@@ -33,6 +33,7 @@ final class Options {
     Optional<Path> baseline = Optional.empty();
     boolean spread;
     boolean markdown;
+    boolean newSurvivors;
 
     private final Map<Setting, Integer> numbers = new EnumMap<>(Setting.class);
     private boolean ratesOnly;
@@ -46,6 +47,8 @@ final class Options {
                 spread = true;
             } else if (flag.equals("--markdown")) {
                 markdown = true;
+            } else if (flag.equals("--new-survivors")) {
+                newSurvivors = true;
             } else if (equals > 0) {
                 set(flag.substring(0, equals), flag.substring(equals + 1));
             } else if (next < args.size()) {
@@ -81,6 +84,7 @@ final class Options {
                   --faults LIST        what happens to the leader in the failover row (kill,pause)
                   --writers LIST       numbers of writers in the failover row; 0 is an idle cluster (0,16)
                   --voters LIST        cluster sizes in the failover row; etcd runs only with 3 (3,5)
+                  --new-survivors      in the failover row, skip the warm-up and kill each node in turn, so that all are seconds old
                   --in-flight LIST     concurrent proposals, for raft (1,64,1024)
                   --spread             connect to all nodes instead of the leader
                   --markdown           print Markdown tables
