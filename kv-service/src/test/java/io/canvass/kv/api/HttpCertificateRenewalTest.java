@@ -26,7 +26,7 @@ import org.springframework.boot.test.system.OutputCaptureExtension;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Replaces the HTTP certificate while clients are connected. {@code TlsIT} covers the peer port. */
+/** Replaces the HTTP certificate while clients are connected. {@code GuaranteesIT} covers the peer port. */
 @ExtendWith(OutputCaptureExtension.class)
 @Tag("promise")
 class HttpCertificateRenewalTest {

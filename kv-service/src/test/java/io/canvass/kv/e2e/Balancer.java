@@ -21,11 +21,16 @@ final class Balancer implements Route, AutoCloseable {
     private final AtomicLong requests = new AtomicLong();
     private final AtomicLong slowestNanos = new AtomicLong();
     private final ConcurrentLinkedQueue<String> failures = new ConcurrentLinkedQueue<>();
-    private final Http probes = new Http(Duration.ofSeconds(2));
+    private final Http probes;
     private final Thread prober;
     private volatile boolean closed;
 
     Balancer(List<String> urls) {
+        this(urls, Access.OPEN);
+    }
+
+    Balancer(List<String> urls, Access access) {
+        this.probes = new Http(Duration.ofSeconds(2), access);
         this.urls = List.copyOf(urls);
         this.prober = Thread.ofPlatform().name("balancer-probes").start(this::probe);
     }

@@ -1,6 +1,5 @@
 package io.canvass.kv.e2e;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -28,13 +27,20 @@ class GuaranteesIT {
     /** Random faults continue until the test has run for so long. Override with {@code -Dcanvass.faults.time=PT10M}. */
     private static final Duration TIME = Duration.parse(System.getProperty("canvass.faults.time", "PT0S"));
 
+    private final Secured secured = new Secured();
+
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.in(
-            new Secured(), 3, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms", LocalCluster.RARE_HEARTBEATS,
+            secured, 3, "--kv.raft.election-timeout=" + ELECTION_TIMEOUT.toMillis() + "ms", LocalCluster.RARE_HEARTBEATS,
             MixedLoad.QUICK_PROGRESS).withEtcdPorts();
 
     @Test
-    void allGuaranteesHoldUnderKillsAndPauses() throws InterruptedException, IOException {
+    void allGuaranteesHoldUnderKillsAndPauses() throws Exception {
+        PeerCertificates certificates = new PeerCertificates(cluster, secured);
+        certificates.requireRefusalOfStrangers();
+        certificates.rotateUnderLoad();
+        SharedCluster.empty(cluster.awaitLeader());
+
         RestrictedToken token = new RestrictedToken(cluster);
         token.requireItsRights();
         Pace pace = TIME.isZero() ? Pace.inBursts() : Pace.steady(Duration.ofMillis(50));

@@ -28,7 +28,7 @@ class RollingRestart {
         int handedOverBefore = handedOver();
         int handOvers = 0;
         try (Balancer balancer = new Balancer(cluster.urls());
-                Workload workload = Workload.through(balancer, pace)) {
+                Workload workload = Workload.through(balancer, Access.OPEN, pace)) {
             List<LocalNode> left = new ArrayList<>(cluster.nodes());
             while (!left.isEmpty()) {
                 LocalNode leader = cluster.awaitLeader();

@@ -23,8 +23,10 @@ final class Secured implements LocalCluster.Surroundings {
     private static final String ROLE = """
             {"rights":[{"right":"read","prefix":""},{"right":"write","prefix":""},{"right":"lock","prefix":""}]}""";
 
-    private final TestAuthority authority = new TestAuthority("cluster");
-    private final NodeCertificates certificates = new NodeCertificates(authority);
+    final TestAuthority authority = new TestAuthority("cluster");
+    /** Clients trust this one too, so that it can replace the first. */
+    final TestAuthority nextAuthority = new TestAuthority("next");
+    final NodeCertificates certificates = new NodeCertificates(authority);
 
     @Override
     public Map<String, String> prepare(String id, Path folder) {
@@ -51,7 +53,7 @@ final class Secured implements LocalCluster.Surroundings {
     public Access access() {
         try {
             SSLContext context = SSLContext.getInstance("TLS");
-            context.init(null, TestAuthority.trustManagers(authority).toArray(TrustManager[]::new), null);
+            context.init(null, TestAuthority.trustManagers(authority, nextAuthority).toArray(TrustManager[]::new), null);
             return new Access(ADMIN, context);
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);

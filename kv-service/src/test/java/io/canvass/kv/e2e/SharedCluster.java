@@ -53,7 +53,8 @@ class SharedCluster implements ParameterResolver, TestWatcher {
     }
 
     LocalCluster define() {
-        return LocalCluster.of(3, ELECTION_TIMEOUT, "--kv.raft.log.compact-entries=200", "--kv.raft.log.keep-entries=" + KEPT_ENTRIES);
+        return LocalCluster.of(3, ELECTION_TIMEOUT, LocalCluster.RARE_HEARTBEATS,
+                "--kv.raft.log.compact-entries=200", "--kv.raft.log.keep-entries=" + KEPT_ENTRIES);
     }
 
     private Running start() {
@@ -67,7 +68,7 @@ class SharedCluster implements ParameterResolver, TestWatcher {
     }
 
     /** Writes nothing to a new cluster, whose first revisions the guide shows. */
-    private static void empty(LocalNode node) {
+    static void empty(LocalNode node) {
         node.revokeLeases();
         await("an empty store").atMost(LocalNode.START_LIMIT).pollDelay(Duration.ZERO).until(() -> {
             Http.Reply listed = node.http().get(node.url() + "/v1/kv?prefix=&limit=1");

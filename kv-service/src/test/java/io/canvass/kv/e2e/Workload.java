@@ -58,11 +58,11 @@ final class Workload implements AutoCloseable {
 
     /** Starts clients with a long timeout on the given route. */
     static Workload through(Route route) {
-        return through(route, Pace.steady(Duration.ZERO));
+        return through(route, Access.OPEN, Pace.steady(Duration.ZERO));
     }
 
-    static Workload through(Route route, Pace pace) {
-        return new Workload(List.of(), pace, PROGRESS).begin(_ -> route, PATIENT, Access.OPEN);
+    static Workload through(Route route, Access access, Pace pace) {
+        return new Workload(List.of(), pace, PROGRESS).begin(_ -> route, PATIENT, access);
     }
 
     private Workload begin(IntFunction<Route> routes, Duration patience, Access access) {

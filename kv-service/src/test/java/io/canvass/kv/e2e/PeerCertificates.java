@@ -25,47 +25,42 @@ import io.canvass.raft.transport.TestAuthority;
 import io.canvass.raft.transport.TestAuthority.Issued;
 import io.canvass.raft.transport.Transport;
 import io.canvass.raft.transport.TransportConfig;
-import org.junit.jupiter.api.MethodOrderer;
-import org.junit.jupiter.api.Order;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.TestMethodOrder;
-import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.extension.RegisterExtension;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
-/** Peer authentication and certificate rotation on three nodes that require TLS. The rotation runs last. */
-@Timeout(900)
-@Tag("promise")
-@TestMethodOrder(MethodOrderer.OrderAnnotation.class)
-class TlsIT {
+/** Checks peer authentication and the rotation of certificates, on a {@link Secured} cluster in which no node has failed yet. */
+final class PeerCertificates {
     private static final Duration PATIENCE = Duration.ofMinutes(2);
     private static final String RELOADED = "New connections between nodes use the reloaded certificate";
 
-    private static final TestAuthority first = new TestAuthority("first");
-    private static final TestAuthority second = new TestAuthority("second");
-    private static final NodeCertificates certificates = new NodeCertificates(first);
+    private final LocalCluster cluster;
+    private final TestAuthority first;
+    private final TestAuthority second;
+    private final NodeCertificates certificates;
 
-    /** The test asserts that no election happens, so a busy machine must not cause one. */
-    @RegisterExtension
-    private static final LocalCluster cluster =
-            LocalCluster.in(certificates, 3, "--kv.peer.tls.bundle=peers", "--kv.raft.election-timeout=5s");
+    PeerCertificates(LocalCluster cluster, Secured secured) {
+        this.cluster = cluster;
+        this.first = secured.authority;
+        this.second = secured.nextAuthority;
+        this.certificates = secured.certificates;
+    }
 
-    @Test
-    @Order(2)
-    void rotatingTheCaUnderLoadCausesNoFailedRequestOrElection() throws Exception {
+    /**
+     * Replaces the CA and all certificates under load, which must fail no request and cause no election. Connections stay open, so
+     * the caller must restart a node to test the new certificates between peers.
+     */
+    void rotateUnderLoad() throws Exception {
         long epoch = cluster.awaitLeader().health().epoch();
         LocalNode node = cluster.nodes().getFirst();
         assertThat(shownBy(node, first)).isEqualTo(first.certificate().getSubjectX500Principal().getName());
         Pace pace = Pace.inBursts();
-        try (Balancer balancer = new Balancer(cluster.urls());
-                Workload workload = Workload.through(balancer, pace)) {
+        try (Balancer balancer = new Balancer(cluster.urls(), node.access());
+                Workload workload = Workload.through(balancer, node.access(), pace)) {
             // The order in docs/operate/tls.md: trust the new CA, replace the certificates, then remove the old CA.
             pace.hurry(() -> {
                 rotate(1, id -> certificates.trust(id, first, second));
-                rotate(2, id -> certificates.issue(id, second.issue(id)));
+                rotate(2, id -> certificates.issue(id, second.issue(id, "localhost")));
                 rotate(3, id -> certificates.trust(id, second));
             });
             workload.awaitProgress();
@@ -74,13 +69,6 @@ class TlsIT {
             cluster.nodes().forEach(each -> assertThat(each.log()).doesNotContain("is disconnected"));
             assertThat(shownBy(node, second)).isEqualTo(second.certificate().getSubjectX500Principal().getName());
 
-            // Restart a follower to force new peer connections.
-            LocalNode follower = cluster.others(cluster.awaitLeader()).findFirst().orElseThrow();
-            pace.hurry(follower::stop);
-            follower.start();
-            follower.awaitReady();
-            workload.awaitProgress();
-            assertThat(cluster.awaitLeader().health().epoch()).as("epoch").isEqualTo(epoch);
             workload.stop();
             System.out.printf("Rotation of the authority and all certificates: %d requests, %d writes acknowledged, failed: %s; longest"
                             + " pause between two writes %d ms%n",
@@ -126,9 +114,8 @@ class TlsIT {
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
-    @Test
-    @Order(1)
-    void thePeerPortRequiresATrustedCertificateWithTheNodesName() {
+    /** The peer port accepts only a trusted certificate with the node's name. Call this before the rotation. */
+    void requireRefusalOfStrangers() {
         LocalNode node = cluster.awaitLeader();
         assertRefused(node, PeerSecurity.plain(), "plain_connection", "This node requires TLS from its peers");
         assertRefused(node, tls(second.issue("kv-9")), "tls_handshake", "Received fatal alert");
