@@ -23,7 +23,8 @@ import org.springframework.context.annotation.FilterType;
 /** Entry point of the service and of {@code kvctl}, which share one jar. */
 @SpringBootApplication
 // EtcdConfiguration scans the etcd API's packages if its port is on. The other two filters are Spring Boot's defaults.
-@ComponentScan(excludeFilters = {
+// The pattern skips nested classes, which are half of the files that a start would read.
+@ComponentScan(resourcePattern = "**/{name:[^$]+}.class", excludeFilters = {
     @Filter(type = FilterType.REGEX, pattern = "io\\.canvass\\.kv\\.etcd\\.[a-z]+\\..*"),
     @Filter(type = FilterType.CUSTOM, classes = {TypeExcludeFilter.class, AutoConfigurationExcludeFilter.class})
 })

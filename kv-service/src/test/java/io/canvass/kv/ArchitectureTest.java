@@ -18,6 +18,7 @@ import io.canvass.kv.store.KvStore;
 import io.canvass.kv.watch.WatchHub;
 import io.canvass.raft.core.Bytes;
 import org.rocksdb.AbstractRocksIterator;
+import org.springframework.stereotype.Component;
 
 import static com.tngtech.archunit.base.DescribedPredicate.describe;
 import static com.tngtech.archunit.base.DescribedPredicate.not;
@@ -123,6 +124,10 @@ class ArchitectureTest {
     static final ArchRule ONLY_GUARDS_CREATE_SCHEDULERS = noClasses()
             .that().haveNameNotMatching(".*\\.(GuardedScheduler|client\\.GuardedTimer|transport\\.DialLoop)")
             .should().callCodeUnitWhere(describe("it hides exceptions", ArchitectureTest::createsScheduler));
+
+    /** The component scan would miss it. */
+    @ArchTest
+    static final ArchRule NO_COMPONENT_IS_NESTED = noClasses().that().areNestedClasses().should().beMetaAnnotatedWith(Component.class);
 
     /** Leaves out the code that protoc generates, and the other modules' test jars. */
     static final class WrittenByHand implements ImportOption {

@@ -9,6 +9,6 @@ import org.springframework.context.annotation.FullyQualifiedAnnotationBeanNameGe
 /** Creates the components of the subpackages, and only if the port is on. */
 @Configuration(proxyBeanMethods = false)
 @Conditional(EtcdPortIsSet.class)
-// Some classes have the same simple name as one of the HTTP API.
-@ComponentScan(nameGenerator = FullyQualifiedAnnotationBeanNameGenerator.class)
+// Some classes have the same simple name as one of the HTTP API. The pattern skips nested classes.
+@ComponentScan(resourcePattern = "**/{name:[^$]+}.class", nameGenerator = FullyQualifiedAnnotationBeanNameGenerator.class)
 class EtcdConfiguration {}
