@@ -1,6 +1,7 @@
 # shellcheck shell=bash
 # Provides what the tests need. Source this file after bin/lib/common.sh, in the repository's root.
 
+readonly TOOLS=${XDG_CACHE_HOME:-$HOME/.cache}/canvass/tools
 APT_IS_CURRENT=""
 
 has() { command -v "$1" >/dev/null 2>&1; }
@@ -21,8 +22,8 @@ unpack() {
     update_apt "$program"
     folder=$(mktemp -d)
     (cd "$folder" && apt-get download -qq "$package" && dpkg-deb -x ./*.deb .)
-    mkdir -p target/tools
-    mv "$folder/usr/bin/$program" target/tools/
+    mkdir -p "$TOOLS"
+    mv "$folder/usr/bin/$program" "$TOOLS/"
     rm -rf "$folder"
 }
 
@@ -67,11 +68,14 @@ install_tools() {
         update_apt "${missing[@]}"
         as_root env DEBIAN_FRONTEND=noninteractive apt-get install -y -qq --no-install-recommends "${missing[@]}"
     fi
-    PATH=$PATH:$PWD/target/tools
+    PATH=$PATH:$TOOLS
     has promtool || unpack_promtool
     has etcd || unpack etcd etcd-server
     has etcdctl || unpack etcdctl etcd-client
-    echo "JDK for the project: $(require_java_home). Maven itself may run on an older one."
+    # Maven then compiles in its own JVM. On an older JDK, it starts a compiler for each source folder.
+    JAVA_HOME=$(require_java_home)
+    export JAVA_HOME
+    echo "JDK for the project: $JAVA_HOME."
 }
 
 # The upgrade tests build earlier releases from their commits.

@@ -139,6 +139,9 @@ class NewProjectIT {
         ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile()).redirectErrorStream(true).redirectOutput(log);
         // A short build would spend half its CPU time in the optimizing JIT.
         builder.environment().merge("MAVEN_OPTS", "-XX:TieredStopAtLevel=1", (given, added) -> given + " " + added);
+        // Maven must also work on the java of the PATH, which may be older than the project's.
+        builder.environment().remove("JAVA_HOME");
+        builder.environment().put("JAVA25_HOME", System.getProperty("java.home"));
         Process process = builder.start();
         try {
             assertThat(process.waitFor()).as("%s%n%s", List.of(command), Files.readString(log.toPath())).isZero();
