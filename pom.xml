@@ -68,8 +68,9 @@
     <!-- Test JVMs run in parallel, each with its own port range (see the test class Ports). The fork number is
          passed here, because a value that consists only of that number is empty in systemPropertyVariables. -->
     <!-- Short tests would spend a third of their CPU time in the optimizing JIT. It pays off only in the long tier. -->
-    <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
-    <forks.unit>3</forks.unit>
+    <!-- Without it, encrypting a test's key in memory would take a tenth of a second. -->
+    <argLine.compiler>-XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1</argLine.compiler>
+    <forks.unit>4</forks.unit>
     <forks.integration>3</forks.integration>
     <!-- Huge pages save a tenth of the CPU time in a virtual machine. Only Linux knows the flag. -->
     <argLine.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine.pages>
@@ -471,13 +472,12 @@
             <groupId>org.apache.maven.plugins</groupId>
             <artifactId>maven-compiler-plugin</artifactId>
             <configuration>
-              <fork>true</fork>
               <compilerArgs>
                 <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-requires-transitive-automatic,-this-escape</arg>
                 <arg>-Xmaxwarns</arg>
                 <arg>500</arg>
                 <arg>-Werror</arg>
-                <!-- A compiler process is too short-lived to gain from the optimizing JIT. -->
+                <!-- If Maven runs on an older JDK, each compiler is a process, too short-lived to gain from the optimizing JIT. -->
                 <arg>-J-XX:TieredStopAtLevel=1</arg>
                 <arg>-J-XX:+UseParallelGC</arg>
                 <!-- Avoids full collections while the compiler loads and warms up. -->

@@ -33,7 +33,6 @@
         <artifactId>maven-compiler-plugin</artifactId>
         <configuration>
           <!-- Every other module waits for this one, and its compiler is too short-lived to gain from the optimizing JIT. -->
-          <fork>true</fork>
           <compilerArgs>
             <arg>-J-XX:TieredStopAtLevel=1</arg>
             <arg>-J-XX:+UseSerialGC</arg>

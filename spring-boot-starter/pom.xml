@@ -147,8 +147,6 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-failsafe-plugin</artifactId>
         <configuration>
-          <!-- No other module runs by now, and NewProjectIT leaves a core idle. -->
-          <forkCount>2</forkCount>
           <systemPropertyVariables>
             <!-- The tests of canvass-test have built this cache. -->
             <canvass.test.cache>${project.basedir}/../test-support/target/canvass-test</canvass.test.cache>

@@ -185,10 +185,12 @@ export class Cluster {
         return {
             // The jar, flags and training time of the integration tests, whose AOT cache is then reused.
             CANVASS_JAR: join(ROOT, 'kv-service/target/canvass-kv-service.jar'),
-            CANVASS_JVM_FLAGS: '-XX:TieredStopAtLevel=1 -Xms64m -Xmx256m -XX:+UseParallelGC -XX:ParallelGCThreads=2',
+            CANVASS_JVM_FLAGS: '-XX:TieredStopAtLevel=1 -XX:C1MaxInlineSize=6 -XX:C1MaxInlineLevel=2 -Djdk.reflect.useNativeAccessorOnly=true' +
+                ' -Xms64m -Xmx256m -XX:+UseParallelGC -XX:ParallelGCThreads=2',
             CANVASS_TRAIN_SECONDS: '0',
             // The browser shares the cores with the nodes, and must not cause elections.
             KV_RAFT_ELECTIONTIMEOUT: '4s',
+            KV_RAFT_HEARTBEATINTERVAL: '400ms',
             ...process.env,
             KV_SECURITY_AUTHENTICATION: 'true',
             KV_SECURITY_ADMINTOKENFILE: this.#file('admin-token'),

@@ -186,7 +186,7 @@ class ClusterScriptIT {
 
     /** Gives the script's nodes the flags of the other tests' nodes, which share their AOT cache and use less CPU time. */
     static String quickNodes() {
-        return "CANVASS_JVM_FLAGS=-XX:TieredStopAtLevel=1 "
+        return "CANVASS_JVM_FLAGS=" + String.join(" ", Repository.shortRunFlags()) + " "
                 + String.join(" ", Repository.jvmFlags().stream().filter(flag -> flag.startsWith("-X")).toList());
     }
 

@@ -37,14 +37,24 @@ final class Repository {
                 "--sun-misc-unsafe-memory-access=allow");
     }
 
+    /** Saves CPU time in a node that runs for seconds. None of these flags affects the startup cache. */
+    static List<String> shortRunFlags() {
+        return List.of(
+                // Over half of the CPU time would go to the optimizing JIT.
+                "-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:C1MaxInlineLevel=2", "-XX:ReservedCodeCacheSize=240m",
+                // Spring calls most methods once, so a method handle for each does not pay off.
+                "-Djdk.reflect.useNativeAccessorOnly=true",
+                // No core is free for it.
+                "-Dspring.backgroundpreinitializer.ignore=true",
+                // Spring encrypts each PEM key in memory, which is slow without the optimizing JIT.
+                "-Dkeystore.pkcs12.keyPbeIterationCount=1");
+    }
+
     private static List<String> quickFlags() {
         List<String> flags = new ArrayList<>(jvmFlags());
         // Many test nodes share the cores, where a second collector thread would only spin.
         flags.replaceAll(flag -> flag.replace("UseParallelGC", "UseSerialGC"));
-        // Most test nodes run for seconds, and would spend over half their CPU time in the optimizing JIT.
-        flags.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:C1MaxInlineSize=6", "-XX:C1MaxInlineLevel=2", "-XX:ReservedCodeCacheSize=240m"));
-        // Spring calls most methods once, so a method handle for each does not pay off.
-        flags.add("-Djdk.reflect.useNativeAccessorOnly=true");
+        flags.addAll(shortRunFlags());
         // Off by default. A leaked buffer must appear in the logs that the tests check.
         flags.add("-Dio.grpc.netty.shaded.io.netty.leakDetection.level=simple");
         // Fewer page faults. Only Linux knows the flag for huge pages.
@@ -89,7 +99,7 @@ final class Repository {
             application.addAll(List.of(
                     "-Xlog:aot=off", "-XX:+UnlockDiagnosticVMOptions", "-XX:-AOTAdapterCaching",
                     "-XX:Tier0ProfileDelayFactor=1", "-XX:Tier2ProfileDelayFactor=1",
-                    "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));
+                    "-Djava.library.path=" + folder + "/native", "-XX:AOTCache=" + folder + "/canvass.aot", "-jar", folder + "/canvass.jar"));
             return List.copyOf(application);
         }
     }

@@ -36,7 +36,8 @@ abstract class RollingUpgrade {
 
     @RegisterExtension
     private final LocalCluster cluster = LocalCluster.ofRelease(
-            () -> older, new Secured(), 3, "--kv.raft.election-timeout=3s", "--kv.shutdown.lame-duck=0s", MixedLoad.QUICK_PROGRESS);
+            () -> older, new Secured(), 3, "--kv.raft.election-timeout=3s", LocalCluster.RARE_HEARTBEATS,
+            "--kv.shutdown.lame-duck=0s", MixedLoad.QUICK_PROGRESS);
 
     abstract Path olderJar();
 
