@@ -130,7 +130,7 @@ final class TrainingCluster implements AutoCloseable {
 
     /** Ends a node's process without a shutdown, like a crash. */
     void kill(int node) {
-        nodes.get(node).destroyForcibly();
+        nodes.get(node).destroyForcibly().onExit().join();
     }
 
     /** Stops the recording node, whose JVM writes the cache as it exits. */

@@ -7,6 +7,7 @@ import java.net.Proxy;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -28,6 +30,7 @@ final class TrainingLoad {
     private static final int TIMEOUT_MILLIS = 60_000;
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
+    private static final Duration LOAD_BEFORE_CRASH = Duration.ofMillis(300);
     private static final Pattern TOKEN = Pattern.compile("\"token\":\"([^\"]+)\"");
     private static final String VALUE = "v".repeat(256);
 
@@ -109,21 +112,43 @@ final class TrainingLoad {
     }
 
     /**
-     * Lets the recording node vote for another node, and then kills that leader while requests arrive. The recording node comes
-     * next in the order of voters, so it normally wins the election.
+     * Lets the recording node vote for another node, and then kills that leader under load. The recording node comes
+     * next in the order of voters, so it normally wins the election. Requests in flight fail in their own ways. If the cache
+     * lacked those classes, loading them would discard compiled code in the middle of a real failover.
      */
     void failOver(TrainingCluster cluster) throws IOException, InterruptedException {
         int last = urls.size() - 1;
         makeLeader(last - 1);
         makeLeader(last);
         String url = urls.getFirst() + "/v1/kv/train/failover";
-        send("PUT", url, VALUE);
-        cluster.kill(last);
-        runAll(List.<Callable<Response>>of(
-                () -> send("PUT", url, VALUE),
-                () -> send("PUT", url, VALUE, Map.of("Idempotency-Key", "\"failover\"")),
-                () -> send("GET", url, "")));
-        send("PUT", url, VALUE);
+        AtomicBoolean recovered = new AtomicBoolean();
+        List<Callable<Boolean>> tasks = new ArrayList<>();
+        for (int i = 0; i < CONNECTIONS; i++) {
+            int kind = i % 4;
+            tasks.add(() -> {
+                while (!recovered.get()) {
+                    switch (kind) {
+                        case 0 -> send("GET", url, "");
+                        case 1 -> send("PUT", url, VALUE, Map.of("Idempotency-Key", "\"" + UUID.randomUUID() + "\""));
+                        default -> send("PUT", url, VALUE);
+                    }
+                }
+                return true;
+            });
+        }
+        tasks.add(() -> {
+            try {
+                Thread.sleep(LOAD_BEFORE_CRASH);
+                cluster.kill(last);
+                // A read waits for the next leader.
+                send("GET", url, "");
+                send("PUT", url, VALUE);
+            } finally {
+                recovered.set(true);
+            }
+            return true;
+        });
+        runAll(tasks);
     }
 
     private static <T> void runAll(List<Callable<T>> tasks) throws IOException, InterruptedException {
