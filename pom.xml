@@ -70,7 +70,7 @@
     <!-- Short tests would spend a third of their CPU time in the optimizing JIT. It pays off only in the long tier. -->
     <!-- Without it, encrypting a test's key in memory would take a tenth of a second. -->
     <argLine.compiler>-XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1</argLine.compiler>
-    <forks.unit>4</forks.unit>
+    <forks.unit>3</forks.unit>
     <forks.integration>3</forks.integration>
     <!-- Huge pages save a tenth of the CPU time in a virtual machine. Only Linux knows the flag. -->
     <argLine.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine.pages>

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -22,6 +23,7 @@ import static org.awaitility.Awaitility.await;
  * Opens the data directories and backups of earlier releases, with roles, tokens, leases, locks, idempotency results and
  * history. The node must answer as the release did. See {@code data-directories/README.md}.
  */
+@Tag("promise")
 class ReleasedDataTest {
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     private static final String AUTHENTICATION = "--kv.security.authentication=true";

@@ -27,6 +27,7 @@ import io.canvass.proto.etcd.TxnRequest;
 import io.canvass.proto.etcd.TxnResponse;
 import io.micrometer.core.instrument.MeterRegistry;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import tools.jackson.databind.JsonNode;
 import tools.jackson.databind.json.JsonMapper;
@@ -36,6 +37,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.awaitility.Awaitility.await;
 
 /** Ranges, streams of ranges and transactions without writes, over gRPC. */
+@Tag("promise")
 class KvReadsTest {
     private final EtcdNode node = EtcdNode.shared();
     private final KVGrpc.KVBlockingStub kv = KVGrpc.newBlockingStub(node.channel()).withDeadlineAfter(2, TimeUnit.MINUTES);

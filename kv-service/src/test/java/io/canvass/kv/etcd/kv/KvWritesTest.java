@@ -21,12 +21,14 @@ import io.canvass.proto.etcd.TxnRequest;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 /** Writes at their limits, where Canvass and etcd differ. The differential test covers all other writes. */
+@Tag("promise")
 class KvWritesTest {
     private static final int LIST_ENTRIES = 128;
     private static final int MIB = 1 << 20;

@@ -24,6 +24,7 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LeaseGrant;
 import io.canvass.proto.kv.v1.Put;
 import io.grpc.stub.StreamObserver;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -34,6 +35,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 @Timeout(120)
+@Tag("promise")
 class EtcdLeasesTest {
     private static final String NOT_FOUND = "NOT_FOUND: etcdserver: requested lease not found";
     private static final long UNKNOWN = 0x1ea5e_0000_0000_001L;

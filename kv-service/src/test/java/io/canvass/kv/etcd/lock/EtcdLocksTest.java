@@ -41,6 +41,7 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Put;
 import io.canvass.raft.core.Bytes;
 import io.grpc.Context;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -50,6 +51,7 @@ import static org.awaitility.Awaitility.await;
 
 /** Locks and elections over gRPC. The texts and codes are those of a real etcd. */
 @Timeout(120)
+@Tag("promise")
 class EtcdLocksTest {
     private static final long UNKNOWN_LEASE = 0x10c5_0000_0000_0001L;
 
