@@ -178,6 +178,11 @@ public final class Admitted implements AutoCloseable {
         }
     }
 
+    /** Like {@link #holdResult}, but returns false instead of waiting. */
+    boolean tryHoldResult(long bytes) {
+        return tryReserve(Part.RESULT, budgets.results, bytes, Duration.ZERO);
+    }
+
     /** Like {@link #holdResult}, for a request that has already done much of its work. */
     void awaitResult(long bytes) {
         begun = true;

@@ -4,6 +4,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 import com.google.protobuf.ByteString;
+import io.canvass.kv.replica.MemoryBudget;
 import io.canvass.kv.security.Security;
 import io.canvass.kv.store.Branches;
 import io.canvass.kv.store.Comparisons;
@@ -24,11 +25,16 @@ import org.springframework.stereotype.Component;
  * not affect it. Thread-safe.
  *
  * <p>The result is measured first. Then its memory is reserved at once, so two large reads never wait for each other's half.
+ * That takes two passes. While memory is plentiful, a page of a list borrows some, and needs only one.
  */
 @Component
 public final class RangeReads {
     /** A result that needs more heap is read page by page while it is encoded. */
     private static final long MAX_HEAP_BYTES = 2 << 20;
+    /** A page borrows this much for each entry of its limit, and at most one of this many shares of the budget. */
+    private static final long LOAN_PER_ENTRY = 16 << 10;
+
+    private static final int LOAN_SHARES = 8;
     private static final ByteString ZERO = ByteString.copyFrom(new byte[1]);
 
     private final GuardedQueries queries;
@@ -96,7 +102,31 @@ public final class RangeReads {
 
     /** Returns whether the result is too large for the heap. */
     private boolean reserve(List<RangeRead> reads, Admitted request) {
-        long sortBytes = survey(reads);
+        long loanBytes = reads.size() == 1 ? loanBytes(reads.getFirst()) : 0;
+        if (loanBytes <= Admitted.SMALL_BYTES || !request.tryHoldResult(loanBytes)) {
+            return awaitMemory(reads, survey(reads, Admitted.SMALL_BYTES), request);
+        }
+        long sortBytes = survey(reads, loanBytes);
+        request.releaseResult();
+        RangeRead page = reads.getFirst();
+        if (page.keptBytes() > Admitted.SMALL_BYTES) {
+            if (request.tryHoldResult(page.keptBytes())) {
+                return false;
+            }
+            page.dropKept();
+        }
+        return awaitMemory(reads, sortBytes, request);
+    }
+
+    /** Nothing is lent from the second half of the budget. */
+    private long loanBytes(RangeRead read) {
+        MemoryBudget budget = budgets.results.budget();
+        long bytes = Math.min(read.pageEntries() * LOAN_PER_ENTRY, Math.min(MAX_HEAP_BYTES, budget.maxBytes() / LOAN_SHARES));
+        return budget.hasWaiters() || budget.usedBytes() + bytes > budget.maxBytes() / 2 ? 0 : bytes;
+    }
+
+    /** Returns whether the result is too large for the heap. */
+    private boolean awaitMemory(List<RangeRead> reads, long sortBytes, Admitted request) {
         // The budget counts each byte twice, but the sorted keys have no copy.
         long sortShare = sortBytes / 2;
         long maxShare = budgets.results.budget().maxBytes();
@@ -123,12 +153,12 @@ public final class RangeReads {
     }
 
     /** Returns the heap that sorting needs. */
-    private long survey(List<RangeRead> reads) {
+    private long survey(List<RangeRead> reads, long maxKeptBytes) {
         long keptBytes = 0;
         long encodedBytes = 0;
         long sortBytes = 0;
         for (RangeRead read : reads) {
-            read.survey(Admitted.SMALL_BYTES - keptBytes, budgets.responses.budget().maxBytes() - encodedBytes);
+            read.survey(maxKeptBytes - keptBytes, budgets.responses.budget().maxBytes() - encodedBytes);
             encodedBytes += read.size().encodedBytes();
             requireFits(encodedBytes);
             keptBytes += read.keptBytes();

@@ -181,6 +181,16 @@ public final class RangeRead {
         return kept.isEmpty() ? 0 : size.heapBytes();
     }
 
+    /** Frees what the survey has kept. The entries are then read again. */
+    public void dropKept() {
+        kept.clear();
+    }
+
+    /** The limit of a range that returns entries in the order of keys; 0 for any other range, and for one without a limit. */
+    public int pageEntries() {
+        return isByKey() && range.getContent() != Range.Content.COUNT ? Math.clamp(range.getLimit(), 0, Integer.MAX_VALUE) : 0;
+    }
+
     /** The result without its entries. */
     public Ranged summary() {
         return Ranged.newBuilder().setCount(count).setMore(matches > limit).build();

@@ -3,6 +3,7 @@ package io.canvass.kv.service;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 
 import com.google.protobuf.ByteString;
@@ -101,6 +102,47 @@ class RangeReadsTest extends ServiceTest {
             });
             assertThat(count).hasValue(KEYS);
             assertThat(responses.usedBytes()).isGreaterThanOrEqualTo((long) KEYS * VALUE_BYTES);
+        }
+    }
+
+    @Test
+    void aPageBorrowsMemoryOnlyWhileItIsPlentiful() throws InterruptedException {
+        MemoryBudget results = budgets.results.budget();
+        readAPage(() -> assertThat(results.usedBytes()).isBetween(2L * VALUE_BYTES, results.maxBytes() / 2));
+        try (MemoryBudget.Hold _ = results.reserve(results.maxBytes() / 2, Duration.ZERO).orElseThrow()) {
+            long ofOthers = results.usedBytes();
+            readAPage(() -> assertThat(results.usedBytes()).isEqualTo(ofOthers));
+        }
+    }
+
+    @Test
+    void aPageGivesItsLoanToAWaiterAndWaitsBehindIt() {
+        MemoryBudget results = budgets.results.budget();
+        FutureTask<Boolean> other = new FutureTask<>(() -> {
+            try (MemoryBudget.Hold _ = results.reserve(results.maxBytes(), Duration.ofMinutes(1)).orElseThrow()) {
+                await().until(results::hasWaiters);
+                return true;
+            }
+        });
+        readAPage(() -> {
+            Thread.ofPlatform().start(other);
+            await().until(results::hasWaiters);
+        });
+        assertThat(other).succeedsWithin(Duration.ofMinutes(1));
+    }
+
+    /** The page has one entry. Afterwards, the request must hold the memory of that entry, and no more. */
+    private void readAPage(Runnable whileItIsMeasured) {
+        MemoryBudget results = budgets.results.budget();
+        long ofOthers = results.usedBytes();
+        Txn page = Txn.newBuilder().addThen(Operation.newBuilder().setRange(Range.newBuilder().setRange(prefix("a/7")).setLimit(500))).build();
+        try (Admitted request = admit(Client.NONE)) {
+            ReadResult result = request.run(() -> reads.read(page, (_, valueBytes) -> {
+                whileItIsMeasured.run();
+                return valueBytes;
+            }));
+            assertThat(result.done().getResults(0).getRanged().getEntries(0).getValue()).hasSize(VALUE_BYTES);
+            assertThat(results.usedBytes() - ofOthers).isBetween((long) VALUE_BYTES, 2L * VALUE_BYTES);
         }
     }
 
