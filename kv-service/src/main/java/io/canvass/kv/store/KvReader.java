@@ -9,6 +9,11 @@ public interface KvReader {
     /** Returns the key's current value and the revision at which it was read. */
     Lookup get(Bytes key);
 
+    /** The size of the key's value, or 0 if there is none. Use it only for estimates, because it may be ahead of {@link #get}. */
+    default int valueBytes(Bytes key) {
+        return get(key).value().map(found -> found.value().size()).orElse(0);
+    }
+
     /** Like {@link #get}, but never blocks or fails. If the result is empty, call {@code get}. */
     default Optional<Lookup> getCached(Bytes key) {
         return Optional.empty();

@@ -361,6 +361,15 @@ public final class KvStore implements StateMachine<Result>, KvReader {
                 : Optional.empty();
     }
 
+    /** Caches no value, because the caller is about to replace it. */
+    @Override
+    public int valueBytes(Bytes key) {
+        return active.tryUse(database -> database.recent().valueBytes(key)).orElseGet(() -> read((database, view) -> {
+            KeyState found = database.keyState(view.options(), key.array());
+            return found.exists() ? Reads.valueBytes(database, view.options(), key, found.modRevision()) : 0;
+        }));
+    }
+
     private Lookup lookUp(Database database, Bytes key) {
         status.requireReadable();
         while (true) {

@@ -25,6 +25,11 @@ final class Queries implements KvQueries {
     }
 
     @Override
+    public int valueBytes(Bytes key) {
+        return store.valueBytes(key);
+    }
+
+    @Override
     public long revision() {
         return store.revision();
     }

@@ -22,8 +22,13 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentKeys {
     static final int MAX_BYTES = 4 << 20;
-    /** For a larger value, only the key's state is cached. */
+    /** For a larger value, only its size and the key's state are cached. */
     static final int MAX_VALUE_BYTES = 4096;
+    /**
+     * The same until a reader asks for the value. Each write needs its key's state, and a few thousand large values that nobody
+     * reads would evict all states.
+     */
+    static final int MAX_UNREAD_VALUE_BYTES = 1024;
 
     /** A revision that no reader has, so that none can add a record. */
     static final long SUSPENDED = -2;
@@ -35,7 +40,7 @@ final class RecentKeys {
     private static final int NONE = -1;
 
     // A record holds the key's length, the value's length, the revision from which the record is valid, the key state, the
-    // key and the value.
+    // key and the value. If the value is left out, its length is stored as a complement, which is negative.
     private static final int VALUE_LENGTH = 4;
     private static final int SINCE = 8;
     private static final int STATE = 16;
@@ -78,6 +83,23 @@ final class RecentKeys {
         }
     }
 
+    /** The size of the key's newest value, or 0 if it has none; empty if the cache cannot tell. */
+    Optional<Integer> valueBytes(Bytes key) {
+        if (!lockForReader()) {
+            return Optional.empty();
+        }
+        try {
+            int at = find(key.array());
+            if (at == NONE) {
+                return Optional.empty();
+            }
+            int length = ring.getInt(at + VALUE_LENGTH);
+            return Optional.of(length < 0 ? ~length : length);
+        } finally {
+            lock.unlock();
+        }
+    }
+
     /**
      * A virtual thread does without the cache instead of waiting for it. It would continue only after all others that are ready
      * to run, and the apply thread would wait behind it.
@@ -92,7 +114,7 @@ final class RecentKeys {
 
     private Optional<KvReader.Lookup> lookUp(Bytes key, long wanted) {
         int at = find(key.array());
-        if (at == NONE || wanted > revision || wanted < ring.getLong(at + SINCE) || ring.getInt(at + VALUE_LENGTH) == NONE) {
+        if (at == NONE || wanted > revision || wanted < ring.getLong(at + SINCE) || ring.getInt(at + VALUE_LENGTH) < 0) {
             return Optional.empty();
         }
         KeyState state = stateAt(at);
@@ -110,7 +132,7 @@ final class RecentKeys {
         lock.lock();
         try {
             revision = reached;
-            keys.forEach((key, written) -> put(key, written.state(), written.value()));
+            keys.forEach((key, written) -> put(key, written.state(), written.value(), false));
         } catch (RuntimeException | Error e) {
             // The remaining keys would keep their old values, for example if the cache had no memory to grow.
             Arrays.fill(slots, 0);
@@ -151,17 +173,20 @@ final class RecentKeys {
                 found -> put(
                         key.array(),
                         new KeyState(found.createRevision(), found.modRevision(), found.version(), found.lease()),
-                        UnsafeByteOperations.unsafeWrap(found.value().array())),
-                () -> put(key.array(), KeyState.ABSENT, ByteString.EMPTY));
+                        UnsafeByteOperations.unsafeWrap(found.value().array()),
+                        true),
+                () -> put(key.array(), KeyState.ABSENT, ByteString.EMPTY, true));
     }
 
-    private void put(byte[] key, KeyState state, ByteString value) {
+    private void put(byte[] key, KeyState state, ByteString value, boolean byReader) {
         if (key.length > MAX_VALUE_BYTES) {
             return;
         }
-        int length = value.size() <= MAX_VALUE_BYTES ? value.size() : NONE;
         int at = find(key);
-        if (at == NONE || ring.getInt(at + VALUE_LENGTH) < length) {
+        int room = at == NONE ? 0 : Math.max(0, ring.getInt(at + VALUE_LENGTH));
+        boolean wasRead = byReader || room > MAX_UNREAD_VALUE_BYTES;
+        int length = value.size() <= (wasRead ? MAX_VALUE_BYTES : MAX_UNREAD_VALUE_BYTES) ? value.size() : ~value.size();
+        if (at == NONE || room < length) {
             long position = allocate(KEY + key.length + Math.max(0, length));
             slots[slotFor(key)] = position;
             at = offset(position);
@@ -175,7 +200,7 @@ final class RecentKeys {
                 .putLong(state.version())
                 .putLong(state.lease())
                 .put(key);
-        if (length != NONE) {
+        if (length >= 0) {
             value.copyTo(ring);
         }
     }

@@ -66,7 +66,7 @@ public final class ResultSizes {
     }
 
     private long size(ByteString key) {
-        return measured(() -> reader.get(Bytes.wrap(key.toByteArray())).value().map(found -> (long) found.value().size()).orElse(0L));
+        return measured(() -> (long) reader.valueBytes(Bytes.wrap(key.toByteArray())));
     }
 
     private long size(KeyRange range) {

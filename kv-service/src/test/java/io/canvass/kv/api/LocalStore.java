@@ -313,6 +313,11 @@ public final class LocalStore implements Replication, KvQueries, AutoCloseable {
     }
 
     @Override
+    public int valueBytes(Bytes key) {
+        return queries().valueBytes(key);
+    }
+
+    @Override
     public Optional<Lookup> getCached(Bytes key) {
         return queries().getCached(key);
     }

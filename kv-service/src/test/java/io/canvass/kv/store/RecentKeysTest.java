@@ -78,6 +78,7 @@ class RecentKeysTest {
             KeyState state = cache.state(key.array());
             if (state != null) {
                 assertThat(state.modRevision()).isEqualTo(expected.value().map(StoredValue::modRevision).orElse(0L));
+                assertThat(cache.valueBytes(key)).contains(expected.value().map(stored -> stored.value().size()).orElse(0));
             }
             Optional<KvReader.Lookup> found = cache.get(key, revision);
             if (found.isPresent()) {
@@ -88,6 +89,25 @@ class RecentKeysTest {
             }
         }
         assertThat(hits).as("both hits and misses are common").isBetween(20_000, 80_000);
+    }
+
+    @Test
+    void largeValuesThatNobodyReadsEvictNoState() {
+        write(KEY, new byte[2000], 1);
+        for (int revision = 2; revision <= 60; revision++) {
+            write(Bytes.ofUtf8("k" + revision), new byte[2000], revision);
+        }
+        assertThat(cache.state(KEY.array())).isEqualTo(new KeyState(1, 1, 2, 3));
+        assertThat(cache.valueBytes(KEY)).contains(2000);
+    }
+
+    @Test
+    void aLargeValueThatWasReadStaysCachedWhenItChanges() {
+        StoredValue first = write(KEY, new byte[2000], 1);
+        assertThat(cache.get(KEY, 1)).isEmpty();
+        cache.read(KEY, new KvReader.Lookup(1, Optional.of(first)));
+        StoredValue second = write(KEY, new byte[3000], 2);
+        assertThat(cache.get(KEY, 2).orElseThrow().value()).contains(second);
     }
 
     @Test
