@@ -70,6 +70,8 @@
     <!-- Short tests would spend a third of their CPU time in the optimizing JIT. It pays off only in the long tier. -->
     <!-- Without it, encrypting a test's key in memory would take a tenth of a second. -->
     <argLine.compiler>-XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1</argLine.compiler>
+    <!-- .ci/run names a RAM disk. -->
+    <unit.tmpdir>${java.io.tmpdir}</unit.tmpdir>
     <forks.unit>3</forks.unit>
     <forks.integration>3</forks.integration>
     <!-- Huge pages save a tenth of the CPU time in a virtual machine. Only Linux knows the flag. -->
@@ -183,7 +185,7 @@
           <configuration>
             <!-- Native access is for RocksDB. The simulator opens java.lang to schedule the nodes' threads itself,
                  and disables thread tracking so that the threads of crashed nodes can be collected. -->
-            <argLine>${argLine.forks} ${argLine.compiler} --add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false</argLine>
+            <argLine>${argLine.forks} ${argLine.compiler} --add-opens=java.base/java.lang=ALL-UNNAMED -Djdk.trackAllThreads=false "-Djava.io.tmpdir=${unit.tmpdir}"</argLine>
             <trimStackTrace>false</trimStackTrace>
             <!-- Run test classes in parallel, because many wait for sockets and disks. Each fork has its own jqwik
                  database. -->
@@ -192,11 +194,13 @@
             <systemPropertyVariables>
               <jqwik.database>target/jqwik-database-${surefire.forkNumber}</jqwik.database>
             </systemPropertyVariables>
-            <!-- A hanging test fails with a stack trace instead of blocking the build. -->
+            <!-- A hanging test fails with a stack trace instead of blocking the build. The empty parameter keeps JUnit's
+                 order of the methods in a module that sets an order of the classes. -->
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.default = ${hang.timeout}
                 junit.jupiter.execution.timeout.threaddump.enabled = true
+                junit.jupiter.testmethod.order.default =
               </configurationParameters>
             </properties>
           </configuration>

@@ -86,6 +86,14 @@
   <build>
     <plugins>
       <plugin>
+        <!-- The simulator starts early in this order, so that no core is idle while it ends. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <runOrder>reversealphabetical</runOrder>
+        </configuration>
+      </plugin>
+      <plugin>
         <!-- The service runs its own state machine in the simulator. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
