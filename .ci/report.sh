@@ -3,19 +3,18 @@
 
 minutes() { printf '%d min %02d s' $(($1 / 60)) $(($1 % 60)); }
 
-reports_since() { find . -path '*/target/*-reports/TEST-*.xml' -newer "$1"; }
+# reports_since FILE [ACTION OF FIND]...
+reports_since() { find . -path '*/target/*-reports/TEST-*.xml' -newer "$@"; }
 
 # Prints the seconds, the number of tests, the number of skipped tests and the name of each class.
 test_classes() {
-    local report
-    reports_since "$1" | while IFS= read -r report; do
-        awk '
-            function attribute(name) {
-                match($0, " " name "=\"[^\"]*")
-                return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
-            }
-            /<testsuite / { print attribute("time"), attribute("tests"), attribute("skipped"), attribute("name"); exit }' "$report"
-    done
+    # shellcheck disable=SC2016 # The program is awk's.
+    reports_since "$1" -exec awk '
+        function attribute(name) {
+            match($0, " " name "=\"[^\"]*")
+            return substr($0, RSTART + length(name) + 3, RLENGTH - length(name) - 3)
+        }
+        /<testsuite / { print attribute("time"), attribute("tests"), attribute("skipped"), attribute("name"); nextfile }' {} +
 }
 
 skipped_tests() { test_classes "$1" | awk '$3 > 0 { print "SKIPPED: " $3 " of " $2 " tests in " $4 }'; }
