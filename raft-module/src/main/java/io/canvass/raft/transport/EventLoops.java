@@ -1,5 +1,6 @@
 package io.canvass.raft.transport;
 
+import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -58,7 +59,10 @@ final class EventLoops {
     }
 
     ServerChannel newServerChannel() {
-        return epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+        ServerChannel channel = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
+        // Loading this future's class discards compiled code of Netty. Do it now, and not when the leader's connections break.
+        var _ = channel.newFailedFuture(new ClosedChannelException());
+        return channel;
     }
 
     Class<? extends Channel> clientChannelType() {

@@ -44,6 +44,7 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
 
     ProblemResolver(ProblemReplies replies) {
         this.replies = replies;
+        Refusals.warmUp();
     }
 
     @Override
