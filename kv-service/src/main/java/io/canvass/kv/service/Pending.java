@@ -30,11 +30,11 @@ public record Pending<T>(CompletableFuture<?> done, Supplier<T> result) {
         try {
             return future.get();
         } catch (ExecutionException e) {
-            // A pattern switch would be linked during the first failover.
-            if (e.getCause() instanceof Error failure) {
-                throw failure;
+            switch (e.getCause()) {
+                case RuntimeException failure -> throw failure;
+                case Error failure -> throw failure;
+                case null, default -> throw new IllegalStateException("A request failed", e);
             }
-            throw e.getCause() instanceof RuntimeException failure ? failure : new IllegalStateException("A request failed", e);
         }
     }
 }

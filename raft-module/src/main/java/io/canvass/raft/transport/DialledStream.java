@@ -144,11 +144,10 @@ final class DialledStream extends ClientCall.Listener<Frame> implements PeerStre
             return;
         }
         try {
-            // A follower first gets here in an election, which has no time to link a pattern switch.
-            if (MessageDecoder.decode(frame) instanceof Message.Response response) {
-                takeResponse(frame, response, open);
-            } else {
-                refuse(RefusalReason.WRONG_DIRECTION, "Unexpected request on an outgoing stream: " + frame.getBodyCase());
+            switch (MessageDecoder.decode(frame)) {
+                case Message.Response response -> takeResponse(frame, response, open);
+                case Message.Request request ->
+                    refuse(RefusalReason.WRONG_DIRECTION, "Unexpected request on an outgoing stream: " + frame.getBodyCase());
             }
         } catch (MalformedFrameException e) {
             refuse(RefusalReason.MALFORMED_FRAME, e.getMessage() + ", in " + frame.getBodyCase());

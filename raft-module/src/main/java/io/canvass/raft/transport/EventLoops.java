@@ -1,6 +1,5 @@
 package io.canvass.raft.transport;
 
-import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
@@ -59,10 +58,7 @@ final class EventLoops {
     }
 
     ServerChannel newServerChannel() {
-        ServerChannel channel = epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
-        // Loading this future's class discards compiled code of Netty. Do it now, and not when the leader's connections break.
-        var _ = channel.newFailedFuture(new ClosedChannelException());
-        return channel;
+        return epoll ? new EpollServerSocketChannel() : new NioServerSocketChannel();
     }
 
     Class<? extends Channel> clientChannelType() {

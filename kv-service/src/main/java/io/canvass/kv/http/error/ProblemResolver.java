@@ -44,7 +44,6 @@ public final class ProblemResolver implements HandlerExceptionResolver, Ordered 
 
     ProblemResolver(ProblemReplies replies) {
         this.replies = replies;
-        Refusals.warmUp();
     }
 
     @Override

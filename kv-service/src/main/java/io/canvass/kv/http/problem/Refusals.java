@@ -13,12 +13,6 @@ public final class Refusals {
 
     private Refusals() {}
 
-    /** Does the work of a first use, which takes milliseconds. A node's first errors often come while an election needs the CPU. */
-    public static void warmUp() {
-        var _ = problemOf(new IllegalStateException());
-        var _ = type(Refusal.Kind.OUTCOME_UNKNOWN);
-    }
-
     /** Returns the problem for an expected failure, or empty if the exception indicates a bug. */
     public static Optional<Problem> problemOf(Throwable failure) {
         return failure instanceof ProblemException known ? Optional.of(known.problem()) : Refusal.from(failure).map(Refusals::of);
