@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
@@ -34,17 +35,35 @@ public final class Lint {
             "-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:JSpecifyMode=true"
                     + " -Xep:MissingSummary:OFF -Xep:StatementSwitchToExpressionSwitch:OFF");
 
-    private Lint() {}
+    /** The checks themselves. Folders are left out, so that all checkouts share their results. */
+    private static final String CHECKS = Runtime.version() + String.join(":", OPTIONS).replaceAll("[^:]*/", "");
 
-    public static void main(String[] args) throws IOException {
-        List<String> files = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().toList();
-        if (!accepts(files, new PrintWriter(System.err, true, StandardCharsets.UTF_8))) {
-            System.exit(1);
-        }
-        System.out.println("Error Prone and NullAway accept " + files.size() + " files.");
+    private final Path cache;
+    private final PrintWriter findings;
+    private int unchanged;
+
+    /** @param cache a folder for the {@link Fingerprints fingerprint} with which each file was last accepted */
+    Lint(Path cache, PrintWriter findings) throws IOException {
+        this.cache = Files.createDirectories(cache);
+        this.findings = findings;
     }
 
-    static boolean accepts(List<String> files, PrintWriter findings) throws IOException {
+    /** @param args the folder of the cache */
+    public static void main(String[] args) throws IOException {
+        List<String> files = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)).lines().toList();
+        Lint lint = new Lint(Path.of(args[0]), new PrintWriter(System.err, true, StandardCharsets.UTF_8));
+        if (!lint.accepts(files)) {
+            System.exit(1);
+        }
+        System.out.printf("Error Prone and NullAway accept %d files. %d of them needed no new check.%n", files.size(), lint.unchanged());
+    }
+
+    /** The number of files that were accepted because of an earlier run. */
+    int unchanged() {
+        return unchanged;
+    }
+
+    boolean accepts(List<String> files) throws IOException {
         Map<String, List<String>> bySourceFolder = files.stream()
                 .collect(Collectors.groupingBy(file -> file.replaceFirst("(/src/(main|test))/java/.*", "$1"), TreeMap::new,
                         Collectors.toList()));
@@ -52,7 +71,7 @@ public final class Lint {
         for (Map.Entry<String, List<String>> folder : bySourceFolder.entrySet()) {
             Path facts = Path.of(folder.getKey(), "../..", BUILD_FACTS).normalize();
             if (Files.isRegularFile(facts)) {
-                accepted &= compiles(folder.getValue(), Files.readAllLines(facts), findings);
+                accepted &= acceptsFolder(folder.getValue(), Files.readAllLines(facts));
             } else {
                 findings.println(folder.getKey() + " is not in a module that was built: there is no " + facts);
                 accepted = false;
@@ -61,9 +80,34 @@ public final class Lint {
         return accepted;
     }
 
-    private static boolean compiles(List<String> files, List<String> facts, PrintWriter findings) {
+    private boolean acceptsFolder(List<String> files, List<String> facts) throws IOException {
+        String release = facts.getFirst();
+        String classPath = withFoldersForOurJars(facts.getLast());
+        Fingerprints fingerprints = new Fingerprints(CHECKS + release, classPath);
+        Map<String, String> changed = new TreeMap<>();
+        for (String file : files) {
+            String fingerprint = fingerprints.of(file);
+            if (!Files.exists(entry(file)) || !Files.readString(entry(file)).equals(fingerprint)) {
+                changed.put(file, fingerprint);
+            }
+        }
+        unchanged += files.size() - changed.size();
+        if (!changed.isEmpty() && !compiles(changed.keySet(), release, classPath)) {
+            return false;
+        }
+        for (Map.Entry<String, String> accepted : changed.entrySet()) {
+            Files.writeString(entry(accepted.getKey()), accepted.getValue());
+        }
+        return true;
+    }
+
+    private Path entry(String file) {
+        return cache.resolve(Fingerprints.digest(file));
+    }
+
+    private boolean compiles(Set<String> files, String release, String classPath) {
         List<String> arguments = new ArrayList<>(OPTIONS);
-        arguments.addAll(List.of("--release", facts.getFirst(), "-classpath", withFoldersForOurJars(facts.getLast())));
+        arguments.addAll(List.of("--release", release, "-classpath", classPath));
         arguments.addAll(files);
         return ToolProvider.findFirst("javac").orElseThrow().run(findings, findings, arguments.toArray(String[]::new)) == 0;
     }

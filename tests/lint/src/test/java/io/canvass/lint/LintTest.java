@@ -17,6 +17,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 class LintTest {
     private final StringWriter findings = new StringWriter();
 
+    @TempDir
+    private Path cache;
+
     @Test
     void correctCodeIsAcceptedAndNoClassIsWritten(@TempDir Path root) throws IOException {
         String file = module(root.resolve("a"), "String name() { return \"a\"; }");
@@ -47,7 +50,7 @@ class LintTest {
     }
 
     private boolean accepts(String... files) throws IOException {
-        return Lint.accepts(List.of(files), new PrintWriter(findings, true));
+        return new Lint(cache, new PrintWriter(findings, true)).accepts(List.of(files));
     }
 
     /** Returns the module's only source file. */
