@@ -48,7 +48,7 @@ final class PeerCertificates {
 
     /**
      * Replaces the CA and all certificates under load, which must fail no request and cause no election. Connections stay open, so
-     * the caller must restart a node to test the new certificates between peers.
+     * a follower then restarts to test the new certificates between peers.
      */
     void rotateUnderLoad() throws Exception {
         long epoch = cluster.awaitLeader().health().epoch();
@@ -69,6 +69,12 @@ final class PeerCertificates {
             cluster.nodes().forEach(each -> assertThat(each.log()).doesNotContain("is disconnected"));
             assertThat(shownBy(node, second)).isEqualTo(second.certificate().getSubjectX500Principal().getName());
 
+            LocalNode follower = cluster.others(cluster.awaitLeader()).findFirst().orElseThrow();
+            pace.hurry(follower::stop);
+            follower.start();
+            follower.awaitReady();
+            workload.awaitProgress();
+            assertThat(cluster.awaitLeader().health().epoch()).as("epoch after the restart").isEqualTo(epoch);
             workload.stop();
             System.out.printf("Rotation of the authority and all certificates: %d requests, %d writes acknowledged, failed: %s; longest"
                             + " pause between two writes %d ms%n",
