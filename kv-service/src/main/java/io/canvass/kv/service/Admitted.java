@@ -203,7 +203,7 @@ public final class Admitted implements AutoCloseable {
         if (bytes <= SMALL_BYTES) {
             return Optional.of(() -> {});
         }
-        boolean reserved = tryReserve(Part.RESULT, budgets.results, bytes, Duration.ZERO);
+        boolean reserved = tryHoldResult(bytes);
         return Optional.ofNullable(reserved ? holdings.take(Part.RESULT) : null).map(Held::release);
     }
 
@@ -230,7 +230,7 @@ public final class Admitted implements AutoCloseable {
     private <T> Fit<T> readIfItFits(Supplier<T> read, ToLongFunction<T> size, long reserved) {
         T value = read.get();
         long bytes = size.applyAsLong(value);
-        boolean fits = bytes <= reserved || tryReserve(Part.RESULT, budgets.results, bytes, Duration.ZERO);
+        boolean fits = bytes <= reserved || tryHoldResult(bytes);
         return new Fit<>(fits ? Optional.of(value) : Optional.empty(), bytes);
     }
 

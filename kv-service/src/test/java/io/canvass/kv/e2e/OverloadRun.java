@@ -36,7 +36,6 @@ final class OverloadRun {
             "kv_capacity_used{budget=\"body_bytes\"}", "kv_capacity_used{budget=\"result_bytes\"}",
             "kv_capacity_used{budget=\"active_requests\"}");
 
-    private static final String ONLY_IN_TESTS = "(-XX:(TieredStop|C1|ReservedCodeCache)|-Djdk.reflect).*";
     private static final List<String> MUST_BE_REFUSED = List.of("WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT");
     private static final List<String> MUST_BE_SERVED = List.of(
             "WATCH", "LONG_POLL", "LOCK_WAIT", "ELECTION_WAIT", "LARGE_VALUE", "LARGE_READ", "LARGE_TRANSACTION", "LARGE_RESULT", "BATCH");
@@ -57,7 +56,7 @@ final class OverloadRun {
         return Stream.concat(
                         Stream.of("-XX:FreqInlineSize=60", "-XX:InlineSmallCode=600", "-XX:MaxInlineLevel=8", "-XX:SurvivorRatio=4",
                                 "-XX:+PerfDisableSharedMem"),
-                        Repository.application().stream().filter(flag -> !flag.matches(ONLY_IN_TESTS)))
+                        Repository.application().stream().filter(flag -> !Repository.shortRunFlags().contains(flag)))
                 .map(flag -> flag.replace("UseSerialGC", "UseParallelGC"))
                 .toList();
     }
