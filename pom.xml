@@ -68,8 +68,7 @@
     <!-- Test JVMs run in parallel, each with its own port range (see the test class Ports). The fork number is
          passed here, because a value that consists only of that number is empty in systemPropertyVariables. -->
     <!-- Short tests would spend a third of their CPU time in the optimizing JIT. It pays off only in the long tier. -->
-    <!-- Without it, encrypting a test's key in memory would take a tenth of a second. -->
-    <argLine.compiler>-XX:TieredStopAtLevel=1 -Dkeystore.pkcs12.keyPbeIterationCount=1</argLine.compiler>
+    <argLine.compiler>-XX:TieredStopAtLevel=1</argLine.compiler>
     <!-- .ci/run names a RAM disk. -->
     <unit.tmpdir>${java.io.tmpdir}</unit.tmpdir>
     <forks.unit>3</forks.unit>
@@ -77,7 +76,8 @@
     <!-- Huge pages save a tenth of the CPU time in a virtual machine. Only Linux knows the flag. -->
     <argLine.pages>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off</argLine.pages>
     <!-- With MarkSweepDeadRatio=0, tests that measure the live heap need fewer full collections. -->
-    <argLine.forks>${argLine.pages} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dtest.process=${surefire.forkNumber}</argLine.forks>
+    <!-- With the default iteration count, encrypting a test's key in memory takes a tenth of a second. -->
+    <argLine.forks>${argLine.pages} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow -Xms256m -Xmx1g -XX:+UseSerialGC -XX:MarkSweepDeadRatio=0 -XX:ReservedCodeCacheSize=240m -XX:MetaspaceSize=256m -Dkeystore.pkcs12.keyPbeIterationCount=1 -Dtest.process=${surefire.forkNumber}</argLine.forks>
   </properties>
 
   <dependencyManagement>
