@@ -12,8 +12,6 @@
   <description>The client as a bean, live configuration, locks, leader election and health for Spring Boot.</description>
 
   <properties>
-    <!-- With fewer, NewProjectIT starts late and ends alone. -->
-    <forks.integration>4</forks.integration>
     <maven.compiler.release>17</maven.compiler.release>
     <spring-cloud.version>5.1.0</spring-cloud.version>
   </properties>
