@@ -2,8 +2,6 @@ package io.canvass.kv.http.json;
 
 import java.io.InputStream;
 import java.io.InputStreamReader;
-import java.nio.ByteBuffer;
-import java.nio.CharBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.CodingErrorAction;
 import java.nio.charset.StandardCharsets;
@@ -172,18 +170,13 @@ public final class JsonReader implements AutoCloseable {
 
     /** Returns the current string as UTF-8. */
     public Bytes utf8() {
-        return utf8(text());
-    }
-
-    private Bytes utf8(String text) {
-        try {
-            ByteBuffer bytes = StandardCharsets.UTF_8.newEncoder().encode(CharBuffer.wrap(text));
-            byte[] exact = new byte[bytes.remaining()];
-            bytes.get(exact);
-            return Bytes.wrap(exact);
-        } catch (CharacterCodingException e) {
+        String text = text();
+        // Many times faster than a CharsetEncoder, but it replaces what it cannot encode.
+        byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
+        if (!new String(bytes, StandardCharsets.UTF_8).equals(text)) {
             throw invalid("contains an unpaired surrogate");
         }
+        return Bytes.wrap(bytes);
     }
 
     /** Builds an error whose message is the current location followed by {@code predicate}, the rest of the sentence. */

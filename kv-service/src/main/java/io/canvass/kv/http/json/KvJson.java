@@ -152,13 +152,26 @@ public final class KvJson {
     }
 
     private static void largeValue(JsonGenerator json, byte[] value) {
-        if (UnsafeByteOperations.unsafeWrap(value).isValidUtf8()) {
+        if (isAscii(value)) {
+            json.writeName("value");
+            // Needs no decoding, but would not escape other characters.
+            json.writeUTF8String(value, 0, value.length);
+        } else if (UnsafeByteOperations.unsafeWrap(value).isValidUtf8()) {
             json.writeName("value");
             json.writeString(new InputStreamReader(new ByteArrayInputStream(value), StandardCharsets.UTF_8), -1);
         } else {
             json.writeName("value64");
             json.writeBinary(Base64Variants.MIME_NO_LINEFEEDS, value, 0, value.length);
         }
+    }
+
+    private static boolean isAscii(byte[] text) {
+        for (byte one : text) {
+            if (one < 0) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Formats a lease ID for the API. */

@@ -1,0 +1,51 @@
+package io.canvass.kv.http.json;
+
+import java.io.ByteArrayInputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+
+import io.canvass.kv.http.problem.ProblemException;
+import io.canvass.raft.core.Bytes;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
+
+class JsonTextTest {
+    private static final int COPIES = 5000;
+
+    @ParameterizedTest
+    @ValueSource(strings = {"plain?", "\"\\/\0\n\t\37\177", "grün", "a😀", "\uFFFD"})
+    void aLargeValueIsWrittenLikeASmallOneAndReadBack(String text) {
+        String small = write(text);
+        String escaped = small.substring("{\"value\":\"".length(), small.lastIndexOf('"'));
+
+        String large = write(text.repeat(COPIES));
+
+        assertThat(large).isASCII().isEqualTo("{\"value\":\"" + escaped.repeat(COPIES) + "\"}\n");
+        assertThat(read(large)).containsExactly(Bytes.ofUtf8(text.repeat(COPIES)));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\\ud83d", "?\\ude00", "\\ude00\\ud83d", "\\ud83dx"})
+    void anUnpairedSurrogateIsRefused(String escaped) {
+        assertThatExceptionOfType(ProblemException.class)
+                .isThrownBy(() -> read("{\"value\":\"" + escaped + "\"}"))
+                .satisfies(e -> assertThat(e.problem().detail()).contains("unpaired surrogate"));
+    }
+
+    private static String write(String value) {
+        return new String(KvJson.object(json -> KvJson.value(json, Bytes.ofUtf8(value))), StandardCharsets.UTF_8);
+    }
+
+    private static List<Bytes> read(String body) {
+        List<Bytes> values = new ArrayList<>();
+        try (JsonReader json = new JsonReader("The body", new ByteArrayInputStream(body.getBytes(StandardCharsets.UTF_8)), 1 << 20)) {
+            json.begin();
+            json.object(List.of("value"), _ -> values.add(json.utf8()));
+        }
+        return values;
+    }
+}
