@@ -97,8 +97,8 @@ final class KeyStream implements Waiting {
                 return Optional.empty();
             }
             monitor.sendProgressIfDue(sent);
-            if (result instanceof WatchResult.Quiet && !watch.hasNext()) {
-                return monitor.sleep();
+            if (result instanceof WatchResult.Quiet) {
+                return watch.hasNext() ? monitor.pause() : monitor.sleep();
             }
         }
         return monitor.pause();

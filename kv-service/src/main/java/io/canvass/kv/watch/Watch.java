@@ -10,6 +10,8 @@ import io.canvass.kv.store.KvQueries;
 import io.canvass.kv.store.KvQueries.Change;
 import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.FeedPosition;
+import io.canvass.kv.store.KvQueries.FeedSelection;
+import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.RevisionCompactedException;
 import io.canvass.kv.store.StoreException;
@@ -75,7 +77,7 @@ public final class Watch implements AutoCloseable {
         this.hub = hub;
         this.queries = queries;
         this.buffer = buffer;
-        this.history = new FeedReader(queries::changes, PAGE_CHANGES, PAGE_BYTES);
+        this.history = new FeedReader(this::changes, PAGE_CHANGES, PAGE_BYTES);
         this.position = FeedPosition.at(from);
         this.readThrough = from - 1;
         this.takenThrough = from - 1;
@@ -194,6 +196,15 @@ public final class Watch implements AutoCloseable {
         if (feedFrom == Long.MAX_VALUE && isNear(page)) {
             feedFrom = hub.attach(buffer, position);
         }
+    }
+
+    /** Reads no values of other keys, which may be many and large. A selection cannot name locks. */
+    private FeedPage changes(FeedPosition from, int maxChanges, long maxBytes, Previous previous) {
+        if (buffer.filter() instanceof WatchFilter.Queue) {
+            return queries.changes(from, maxChanges, maxBytes, previous);
+        }
+        FeedSelection own = new FeedSelection(Long.MAX_VALUE, buffer.filter()::includes, buffer.filter()::includes);
+        return queries.selectedChanges(own, from, maxChanges, maxBytes, previous);
     }
 
     /** Whether the watch is close enough that the buffer can hold new changes while the rest of history is read. */

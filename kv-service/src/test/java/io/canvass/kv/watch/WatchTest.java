@@ -5,12 +5,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 import io.canvass.kv.config.KvProperties;
 import io.canvass.kv.store.KeySpan;
 import io.canvass.kv.store.KvQueries.Change;
+import io.canvass.kv.store.KvQueries.FeedPage;
 import io.canvass.kv.store.KvQueries.Previous;
 import io.canvass.kv.store.KvQueries.RevisionChanges;
 import io.canvass.kv.store.RevisionCompactedException;
@@ -136,6 +138,31 @@ class WatchTest {
             assertThat(words(queue, 1)).containsExactly("2 b");
             awaitThrough(key, 2);
         }
+    }
+
+    @Test
+    void catchingUpReadsNoValuesOfOtherKeys() throws Exception {
+        String large = "v".repeat(100_000);
+        feed.put("other", large);
+        feed.put("a/1", "x");
+        feed.put("other", large);
+        feed.delete("a/1");
+        List<Long> pageBytes = new ArrayList<>();
+        Watch.Meter meter = new Watch.Meter() {
+            @Override
+            public FeedPage read(Supplier<FeedPage> page) {
+                FeedPage read = page.get();
+                pageBytes.add(Watch.bytesOf(read));
+                return read;
+            }
+
+            @Override
+            public void reserve(long bytes) {}
+        };
+        try (Watch watch = hub.watch(prefix("a/"), Kind.OF_KEYS, Previous.WITHOUT, 1, meter)) {
+            assertThat(words(watch, 2)).hasSize(2).startsWith("2 a/1=x");
+        }
+        assertThat(pageBytes).isNotEmpty().allMatch(bytes -> bytes < large.length());
     }
 
     @Test
