@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.logging.RequestScope;
@@ -27,6 +29,12 @@ import org.slf4j.LoggerFactory;
  */
 final class ForwardSession implements StreamObserver<WriteRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardSession.class);
+    /**
+     * Not virtual threads, which would wait behind this node's own clients until the write times out with an unknown outcome.
+     * The limit on unanswered requests bounds the queue.
+     */
+    private static final Executor READERS =
+            Executors.newFixedThreadPool(4, Thread.ofPlatform().name("kv-forwarded-", 1).daemon(true).factory());
 
     private final ServiceGate<RaftAccess> gate;
     private final SpaceGuard space;
@@ -103,7 +111,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         }
         if (needsDisk(command)) {
             // Switch to another thread: gRPC's thread also carries heartbeats, and the disk may hang.
-            Thread.ofVirtual().name("kv-forwarded").start(RequestScope.carried(() -> admit(raft.get(), request, command, bytes, work)));
+            READERS.execute(RequestScope.carried(() -> admit(raft.get(), request, command, bytes, work)));
         } else {
             admit(raft.get(), request, command, bytes, work);
         }

@@ -9,6 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.logging.LogLines;
+import io.canvass.kv.server.BusyCarriers;
 import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.Delete;
 import io.canvass.proto.kv.v1.ForwardGrpc;
@@ -108,6 +109,17 @@ class ForwardServiceTest {
         assertHoldsUpNoOther(Command.newBuilder()
                 .setLockAcquire(LockAcquire.newBuilder().setSpace(LockSpace.LOCK).setName(name).setOwner(name).setTtlMillis(10_000))
                 .build());
+    }
+
+    @Test
+    void aTransactionDoesNotWaitBehindTheLeadersOwnClients() throws InterruptedException {
+        raft.answers(applied(12));
+        Command transaction = Command.newBuilder().setTxn(Txn.getDefaultInstance()).build();
+        try (BusyCarriers _ = new BusyCarriers()) {
+            requests.onNext(request(1, LONG_MILLIS).toBuilder().setCommand(transaction.toByteString()).build());
+
+            assertThat(answers.first().getRefusal()).isEqualTo(Refusal.NONE);
+        }
     }
 
     private void assertHoldsUpNoOther(Command reading) {
