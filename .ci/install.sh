@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Provides what the tests need. Source this file after bin/lib/common.sh, in the repository's root.
 
-readonly TOOLS=${XDG_CACHE_HOME:-$HOME/.cache}/canvass/tools
+TOOLS=$(cache_folder)/tools
+readonly TOOLS
 APT_IS_CURRENT=""
 
 has() { command -v "$1" >/dev/null 2>&1; }

@@ -87,6 +87,11 @@ now_millis() {
     fi
 }
 
+# Prints the folder for files that outlive a checkout.
+cache_folder() {
+    printf '%s/canvass' "${XDG_CACHE_HOME:-$HOME/.cache}"
+}
+
 port_in_use() {
     (exec 3<>"/dev/tcp/127.0.0.1/$1") 2>/dev/null
 }
