@@ -3,7 +3,7 @@ package io.canvass.kv;
 import java.security.Security;
 
 import io.canvass.kv.config.ConfigurationFiles;
-import io.canvass.kv.tasks.CompactionPriority;
+import io.canvass.kv.tasks.NativeThreads;
 import io.canvass.kv.tasks.OutOfMemoryExit;
 import io.canvass.kv.tools.Kvctl;
 import org.springframework.boot.Banner;
@@ -56,7 +56,7 @@ public class CanvassApplication {
             if (event instanceof ApplicationPreparedEvent) {
                 OutOfMemoryExit.install();
             } else if (event instanceof ApplicationStartedEvent) {
-                CompactionPriority.lower();
+                NativeThreads.COMPACTIONS.lowerPriority();
             }
         });
         application.run(args);

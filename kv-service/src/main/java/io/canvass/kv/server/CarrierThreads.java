@@ -1,10 +1,12 @@
 package io.canvass.kv.server;
 
 import java.lang.management.ManagementFactory;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 import io.canvass.kv.tasks.GuardedScheduler;
+import io.canvass.kv.tasks.NativeThreads;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +21,8 @@ import org.slf4j.LoggerFactory;
  * requests.
  *
  * <p>Carriers that are merely busy, or wait for a processor, are not added to. More would take the processors from the
- * consensus threads and the garbage collector.
+ * consensus threads and the garbage collector. In a flood of requests, the carriers even get a lower priority. Otherwise the
+ * threads that send heartbeats and accept probes would fall behind too.
  */
 final class CarrierThreads implements AutoCloseable {
     private static final String JDK_LIMIT = "jdk.virtualThreadScheduler.maxPoolSize";
@@ -30,6 +33,9 @@ final class CarrierThreads implements AutoCloseable {
     /** The carriers count as blocked if they use less than the processors divided by this number. */
     private static final int BLOCKED_SHARE = 8;
 
+    /** This many virtual threads that wait for a carrier are a flood. */
+    private static final int FLOOD = 256;
+
     private static final long PAUSE_MILLIS = 200;
     private static final long CALM_NANOS = TimeUnit.SECONDS.toNanos(10);
     private static final Logger LOG = LoggerFactory.getLogger(CarrierThreads.class);
@@ -39,7 +45,17 @@ final class CarrierThreads implements AutoCloseable {
     private final int usual = scheduler.getParallelism();
     private final int limit = Integer.getInteger(JDK_LIMIT, Math.max(DEFAULT_JDK_LIMIT, usual));
     private final GuardedScheduler watcher = new GuardedScheduler("kv-carriers");
+    private final Runnable lowerPriority;
+    private Set<Long> lowered = Set.of();
     private long starvedNanos = System.nanoTime();
+
+    CarrierThreads() {
+        this(NativeThreads.CARRIERS::lowerPriority);
+    }
+
+    CarrierThreads(Runnable lowerPriority) {
+        this.lowerPriority = lowerPriority;
+    }
 
     void start() {
         var _ = watcher.scheduleWithFixedDelay(this::watch, 0, PAUSE_MILLIS, TimeUnit.MILLISECONDS);
@@ -59,6 +75,7 @@ final class CarrierThreads implements AutoCloseable {
     /** Repeats at once after a delay, because further requests may be waiting for the same disk. */
     private void addUntilOneIsFree() throws InterruptedException {
         boolean delayed;
+        int blocked = 0;
         do {
             delayed = false;
             CountDownLatch ran = new CountDownLatch(1);
@@ -66,14 +83,24 @@ final class CarrierThreads implements AutoCloseable {
             CarrierTime before = CarrierTime.now();
             while (!ran.await(PATIENCE_MILLIS, TimeUnit.MILLISECONDS)) {
                 CarrierTime now = CarrierTime.now();
+                lowerIfFlooded(now.cpuNanos().keySet());
                 // These checks take time, in which busy carriers may have finished their work.
-                if (wereBlocked(before, now) && !CarrierTime.isAnyRunnable() && ran.getCount() > 0) {
+                blocked = wereBlocked(before, now) && !NativeThreads.CARRIERS.isAnyRunnable() && ran.getCount() > 0 ? blocked + 1 : 0;
+                // Busy carriers too may all wait for a moment, such as for a class to load.
+                if (blocked > 1) {
                     add();
                 }
                 before = now;
                 delayed = true;
             }
         } while (delayed);
+    }
+
+    private void lowerIfFlooded(Set<Long> carriers) {
+        if (scheduler.getQueuedVirtualThreadCount() >= FLOOD && !lowered.containsAll(carriers)) {
+            lowered = carriers;
+            lowerPriority.run();
+        }
     }
 
     /** An interval that was mostly garbage collection shows nothing. */

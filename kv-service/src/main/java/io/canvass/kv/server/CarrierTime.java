@@ -1,18 +1,11 @@
 package io.canvass.kv.server;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The CPU time of each carrier thread at one moment. Two of these tell carriers that wait for the disk from busy ones.
@@ -22,9 +15,6 @@ import java.util.stream.Stream;
  */
 record CarrierTime(long runningNanos, Map<Long, Long> cpuNanos) {
     private static final String CARRIER_CLASS = "jdk.internal.misc.CarrierThread";
-    private static final Path THREADS = Path.of("/proc/self/task");
-    /** Linux shows a thread's name, cut to 15 characters, and then its state. */
-    private static final Pattern RUNNABLE_CARRIER = Pattern.compile("\\(ForkJoinPool-[^)]*\\) R ");
 
     static CarrierTime now() {
         ThreadMXBean threads = ManagementFactory.getThreadMXBean();
@@ -40,24 +30,6 @@ record CarrierTime(long runningNanos, Map<Long, Long> cpuNanos) {
                 .mapToLong(GarbageCollectorMXBean::getCollectionTime)
                 .sum();
         return new CarrierTime(System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(pausedMillis), cpu);
-    }
-
-    /** Whether a carrier runs or waits for a processor right now. Always false except on Linux. */
-    static boolean isAnyRunnable() {
-        try (Stream<Path> threads = Files.list(THREADS)) {
-            return threads.anyMatch(CarrierTime::isRunnableCarrier);
-        } catch (IOException | UncheckedIOException _) {
-            return false;
-        }
-    }
-
-    private static boolean isRunnableCarrier(Path thread) {
-        try {
-            return RUNNABLE_CARRIER.matcher(Files.readString(thread.resolve("stat"), StandardCharsets.ISO_8859_1)).find();
-        } catch (IOException _) {
-            // The thread has ended.
-            return false;
-        }
     }
 
     private static Thread[] platformThreads() {

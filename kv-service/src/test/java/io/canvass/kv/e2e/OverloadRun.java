@@ -116,10 +116,10 @@ final class OverloadRun {
         return outcomes.served().keySet().containsAll(MUST_BE_SERVED) && refusedKinds(outcomes).containsAll(MUST_BE_REFUSED);
     }
 
-    /** The kinds that reached a limit of their own, not only the limit on all active requests. */
+    /** The kinds that reached a limit of their own, not only a limit on all requests. */
     private static List<String> refusedKinds(Outcomes outcomes) {
         return outcomes.refused().keySet().stream()
-                .filter(name -> !name.endsWith(" capacity.active_requests"))
+                .filter(name -> !name.endsWith(" capacity.active_requests") && !name.endsWith(" server.tomcat.max-connections"))
                 .map(name -> name.split(" ", 2)[0])
                 .toList();
     }

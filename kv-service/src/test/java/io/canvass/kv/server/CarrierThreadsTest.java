@@ -76,6 +76,21 @@ class CarrierThreadsTest {
         }
     }
 
+    @Test
+    void onlyAFloodLowersThePriorityOfBusyCarriers() throws InterruptedException {
+        CountDownLatch lowered = new CountDownLatch(1);
+        try (BusyCarriers _ = new BusyCarriers(); CarrierThreads carriers = new CarrierThreads(lowered::countDown)) {
+            carriers.start();
+            assertThat(lowered.await(500, TimeUnit.MILLISECONDS)).isFalse();
+
+            for (int i = 0; i < 1000; i++) {
+                Thread.startVirtualThread(() -> {});
+            }
+
+            assertThat(lowered.await(30, TimeUnit.SECONDS)).isTrue();
+        }
+    }
+
     private static void workUntil(long endNanos) {
         while (System.nanoTime() < endNanos) {
             Thread.onSpinWait();

@@ -51,7 +51,7 @@ public final class RequestIds {
         return headers.hasMoreElements() ? "" : first;
     }
 
-    private static String fresh() {
+    public static String fresh() {
         ThreadLocalRandom random = ThreadLocalRandom.current();
         return format(System.currentTimeMillis(), random.nextLong(), random.nextLong());
     }

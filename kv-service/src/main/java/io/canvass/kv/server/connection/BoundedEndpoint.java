@@ -1,5 +1,7 @@
 package io.canvass.kv.server.connection;
 
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
 import java.nio.channels.SocketChannel;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -9,6 +11,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
+import jdk.management.VirtualThreadSchedulerMXBean;
 import org.apache.coyote.Processor;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.NioEndpoint;
@@ -19,7 +22,7 @@ import org.apache.tomcat.util.net.SocketWrapperBase;
 
 /** Tomcat's socket endpoint, with limits on descriptors, on threads and on the memory of connections that wait. */
 public class BoundedEndpoint extends NioEndpoint {
-    /** The name of the limit when an idle connection is closed to make room for a new one. */
+    /** The name of the limit when an idle connection is closed, or a request refused, to make room for new connections. */
     public static final String CONNECTIONS = "server.tomcat.max-connections";
     /** The name of the limit when a slow client is disconnected. */
     public static final String SLOW_CLIENTS = "slow-client-memory";
@@ -30,6 +33,9 @@ public class BoundedEndpoint extends NioEndpoint {
     private static final int LEAST_CLOSING = 16;
     /** With fewer connections than the active requests divided by this number, idle ones keep their buffers. */
     private static final int WARM_SHARE = 4;
+
+    /** On a nearly full port, requests that wait for a processor may hold the connections divided by this number. */
+    private static final int QUEUE_SHARE = 10;
 
     private static final int BUFFER_BYTES = 8 << 10;
     private static final long STOP_SECONDS = 2;
@@ -46,6 +52,7 @@ public class BoundedEndpoint extends NioEndpoint {
     public record Limits(int connections, int activeRequests, long slowClientBytes, int spareFiles) {}
 
     private final IdleConnections idle = new IdleConnections();
+    private final VirtualThreadSchedulerMXBean scheduler = ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
     private final ProbeThreads probes = new ProbeThreads();
     private final Queue<SocketChannel> closing = new ConcurrentLinkedQueue<>();
     private final AtomicInteger closingCount = new AtomicInteger();
@@ -53,6 +60,7 @@ public class BoundedEndpoint extends NioEndpoint {
     private Semaphore threads = new Semaphore(Integer.MAX_VALUE);
     private Stalls stalls = new Stalls(Long.MAX_VALUE, () -> {});
     private Consumer<String> exceeded = _ -> {};
+    private volatile boolean congested;
 
     public BoundedEndpoint() {
         // A pooled channel would bring the state of its last connection.
@@ -169,8 +177,8 @@ public class BoundedEndpoint extends NioEndpoint {
     }
 
     /**
-     * Looks at the start of a request on the poller's thread, and starts it at once if it needs no virtual thread. So probes and
-     * requests for one key do not wait behind a burst. With TLS, looking would take too much time and memory.
+     * Looks at the start of a request on the poller's thread, and starts it at once if it needs no virtual thread. So probes,
+     * requests for one key and early refusals do not wait behind a burst. With TLS, looking would take too much time and memory.
      */
     private boolean overtakes(Connection connection) {
         SocketWrapperBase<NioChannel> wrapper = connection.wrapper();
@@ -178,16 +186,79 @@ public class BoundedEndpoint extends NioEndpoint {
             return false;
         }
         try {
-            if (wrapper.isClosed() || isLent(wrapper) || !connection.isBetweenRequests()) {
+            if (wrapper.isClosed() || isLent(wrapper)) {
+                return false;
+            }
+            if (connection.unread() instanceof UnreadBody body && body.isEndless()) {
+                discardRefused(connection);
+                return true;
+            }
+            if (!connection.isBetweenRequests()) {
                 return false;
             }
             connection.buffers().narrow();
-            return lend(wrapper)
-                    || (ProbeThreads.isProbe(connection.peek())
-                            && probes.tryToRun(() -> processSocket(wrapper, SocketEvent.OPEN_READ, false)));
+            if (lend(wrapper)) {
+                return true;
+            }
+            return ProbeThreads.isProbe(connection.peek())
+                    ? probes.tryToRun(() -> processSocket(wrapper, SocketEvent.OPEN_READ, false))
+                    : isCongested() && refuse(connection);
         } finally {
             wrapper.getLock().unlock();
         }
+    }
+
+    /**
+     * Whether requests that wait for a processor are about to fill the port. It would then accept nobody, not even probes, until
+     * they have been served. The state lasts until few are left, because the scheduler may run no other virtual threads while
+     * new ones keep coming from the poller.
+     */
+    private boolean isCongested() {
+        int share = limits.connections() / QUEUE_SHARE;
+        int allowed = congested ? SPARE_THREADS : Math.max(share, SPARE_THREADS);
+        congested = getConnectionCount() > limits.connections() - share
+                && scheduler.getQueuedVirtualThreadCount() + threads.getQueueLength() > allowed;
+        return congested;
+    }
+
+    private boolean refuse(Connection connection) {
+        if (!EarlyRefusal.suits(connection.peek())) {
+            return false;
+        }
+        exceeded.accept(CONNECTIONS);
+        try {
+            EarlyRefusal.send(connection, limits.connections());
+            discardRefused(connection);
+        } catch (IOException _) {
+            connection.wrapper().close();
+        }
+        return true;
+    }
+
+    private void discardRefused(Connection connection) {
+        boolean _ = discardUnread(connection, connection.wrapper());
+        if (!connection.wrapper().isClosed()) {
+            rest(connection);
+        }
+    }
+
+    /** Returns true if the next input belongs to a new request. */
+    private boolean discardUnread(Connection connection, SocketWrapperBase<NioChannel> wrapper) {
+        UnreadBody body = connection.unread();
+        if (body == null) {
+            return true;
+        }
+        if (!body.discard(wrapper)) {
+            wrapper.close();
+            return false;
+        }
+        if (!body.isDiscarded()) {
+            wrapper.registerReadInterest();
+            return false;
+        }
+        connection.unread(null);
+        wrapper.setReadTimeout(getKeepAliveTimeout());
+        return true;
     }
 
     /** Whether another thread than Tomcat's serves the connection now. */
@@ -264,25 +335,6 @@ public class BoundedEndpoint extends NioEndpoint {
                 processSocket(wrapper, SocketEvent.OPEN_READ, true);
             }
             return false;
-        }
-
-        /** Returns true if the next input belongs to a new request. */
-        private boolean discardUnread(Connection connection, SocketWrapperBase<NioChannel> wrapper) {
-            UnreadBody body = connection.unread();
-            if (body == null) {
-                return true;
-            }
-            if (!body.discard(wrapper)) {
-                wrapper.close();
-                return false;
-            }
-            if (!body.isDiscarded()) {
-                wrapper.registerReadInterest();
-                return false;
-            }
-            connection.unread(null);
-            wrapper.setReadTimeout(getKeepAliveTimeout());
-            return true;
         }
 
         private static boolean isParked(SocketWrapperBase<NioChannel> wrapper) {

@@ -9,10 +9,14 @@ final class UnreadBody {
     /** What becomes of the connection after the body. */
     enum Then {
         CLOSE,
-        KEEP_ALIVE
+        KEEP_ALIVE,
+        /** The length is unknown, so the body lasts until the client disconnects. */
+        NOTHING
     }
 
     private static final int READ_BYTES = 8 << 10;
+    /** The poller discards an endless body itself, and turns to the other connections after this many reads. */
+    private static final int POLLER_READS = 32;
 
     private final long deadlineNanos;
     private final Then then;
@@ -24,12 +28,20 @@ final class UnreadBody {
         this.then = then;
     }
 
+    static UnreadBody endless(long deadlineNanos) {
+        return new UnreadBody(Long.MAX_VALUE, deadlineNanos, Then.NOTHING);
+    }
+
+    boolean isEndless() {
+        return then == Then.NOTHING;
+    }
+
     /** Discards what has arrived. Returns false if the connection must be closed. */
     boolean discard(SocketWrapperBase<?> wrapper) {
         byte[] dropped = new byte[READ_BYTES];
         try {
             int read = 1;
-            while (leftBytes > 0 && read > 0) {
+            for (int reads = 0; leftBytes > 0 && read > 0 && (reads < POLLER_READS || !isEndless()); reads++) {
                 if (System.nanoTime() - deadlineNanos > 0) {
                     return false;
                 }

@@ -7,6 +7,7 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -14,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
+import io.canvass.kv.server.BusyCarriers;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
@@ -107,6 +109,46 @@ class ConnectionLimitsTest {
         } finally {
             small.store().reset();
         }
+    }
+
+    @Test
+    void requestsThatWaitForAProcessorDoNotKeepProbesAndSmallWritesOut() throws Exception {
+        Wire http = new Wire(small.port());
+        await().until(() -> Clients.gauge(small, "kv.http.connections") == 0);
+        List<Socket> flood = new ArrayList<>();
+        try (BusyCarriers _ = new BusyCarriers()) {
+            for (int i = 0; i < 2 * LIMIT; i++) {
+                String body = "{\"then\":[{\"put\":{\"key\":\"flood/" + i + "\",\"value\":\"x\"}}]}";
+                flood.add(clients.open(http, "POST /v1/txn HTTP/1.1\r\nHost: t\r\nContent-Type: application/json\r\nContent-Length: "
+                        + body.length() + "\r\n\r\n" + body));
+            }
+
+            assertThat(http.get("/livez").status()).isEqualTo(200);
+            assertThat(http.put("/v1/kv/flood/small", "green").status()).isEqualTo(201);
+            assertRefusedUnread(http.put("/v1/kv/flood/large", "v".repeat(1 << 20)));
+            assertThat(clients.open(http, "HEAD /v1/cluster HTTP/1.1\r\nHost: t\r\n\r\n").getInputStream().readAllBytes())
+                    .asString(StandardCharsets.US_ASCII).startsWith("HTTP/1.1 503").endsWith("\r\n\r\n");
+        }
+
+        assertRefusedUnread(Clients.reply(flood.removeLast()));
+        List<Boolean> applied = new ArrayList<>();
+        for (Socket socket : flood) {
+            applied.add(Clients.reply(socket).status() == 200);
+        }
+        clients.close();
+        assertThat(applied).contains(true, false);
+        for (int i = 0; i < applied.size(); i++) {
+            assertThat(http.get("/v1/kv/flood/" + i).status()).isEqualTo(applied.get(i) ? 200 : 404);
+        }
+        assertThat(http.get("/v1/kv/flood/large").status()).isEqualTo(404);
+    }
+
+    private static void assertRefusedUnread(Wire.Reply reply) {
+        assertThat(reply.status()).isEqualTo(503);
+        assertThat(reply.header("Retry-After")).contains("1");
+        assertThat(reply.json().path("outcome").asString()).isEqualTo("not-applied");
+        assertThat(reply.json().path("property").asString()).isEqualTo(BoundedEndpoint.CONNECTIONS);
+        assertThat(reply.header("Kv-Request-Id")).contains(reply.json().path("requestId").asString());
     }
 
     @Test
