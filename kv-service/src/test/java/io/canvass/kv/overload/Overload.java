@@ -54,6 +54,7 @@ public final class Overload {
     private final ByteBuffer input = ByteBuffer.allocateDirect(256 << 10);
     private final Selector selector = Selector.open();
     private final long originNanos = System.nanoTime();
+    private boolean extended;
     private boolean over;
     private int connecting;
     private int unanswered;
@@ -102,7 +103,11 @@ public final class Overload {
     public Outcomes run(Duration time, Predicate<Outcomes> enough) throws IOException {
         long endNanos = now() + time.toNanos();
         try (selector) {
-            while (now() < endNanos || (!enough.test(outcomes) && now() < endNanos + LONGEST_EXTENSION_NANOS)) {
+            while (now() < endNanos) {
+                turn();
+            }
+            extended = true;
+            while (!enough.test(outcomes) && now() < endNanos + LONGEST_EXTENSION_NANOS) {
                 turn();
             }
             over = true;
@@ -142,7 +147,8 @@ public final class Overload {
         }
 
         void begin() {
-            if (over) {
+            // A slow node that is busy with idle clients refuses the others before they reach their own limits.
+            if (over || (extended && kind == Kind.IDLE)) {
                 return;
             }
             if (kind.waits() && connecting >= (kind == Kind.IDLE ? MOST_CONNECTING_FOR_IDLE : MOST_CONNECTING)) {
