@@ -129,6 +129,11 @@ class ArchitectureTest {
     @ArchTest
     static final ArchRule NO_COMPONENT_IS_NESTED = noClasses().that().areNestedClasses().should().beMetaAnnotatedWith(Component.class);
 
+    /** See the scans of {@link CanvassApplication} and {@code EtcdConfiguration}. */
+    @ArchTest
+    static final ArchRule EVERY_COMPONENT_IS_SCANNED = noClasses().that().areMetaAnnotatedWith(Component.class).should().haveNameNotMatching(
+            "io\\.canvass\\.kv\\.(CanvassApplication|StartLine|\\w+\\.\\w+Configuration|(console|etcd|health|http|server|service)\\..+)");
+
     /** Leaves out the code that protoc generates, and the other modules' test jars. */
     static final class WrittenByHand implements ImportOption {
         @Override

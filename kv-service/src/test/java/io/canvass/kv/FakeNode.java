@@ -18,6 +18,7 @@ import io.canvass.kv.replica.Statuses;
 import io.canvass.kv.store.KvReader;
 import io.canvass.raft.core.Bytes;
 import io.grpc.Channel;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.test.context.TestConfiguration;
 import org.springframework.context.annotation.Bean;
@@ -26,6 +27,7 @@ import org.springframework.context.annotation.Import;
 /** The service's real wiring around a fake replica. */
 @TestConfiguration(proxyBeanMethods = false)
 @EnableAutoConfiguration
+@AutoConfigurationPackage(basePackages = "io.canvass.launch")
 @Import({ConfigConfiguration.class, ClusterConfiguration.class, HealthConfiguration.class, StartLine.class})
 class FakeNode {
     @Bean

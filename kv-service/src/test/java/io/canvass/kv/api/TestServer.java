@@ -16,6 +16,7 @@ import io.canvass.kv.security.Security;
 import io.canvass.kv.tls.HttpTlsConfiguration;
 import io.canvass.kv.watch.WatchHub;
 import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.bind.Binder;
@@ -198,7 +199,9 @@ public final class TestServer {
 
     /** Has no stereotype annotation, so that other tests' component scans skip it. */
     @EnableAutoConfiguration
+    @AutoConfigurationPackage(basePackages = "io.canvass.launch")
     @ComponentScan(
+            resourcePattern = "**/{name:[^$]+(?<!Test)}.class",
             basePackages = {"io.canvass.kv.server", "io.canvass.kv.http", "io.canvass.kv.console", "io.canvass.kv.service"},
             excludeFilters = @ComponentScan.Filter(type = FilterType.REGEX, pattern = ".*\\.ApiConfiguration"))
     @Import(HttpTlsConfiguration.class)
