@@ -189,7 +189,8 @@ public class BoundedEndpoint extends NioEndpoint {
             if (wrapper.isClosed() || isLent(wrapper)) {
                 return false;
             }
-            if (connection.unread() instanceof UnreadBody body && body.isEndless()) {
+            UnreadBody body = connection.unread();
+            if (body != null && body.isEndless()) {
                 discardRefused(connection);
                 return true;
             }
