@@ -31,7 +31,7 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
     private static final Logger LOG = LoggerFactory.getLogger(ForwardSession.class);
     /**
      * Not virtual threads, which would wait behind this node's own clients until the write times out with an unknown outcome.
-     * The limit on unanswered requests bounds the queue.
+     * The limit on unanswered requests bounds each stream's part of the queue.
      */
     private static final Executor READERS =
             Executors.newFixedThreadPool(4, Thread.ofPlatform().name("kv-forwarded-", 1).daemon(true).factory());
@@ -111,7 +111,14 @@ final class ForwardSession implements StreamObserver<WriteRequest> {
         }
         if (needsDisk(command)) {
             // Switch to another thread: gRPC's thread also carries heartbeats, and the disk may hang.
-            READERS.execute(RequestScope.carried(() -> admit(raft.get(), request, command, bytes, work)));
+            long deadlineNanos = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(Integer.toUnsignedLong(request.getTimeoutMillis()));
+            READERS.execute(RequestScope.carried(() -> {
+                if (System.nanoTime() - deadlineNanos < 0) {
+                    admit(raft.get(), request, command, bytes, work);
+                } else {
+                    ended(refused(request, Refusal.SUPERSEDED, "The leader's disk was too slow"), work, MemoryBudget.NOTHING);
+                }
+            }));
         } else {
             admit(raft.get(), request, command, bytes, work);
         }

@@ -122,6 +122,16 @@ class ForwardServiceTest {
         }
     }
 
+    @Test
+    void aTransactionWhoseTimeIsUpBeforeItsTurnIsNotProposed() {
+        Command transaction = Command.newBuilder().setTxn(Txn.getDefaultInstance()).build();
+
+        requests.onNext(request(1, 0).toBuilder().setCommand(transaction.toByteString()).build());
+
+        assertThat(answers.first().getRefusal()).isEqualTo(Refusal.SUPERSEDED);
+        assertThat(raft.proposed()).isEmpty();
+    }
+
     private void assertHoldsUpNoOther(Command reading) {
         CountDownLatch diskAnswers = new CountDownLatch(1);
         ForwardService slow = new ForwardService(
