@@ -15,8 +15,10 @@ import java.util.stream.Stream;
  */
 final class ProbeThreads {
     private static final int THREADS = 2;
-    private static final List<ByteBuffer> REQUESTS = Stream.of("/livez", "/readyz", "/actuator/health/liveness", "/actuator/health/readiness")
-            .map(path -> ByteBuffer.wrap(("GET " + path).getBytes(StandardCharsets.US_ASCII)))
+    private static final List<ByteBuffer> REQUESTS = Stream.of(
+                    "GET /livez", "GET /readyz", "GET /actuator/health/liveness", "GET /actuator/health/readiness",
+                    "HEAD /livez", "HEAD /readyz", "OPTIONS / ")
+            .map(start -> ByteBuffer.wrap(start.getBytes(StandardCharsets.US_ASCII)))
             .toList();
 
     private static final ScopedValue<Boolean> SERVING = ScopedValue.newInstance();

@@ -16,6 +16,8 @@ class OvertakingTest extends ApiTest {
         try (BusyCarriers _ = new BusyCarriers()) {
             assertThat(http.get("/livez").status()).isEqualTo(200);
             assertThat(http.get("/readyz").status()).isEqualTo(200);
+            assertThat(http.call("HEAD", "/readyz", new byte[0]).status()).isEqualTo(200);
+            assertThat(http.call("OPTIONS", "/", new byte[0]).status()).isEqualTo(200);
             assertThat(http.put("/v1/kv/overtaking/small", "green").status()).isEqualTo(201);
             assertThat(http.put("/v1/kv/overtaking/larger", "v".repeat(5000)).status()).isEqualTo(201);
         }
