@@ -50,7 +50,11 @@ final class CarrierThreads implements AutoCloseable {
     private long starvedNanos = System.nanoTime();
 
     CarrierThreads() {
-        this(NativeThreads.CARRIERS::lowerPriority);
+        this(() -> {
+            NativeThreads.CARRIERS.lowerPriority();
+            // It would take the time that the carriers give up.
+            NativeThreads.OPTIMIZER.lowerPriority();
+        });
     }
 
     CarrierThreads(Runnable lowerPriority) {

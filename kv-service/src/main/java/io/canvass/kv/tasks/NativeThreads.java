@@ -24,6 +24,8 @@ public enum NativeThreads {
      * which any other busy process could stop compactions, and then writes.
      */
     COMPACTIONS("rocksdb:low"),
+    /** The optimizing JIT compiler, which also runs during a garbage collection. */
+    OPTIMIZER("C2 Compiler"),
     /** The carriers of virtual threads. */
     CARRIERS("ForkJoinPool-");
 

@@ -17,9 +17,9 @@ import org.slf4j.LoggerFactory;
  */
 final class SocketCloser {
     private static final Logger LOG = LoggerFactory.getLogger(SocketCloser.class);
-    /** The thread ends when it has had no work for a minute. The limit on connections bounds its queue. */
+    /** The thread stays, because a new one could inherit a lowered priority. The limit on connections bounds its queue. */
     private static final Executor THREAD = new ThreadPoolExecutor(
-            0, 1, 1, TimeUnit.MINUTES, new LinkedTransferQueue<>(), Thread.ofPlatform().name("kv-http-closer").daemon(true).factory());
+            1, 1, 1, TimeUnit.MINUTES, new LinkedTransferQueue<>(), Thread.ofPlatform().name("kv-http-closer").daemon(true).factory());
 
     private SocketCloser() {}
 
