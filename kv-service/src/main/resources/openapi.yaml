@@ -1960,7 +1960,8 @@ components:
     Problem:
       type: object
       additionalProperties: true
-      required: [type, title, status, detail, retryable, node, epoch, requestId]
+      description: Has no `node`, `epoch` or `leader` if the caller is not authenticated, or if the request was refused unread.
+      required: [type, title, status, detail, retryable, requestId]
       properties:
         type: {type: string, format: uri-reference}
         title: {type: string}
