@@ -287,7 +287,7 @@ class MembersTest {
         change(new MemberChange.Promote(group.key("n2"), MAX_LAG));
         group.propose(leader, "late");
         awaitCommands(List.of("n1", "n2"), List.of("early0", "early199", "late"));
-        assertThat(group.node("n2").status().log().snapshotIndex()).isPositive();
+        await().atMost(LocalGroup.PATIENCE).until(() -> group.node("n2").status().log().snapshotIndex() > 0);
 
         group.stopKeepingState("n2");
         group.startAgain("n2", settings -> shortLog(settings, "n2"), RaftListener.NONE);

@@ -89,7 +89,8 @@ class ShortLogsTest {
 
             start(group, away);
             awaitSame(group, commands);
-            assertThat(group.node(away).status().log().snapshotIndex()).as("the state received in the snapshot").isPositive();
+            // The status is published after the state has changed.
+            await("the snapshot in the status").atMost(LocalGroup.PATIENCE).until(() -> group.node(away).status().log().snapshotIndex() > 0);
 
             write(group, leader, 1500, 1600, commands);
             awaitSame(group, commands);
