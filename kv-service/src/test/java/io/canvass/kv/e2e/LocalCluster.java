@@ -13,6 +13,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 import io.canvass.raft.transport.Ports;
+import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.AfterEachCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
@@ -45,6 +46,7 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
     private final Thread lastResort = new Thread(this::close);
     private Surroundings surroundings = (id, own) -> Map.of();
     private Path folder = Path.of("");
+    private boolean ownSessions;
     private boolean etcdPorts;
     private boolean shared;
 
@@ -106,6 +108,12 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
         return cluster;
     }
 
+    /** Starts the nodes as {@code bin/cluster} does. Linux then divides the cores among the nodes, not among all their threads. */
+    LocalCluster inOwnSessions() {
+        ownSessions = OS.LINUX.isCurrentOs();
+        return this;
+    }
+
     /** Gives each node a port for etcd's clients. */
     LocalCluster withEtcdPorts() {
         etcdPorts = true;
@@ -142,6 +150,9 @@ final class LocalCluster implements BeforeAllCallback, BeforeEachCallback, After
                     own,
                     application.get(),
                     surroundings.prepare(voter.id(), own)));
+        }
+        if (ownSessions) {
+            nodes.forEach(LocalNode::inOwnSession);
         }
         if (etcdPorts) {
             nodes.forEach(node -> node.serveEtcdOn(Ports.next()));

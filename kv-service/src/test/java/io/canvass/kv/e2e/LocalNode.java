@@ -75,6 +75,11 @@ final class LocalNode implements AutoCloseable {
         launcher = List.of("sh", "-c", "ulimit -n " + limit + " && exec \"$@\"", "sh");
     }
 
+    /** Applies from the next start. */
+    void inOwnSession() {
+        launcher = List.of("setsid");
+    }
+
     /** Applies from the next start. 0 turns the port off, which a release without it requires. */
     void serveEtcdOn(int port) {
         etcdPort = port;

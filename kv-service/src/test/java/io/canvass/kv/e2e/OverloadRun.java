@@ -48,7 +48,7 @@ final class OverloadRun {
     }
 
     static LocalCluster cluster(String... arguments) {
-        return LocalCluster.ofRelease(OverloadRun::asInTheClusterScript, (_, _) -> Map.of(), 3, arguments);
+        return LocalCluster.ofRelease(OverloadRun::asInTheClusterScript, (_, _) -> Map.of(), 3, arguments).inOwnSessions();
     }
 
     /** Other tests turn the optimizing compiler off, and use the serial collector. */
