@@ -1960,8 +1960,7 @@ components:
     Problem:
       type: object
       additionalProperties: true
-      description: Has no `node`, `epoch` or `leader` if the caller is not authenticated, or if the request was refused unread.
-      required: [type, title, status, detail, retryable, requestId]
+      required: [type, title, status, detail, retryable, node, epoch, requestId]
       properties:
         type: {type: string, format: uri-reference}
         title: {type: string}

@@ -6,6 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 import io.canvass.kv.config.Capacity;
 import io.canvass.kv.config.KvProperties;
+import io.canvass.kv.http.error.ProblemReplies;
 import io.canvass.kv.server.connection.BoundedEndpoint;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -15,6 +16,7 @@ import org.apache.catalina.connector.Connector;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.stereotype.Component;
+import org.springframework.util.function.SingletonSupplier;
 
 /** Applies the node's {@link Capacity} to Tomcat's ports, and reports what the HTTP port uses. */
 @Component
@@ -28,10 +30,14 @@ final class PortLimits implements MeterBinder {
 
     private final Capacity capacity;
     private final ObjectProvider<MeterRegistry> meters;
+    private final SingletonSupplier<ProblemReplies> replies;
     private final Map<String, Counter> refusals = new ConcurrentHashMap<>();
     private volatile @Nullable BoundedEndpoint api;
 
-    PortLimits(ObjectProvider<Capacity> capacity, KvProperties properties, ObjectProvider<MeterRegistry> meters) {
+    PortLimits(
+            ObjectProvider<Capacity> capacity, KvProperties properties, ObjectProvider<MeterRegistry> meters,
+            ObjectProvider<ProblemReplies> replies) {
+        this.replies = SingletonSupplier.of(() -> replies.getObject());
         this.capacity = capacity.getIfAvailable(() -> Capacity.of(properties));
         this.meters = meters;
     }
@@ -51,7 +57,7 @@ final class PortLimits implements MeterBinder {
         // A cached processor has its buffers, so it costs as much as an active request.
         http.setProcessorCache(Math.min(http.getProcessorCache() < 0 ? requests : http.getProcessorCache(), requests / 2));
         int allowed = http.getMaxConnections() < 0 ? connections : Math.min(http.getMaxConnections(), connections);
-        http.lendingEndpoint().limit(new BoundedEndpoint.Limits(allowed, requests, slowClientBytes, spareFiles), this::count);
+        http.lendingEndpoint().limit(new BoundedEndpoint.Limits(allowed, requests, slowClientBytes, spareFiles), this::count, replies::obtain);
         return http.lendingEndpoint();
     }
 

@@ -111,28 +111,18 @@ public final class ProblemReplies {
         });
     }
 
-    /** Returns the body for a request that was not parsed. Its caller is unknown, so it reveals nothing about the cluster. */
-    public static byte[] ofUnreadRequest(Problem problem, String requestId) {
-        return KvJson.object(json -> {
-            writeCommon(json, problem, new Occurrence("", ""));
-            json.writeStringProperty("requestId", requestId);
-            problem.members().write(json);
-        });
+    /** Returns the body for a request that was not parsed. Its caller counts as not authenticated. Does not block. */
+    public byte[] ofUnreadRequest(Problem problem, String requestId) {
+        return KvJson.object(json -> write(json, problem, new Occurrence("", ""), reads.view(), !security.isOn(), requestId));
     }
 
     private void write(
             JsonGenerator json, Problem problem, Occurrence occurrence, ClusterView view, HttpServletRequest request) {
-        writeCommon(json, problem, occurrence);
-        if (revealsCluster(request, problem)) {
-            leader(json, view);
-            json.writeNumberProperty("epoch", view.epoch());
-            json.writeStringProperty("node", view.nodeId());
-        }
-        json.writeStringProperty("requestId", RequestIds.of(request));
-        problem.members().write(json);
+        write(json, problem, occurrence, view, revealsCluster(request, problem), RequestIds.of(request));
     }
 
-    private static void writeCommon(JsonGenerator json, Problem problem, Occurrence occurrence) {
+    private static void write(
+            JsonGenerator json, Problem problem, Occurrence occurrence, ClusterView view, boolean revealsCluster, String requestId) {
         json.writeStringProperty("type", problem.reference());
         json.writeStringProperty("title", problem.title());
         json.writeNumberProperty("status", problem.status());
@@ -144,6 +134,13 @@ public final class ProblemReplies {
             json.writeStringProperty("outcome", problem.outcome().word());
         }
         json.writeBooleanProperty("retryable", problem.retryable());
+        if (revealsCluster) {
+            leader(json, view);
+            json.writeNumberProperty("epoch", view.epoch());
+            json.writeStringProperty("node", view.nodeId());
+        }
+        json.writeStringProperty("requestId", requestId);
+        problem.members().write(json);
     }
 
     /** Only authenticated callers learn about the cluster. Some errors, such as an unknown path, occur before authentication. */

@@ -10,7 +10,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
+import io.canvass.kv.http.error.ProblemReplies;
 import jdk.management.VirtualThreadSchedulerMXBean;
 import org.apache.coyote.Processor;
 import org.apache.tomcat.util.net.NioChannel;
@@ -60,6 +62,9 @@ public class BoundedEndpoint extends NioEndpoint {
     private Semaphore threads = new Semaphore(Integer.MAX_VALUE);
     private Stalls stalls = new Stalls(Long.MAX_VALUE, () -> {});
     private Consumer<String> exceeded = _ -> {};
+    private Supplier<ProblemReplies> replies = () -> {
+        throw new IllegalStateException("A port without limits refuses nothing");
+    };
     private volatile boolean congested;
 
     public BoundedEndpoint() {
@@ -75,7 +80,8 @@ public class BoundedEndpoint extends NioEndpoint {
      *
      * @param onExceeded gets the name of the limit for each connection that is closed because of it
      */
-    public void limit(Limits chosen, Consumer<String> onExceeded) {
+    public void limit(Limits chosen, Consumer<String> onExceeded, Supplier<ProblemReplies> problems) {
+        replies = problems;
         limits = chosen;
         exceeded = onExceeded;
         threads = new Semaphore(chosen.activeRequests() + SPARE_THREADS, true);
@@ -228,7 +234,7 @@ public class BoundedEndpoint extends NioEndpoint {
         }
         exceeded.accept(CONNECTIONS);
         try {
-            EarlyRefusal.send(connection, limits.connections());
+            EarlyRefusal.send(connection, limits.connections(), replies.get());
             discardRefused(connection);
         } catch (IOException _) {
             connection.wrapper().close();

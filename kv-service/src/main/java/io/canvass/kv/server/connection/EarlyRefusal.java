@@ -27,7 +27,7 @@ final class EarlyRefusal {
     }
 
     /** Responds, and marks all further input as unread. Closing at once would reset a client that is still sending. */
-    static void send(Connection connection, int maxConnections) throws IOException {
+    static void send(Connection connection, int maxConnections, ProblemReplies replies) throws IOException {
         Problem problem = Problem.of(ProblemType.OVERLOADED, "This node is short of processor time, and nearly all of its "
                         + maxConnections + " connections are in use (" + BoundedEndpoint.CONNECTIONS + "). Nothing was done."
                         + " Retry after a second, or use another node.")
@@ -36,7 +36,7 @@ final class EarlyRefusal {
                     json.writeNumberProperty("limit", maxConnections);
                 });
         String id = RequestIds.fresh();
-        byte[] body = ProblemReplies.ofUnreadRequest(problem, id);
+        byte[] body = replies.ofUnreadRequest(problem, id);
         byte[] head = ("HTTP/1.1 " + problem.status() + " \r\nKv-Request-Id: " + id + "\r\nCache-Control: no-store\r\n"
                         + "X-Content-Type-Options: nosniff\r\nRetry-After: 1\r\nContent-Type: application/problem+json\r\n"
                         + "Content-Length: " + body.length + "\r\nConnection: close\r\n\r\n")

@@ -145,6 +145,7 @@ class ConnectionLimitsTest {
 
     private static void assertRefusedUnread(Wire.Reply reply) {
         assertThat(reply.status()).isEqualTo(503);
+        assertThat(reply.json().propertyNames()).contains("type", "title", "status", "detail", "retryable", "node", "epoch");
         assertThat(reply.header("Retry-After")).contains("1");
         assertThat(reply.json().path("outcome").asString()).isEqualTo("not-applied");
         assertThat(reply.json().path("property").asString()).isEqualTo(BoundedEndpoint.CONNECTIONS);
