@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import java.util.PriorityQueue;
 import java.util.Random;
+import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
@@ -45,15 +45,16 @@ public final class Overload {
     /** Idle clients are the most, and would keep the others from reaching their limits. */
     private static final int MOST_CONNECTING_FOR_IDLE = MOST_CONNECTING / 4;
 
-    private record Timer(long atNanos, Runnable task) {}
+    private record Timer(long atNanos, long serial, Runnable task) {}
 
     private final Random seeds;
     private final Attempts attempts;
     private final Outcomes outcomes = new Outcomes();
-    private final PriorityQueue<Timer> timers = new PriorityQueue<>(Comparator.comparingLong(Timer::atNanos));
+    private final TreeSet<Timer> timers = new TreeSet<>(Comparator.comparingLong(Timer::atNanos).thenComparingLong(Timer::serial));
     private final ByteBuffer input = ByteBuffer.allocateDirect(256 << 10);
     private final Selector selector = Selector.open();
     private final long originNanos = System.nanoTime();
+    private long timersSet;
     private boolean extended;
     private boolean over;
     private int connecting;
@@ -92,7 +93,7 @@ public final class Overload {
         for (long i = 0; i < count; i++) {
             Client client = new Client(kind, port, new Random(seeds.nextLong()), waveNanos);
             long spread = kind == Kind.UNREAD_WATCH ? 1 : ARRIVAL_NANOS;
-            timers.add(new Timer(kind.waits() ? seeds.nextLong(spread) : waveNanos, client::begin));
+            schedule(kind.waits() ? seeds.nextLong(spread) : waveNanos, client::begin);
         }
     }
 
@@ -125,11 +126,17 @@ public final class Overload {
         return System.nanoTime() - originNanos;
     }
 
+    private Timer schedule(long atNanos, Runnable task) {
+        Timer timer = new Timer(atNanos, timersSet++, task);
+        timers.add(timer);
+        return timer;
+    }
+
     private void turn() throws IOException {
         selector.select(key -> ((Call) key.attachment()).ready(key), 5);
         long now = now();
-        while (!timers.isEmpty() && timers.element().atNanos() <= now) {
-            timers.remove().task().run();
+        while (!timers.isEmpty() && timers.first().atNanos() <= now) {
+            timers.removeFirst().task().run();
         }
     }
 
@@ -161,7 +168,7 @@ public final class Overload {
         void again() {
             long now = now();
             long at = kind.waits() ? now + random.nextLong(ARRIVAL_NANOS) : now + WAVE_NANOS - Math.floorMod(now - waveNanos, WAVE_NANOS);
-            timers.add(new Timer(at, this::begin));
+            schedule(at, this::begin);
         }
     }
 
@@ -172,6 +179,7 @@ public final class Overload {
         private final ByteBuffer[] request;
         private final ByteArrayOutputStream start = new ByteArrayOutputStream(0);
         private final SocketChannel channel;
+        private Timer patience;
         private boolean connected;
         private boolean ended;
 
@@ -184,12 +192,12 @@ public final class Overload {
             } catch (IOException e) {
                 throw new AssertionError("The test needs a limit of 16384 open files", e);
             }
+            patience = schedule(now() + attempt.patience().toNanos(), this::leave);
         }
 
         void connect() {
             connecting++;
             unanswered++;
-            timers.add(new Timer(now() + attempt.patience().toNanos(), this::leave));
             try {
                 channel.configureBlocking(false);
                 SelectionKey key = channel.register(selector, SelectionKey.OP_CONNECT, this);
@@ -237,8 +245,8 @@ public final class Overload {
 
         /** A watch stays only briefly, so it gets more time if its response has not begun. */
         private void leave() {
-            if (attempt.kind() == Kind.WATCH && !ended && start.size() == 0) {
-                timers.add(new Timer(now() + Attempts.ANSWER.toNanos(), () -> end(Outcomes.GAVE_UP)));
+            if (attempt.kind() == Kind.WATCH && start.size() == 0) {
+                patience = schedule(now() + Attempts.ANSWER.toNanos(), () -> end(Outcomes.GAVE_UP));
             } else {
                 end(Outcomes.GAVE_UP);
             }
@@ -263,6 +271,8 @@ public final class Overload {
                 return false;
             }
             ended = true;
+            // Ended calls would fill the heap, and its collections would count as slow responses.
+            timers.remove(patience);
             unanswered--;
             connecting -= connected ? 0 : 1;
             try {
