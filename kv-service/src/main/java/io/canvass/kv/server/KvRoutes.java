@@ -24,6 +24,7 @@ import io.canvass.kv.http.request.Parking;
 import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.http.request.RawPath;
 import io.canvass.kv.security.Call;
+import io.canvass.kv.server.fast.Routes;
 import io.canvass.kv.service.Admission;
 import io.canvass.kv.service.Admitted;
 import io.canvass.kv.service.ReadBarrier;
@@ -44,7 +45,7 @@ import org.springframework.stereotype.Component;
  * <p>HEAD runs the GET handler, and Tomcat drops the body.
  */
 @Component
-final class KvRoutes implements PendingReply.Handler {
+final class KvRoutes implements Routes {
     private static final String UNKNOWN_TEMPLATE = "UNKNOWN";
     private static final String NOT_FOUND_TEMPLATE = "NOT_FOUND";
     /** The status in metrics and the audit log of a request that got no response, as in nginx. */
@@ -110,6 +111,16 @@ final class KvRoutes implements PendingReply.Handler {
         return new PendingReply(exchange.reply.ready(), exchange::isInMemory, exchange::finish);
     }
 
+    @Override
+    public Steps admit(HttpServletRequest request, HttpServletResponse response, Runnable resume) {
+        String path = RawPath.of(request);
+        Optional<Endpoint> endpoint = find(path, request);
+        Exchange exchange = new Exchange(uriTag(endpoint, request), request, response);
+        exchange.resume = resume;
+        exchange.start(path, endpoint, Admitted::holdThread);
+        return exchange::finish;
+    }
+
     /** One request, from its admission to its end. */
     private final class Exchange {
         private final long startNanos = System.nanoTime();
@@ -120,6 +131,8 @@ final class KvRoutes implements PendingReply.Handler {
         private Access access = Access.OPEN;
         private @Nullable Admitted admitted;
         private Spans.@Nullable Work span;
+        /** Null if Tomcat resumes the request. */
+        private @Nullable Runnable resume;
 
         Exchange(String template, HttpServletRequest request, HttpServletResponse response) {
             this.template = template;
@@ -179,8 +192,8 @@ final class KvRoutes implements PendingReply.Handler {
             return admitted == null || (!gate.isAudited(request, access) && admitted.run(reply.inMemory()::getAsBoolean));
         }
 
-        /** Runs the request's next step, and then parks or ends the request. */
-        void finish() {
+        /** Runs the request's next step, and then parks or ends the request. Returns true if it has parked. */
+        boolean finish() {
             boolean parked = false;
             try {
                 parked = step();
@@ -198,6 +211,7 @@ final class KvRoutes implements PendingReply.Handler {
                     end(response.getStatus());
                 }
             }
+            return parked;
         }
 
         /** Returns true if the request has parked. */
@@ -221,6 +235,10 @@ final class KvRoutes implements PendingReply.Handler {
         }
 
         private void park(Admitted waiting) {
+            if (resume != null) {
+                waiting.park(reply.ready(), resume);
+                return;
+            }
             int lostStatus = response.isCommitted() ? response.getStatus() : CLIENT_LEFT;
             ParkedRequest parked = ParkedRequest.park(request, this::finish, () -> end(lostStatus));
             waiting.park(reply.ready(), () -> {

@@ -3,6 +3,7 @@ package io.canvass.kv.api;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
@@ -13,14 +14,18 @@ import io.canvass.kv.lease.QueueWatch;
 import io.canvass.kv.replica.ResultMemory;
 import io.canvass.kv.security.AuditLog;
 import io.canvass.kv.security.Security;
+import io.canvass.kv.server.fast.FastPath;
 import io.canvass.kv.tls.HttpTlsConfiguration;
 import io.canvass.kv.watch.WatchHub;
+import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.AutoConfigurationPackage;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
+import org.springframework.boot.tomcat.TomcatWebServer;
+import org.springframework.boot.web.server.context.WebServerApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.ComponentScan;
@@ -153,6 +158,12 @@ public final class TestServer {
     /** Available only if the actuator has a separate port. */
     public int managementPort() {
         return context.getEnvironment().getRequiredProperty("local.management.port", Integer.class);
+    }
+
+    /** The open connections of the HTTP port. */
+    public List<SocketWrapperBase<?>> connections() {
+        TomcatWebServer web = (TomcatWebServer) Objects.requireNonNull(((WebServerApplicationContext) context).getWebServer());
+        return List.copyOf(((FastPath.Lender) web.getTomcat().getConnector().getProtocolHandler()).lendingEndpoint().getConnections());
     }
 
     public <T> List<T> beans(Class<T> type) {

@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
+import io.canvass.kv.api.HttpPath;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
 import io.canvass.kv.config.Capacity;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import tools.jackson.databind.JsonNode;
 
@@ -212,10 +214,11 @@ class MemoryAdmissionTest {
         await().atMost(Duration.ofMinutes(1)).until(() -> http.put("/v1/kv/small?prev=true", "v").status() == 201);
     }
 
-    @Test
-    void watchersThatNeverReadDoNotHoldUpOneThatDoes() throws IOException {
+    @ParameterizedTest
+    @EnumSource
+    void watchersThatNeverReadDoNotHoldUpOneThatDoes(HttpPath path) throws IOException {
         for (int n = 0; n < THREADS; n++) {
-            Requests.readUntil(keep(Requests.begin(SERVER, "GET /v1/watch?prefix=", "", "")), "connected");
+            Requests.readUntil(keep(Requests.begin(SERVER, "GET /v1/watch?prefix=", path.header(), "")), "connected");
         }
         Socket reader = keep(Requests.begin(SERVER, "GET /v1/watch?key=last", "", ""));
         Requests.readUntil(reader, "connected");

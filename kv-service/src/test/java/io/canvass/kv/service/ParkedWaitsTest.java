@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 
+import io.canvass.kv.api.HttpPath;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
@@ -20,45 +21,35 @@ import io.canvass.proto.kv.v1.Command;
 import io.canvass.proto.kv.v1.LockSpace;
 import io.canvass.proto.kv.v1.Ticket;
 import io.canvass.raft.core.Bytes;
-import jakarta.servlet.DispatcherType;
-import jakarta.servlet.Filter;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.springframework.boot.web.servlet.FilterRegistrationBean;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.awaitility.Awaitility.await;
 
 /** Waiting requests hold no thread, wake only when they are concerned, and never misreport a place in a queue. */
 @Timeout(120)
+@ParameterizedClass
+@EnumSource(HttpPath.class)
 class ParkedWaitsTest {
     private static final String JSON = "Content-Type: application/json\r\n";
     private static final Bytes LOCK = Bytes.ofUtf8("l");
-    /** Requests that are inside the servlet, and so have a thread. */
-    private static final AtomicInteger SERVING = new AtomicInteger();
-
-    private static final TestServer SERVER = start();
+    private static final TestServer SERVER = TestServer.start(TestServer.settings("request.timeout=5m", "watch.progress-interval=5m"));
 
     private final List<Socket> sockets = new ArrayList<>();
     private final Wire http = new Wire(SERVER.port());
     private final LocalStore store = SERVER.store();
+    private final HttpPath path;
 
-    private static TestServer start() {
-        FilterRegistrationBean<Filter> counting = new FilterRegistrationBean<>((request, response, chain) -> {
-            SERVING.incrementAndGet();
-            try {
-                chain.doFilter(request, response);
-            } finally {
-                SERVING.decrementAndGet();
-            }
-        });
-        counting.setDispatcherTypes(DispatcherType.REQUEST, DispatcherType.ASYNC);
-        return TestServer.start(TestServer.settings("request.timeout=5m", "watch.progress-interval=5m"), List.<Object>of(counting));
+    ParkedWaitsTest(HttpPath path) {
+        this.path = path;
     }
 
     @AfterAll
@@ -78,11 +69,11 @@ class ParkedWaitsTest {
         for (Socket socket : sockets) {
             socket.close();
         }
-        await().until(() -> SERVER.queues().count() == 0 && SERVER.hub().openCount() == 0);
+        await().until(() -> SERVER.queues().count() == 0 && SERVER.hub().openCount() == 0 && SERVER.connections().isEmpty());
     }
 
     private Socket begin(String line, String headers, String body) {
-        sockets.add(Requests.begin(SERVER, line, headers, body));
+        sockets.add(Requests.begin(SERVER, line, path.header() + headers, body));
         return sockets.getLast();
     }
 
@@ -112,7 +103,11 @@ class ParkedWaitsTest {
         Socket revision = begin("GET /v1/kv/a?consistency=local&min-revision=" + (store.revision() + 1), "", "");
         await().until(() -> SERVER.hub().openCount() == 3 && store.waitingForRevisions() == 1);
 
-        await().until(() -> SERVING.get() == 0);
+        awaitNoThreads();
+        assertThat(SERVER.connections())
+                .filteredOn(connection -> connection.getCurrentProcessor() != null)
+                .as("requests with a processor of Tomcat; a wait for a revision always has one")
+                .hasSize(path == HttpPath.FAST ? 1 : 5);
 
         store.seed(Bytes.ofUtf8("a"), "new".getBytes(StandardCharsets.UTF_8));
         release(queue().holder().orElseThrow());
@@ -121,7 +116,12 @@ class ParkedWaitsTest {
         assertThat(Requests.reply(revision).text()).isEqualTo("new");
         Requests.readUntil(watch, "\"value\":\"new\"");
         Requests.readUntil(queue, "\"holder\":{\"owner\":\"waiter\"");
-        await().until(() -> SERVING.get() == 0);
+        awaitNoThreads();
+    }
+
+    /** A thread that serves a request holds the lock of its connection. */
+    private static void awaitNoThreads() {
+        await().until(() -> SERVER.connections().stream().noneMatch(connection -> connection.getLock().isLocked()));
     }
 
     @Test

@@ -68,7 +68,7 @@ public final class ClientConnection implements Client {
             return false;
         }
         try {
-            if (socket.isClosed()) {
+            if (socket.isClosed() || socket.getError() != null) {
                 return true;
             }
             SocketBufferHandler buffers = socket.getSocketBufferHandler();

@@ -278,11 +278,17 @@ public class BoundedEndpoint extends NioEndpoint {
         return false;
     }
 
+    /** Like {@link #lend}, but on a request thread, so it may block. */
+    protected boolean serve(SocketWrapperBase<NioChannel> wrapper) {
+        return false;
+    }
+
     /** Records that the connection waits for its client. No other thread may be using it. */
     protected final void rest(Connection connection) {
         if (connection.wrapper().getCurrentProcessor() instanceof LeanProcessor incomplete) {
             connection.holdsRequest(incomplete.shrinkIncomplete() + connection.dropBuffers());
         } else if (!connection.isUpgraded()) {
+            connection.forgetProcessor();
             connection.holdsRequest(getConnectionCount() > limits.activeRequests() / WARM_SHARE ? connection.dropBuffers() : 0);
         }
         idle.add(connection);
@@ -332,8 +338,11 @@ public class BoundedEndpoint extends NioEndpoint {
             if (!discardUnread(connection, wrapper)) {
                 return false;
             }
-            // Other bytes in the buffer are a request that the fast path has declined.
+            // Other bytes in the buffer are a request that the event loops have declined.
             if ((cutShort || connection.buffers().isReadBufferEmpty()) && lend(wrapper)) {
+                return true;
+            }
+            if (serve(wrapper)) {
                 return true;
             }
             super.doRun();

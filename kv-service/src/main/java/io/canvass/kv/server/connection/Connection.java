@@ -9,6 +9,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 
 import org.apache.coyote.Processor;
+import org.apache.tomcat.util.net.ApplicationBufferHandler;
 import org.apache.tomcat.util.net.NioEndpoint.NioSocketWrapper;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
@@ -94,6 +95,28 @@ public final class Connection {
         return buffers.dropRead() + dropEncrypted();
     }
 
+    /**
+     * Gives up the buffers while a request waits. No other thread may be reading or writing.
+     *
+     * @param unusualBytes the request's memory that no other budget counts
+     */
+    public void park(long unusualBytes) {
+        buffers.park();
+        holdsRequest(unusualBytes + dropBuffers());
+    }
+
+    /** Tomcat keeps a reference to the processor of the last request, which could then not be collected. */
+    void forgetProcessor() {
+        wrapper().setAppReadBufHandler(ApplicationBufferHandler.EMPTY);
+    }
+
+    /** Prepares for the next request. No other thread may be reading. */
+    public void unpark() {
+        buffers.unpark();
+        holdsRequest(0);
+        allSent();
+    }
+
     /** Restores the size of a read buffer that was small while the request waited. No other thread may be reading. */
     public void widenInput() {
         boolean _ = buffers.widen();
@@ -168,7 +191,7 @@ public final class Connection {
                 return false;
             }
             // Without a place, it has had input since it was chosen.
-            if (idlePlace.get() == null || hasInput()) {
+            if (idlePlace.get() == null || endpoint.isLent(wrapper()) || hasInput()) {
                 return false;
             }
             wrapper().close();

@@ -115,10 +115,7 @@ public class LeanProcessor extends Http11Processor {
         if (!usesWriter()) {
             dropResponseHeaders();
         }
-        connection().ifPresent(connection -> {
-            connection.buffers().park();
-            connection.holdsRequest(unusualBytes + connection.dropBuffers());
-        });
+        connection().ifPresent(connection -> connection.park(unusualBytes));
     }
 
     /** Output through a writer could commit the response without {@link LeanResponse} noticing. */
@@ -217,11 +214,7 @@ public class LeanProcessor extends Http11Processor {
     @Override
     public SocketState service(SocketWrapperBase<?> wrapper) throws IOException {
         Optional<Connection> connection = Connection.of(wrapper);
-        connection.ifPresent(open -> {
-            open.buffers().unpark();
-            open.holdsRequest(0);
-            open.allSent();
-        });
+        connection.ifPresent(Connection::unpark);
         if (shrunk) {
             restore(wrapper);
         }

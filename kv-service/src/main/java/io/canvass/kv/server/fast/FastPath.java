@@ -6,7 +6,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.Stream;
 
-import io.canvass.kv.http.request.PendingReply;
 import io.canvass.kv.tracing.Spans;
 import io.micrometer.core.instrument.FunctionCounter;
 import io.micrometer.core.instrument.MeterRegistry;
@@ -35,7 +34,7 @@ public final class FastPath implements SmartLifecycle {
     }
 
     private final ApplicationContext application;
-    private final PendingReply.Handler routes;
+    private final Routes routes;
     private final boolean tracing;
     private final LongAdder requests = new LongAdder();
     private volatile Optional<LendingEndpoint> endpoint = Optional.empty();
@@ -43,7 +42,7 @@ public final class FastPath implements SmartLifecycle {
 
     FastPath(
             ApplicationContext application,
-            PendingReply.Handler routes,
+            Routes routes,
             ObjectProvider<Spans> spans,
             ObjectProvider<MeterRegistry> meters) {
         this.application = application;
@@ -69,7 +68,7 @@ public final class FastPath implements SmartLifecycle {
         Context context = (Context) tomcat.getHost().findChildren()[0];
         Optional<String> obstacle = obstacle(tomcat, context);
         if (obstacle.isPresent()) {
-            LOG.info("The fast path for single keys is off, because it does not support {}", obstacle.get());
+            LOG.info("The fast path is off, because it does not support {}", obstacle.get());
             return;
         }
         loops = Stream.generate(() -> new EventLoop(routes, context.getServletContext(), requests))
@@ -77,7 +76,7 @@ public final class FastPath implements SmartLifecycle {
                 .toList();
         loops.forEach(Thread.ofPlatform().name("kv-http-", 1).daemon(true)::start);
         LendingEndpoint lending = ((Lender) tomcat.getConnector().getProtocolHandler()).lendingEndpoint();
-        lending.lendTo(loops);
+        lending.lendTo(new LendingEndpoint.Borrowers(loops, routes, context.getServletContext()));
         endpoint = Optional.of(lending);
     }
 
@@ -102,9 +101,10 @@ public final class FastPath implements SmartLifecycle {
 
     @Override
     public void stop(Runnable callback) {
-        endpoint.ifPresent(lending -> lending.lendTo(List.of()));
+        CompletableFuture<?> stopped = CompletableFuture.allOf(
+                Stream.concat(endpoint.map(LendingEndpoint::stopLending).stream(), loops.stream().map(EventLoop::stop))
+                        .toArray(CompletableFuture<?>[]::new));
         endpoint = Optional.empty();
-        CompletableFuture<?> stopped = CompletableFuture.allOf(loops.stream().map(EventLoop::stop).toArray(CompletableFuture<?>[]::new));
         if ("immediate".equalsIgnoreCase(application.getEnvironment().getProperty("server.shutdown"))) {
             callback.run();
         } else {

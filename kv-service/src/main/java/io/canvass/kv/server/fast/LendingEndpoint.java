@@ -1,29 +1,44 @@
 package io.canvass.kv.server.fast;
 
+import java.io.IOException;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 import io.canvass.kv.server.connection.BoundedEndpoint;
 import io.canvass.kv.server.connection.Connection;
+import jakarta.servlet.ServletContext;
 import org.apache.tomcat.util.net.NioChannel;
 import org.apache.tomcat.util.net.SSLHostConfig.CertificateVerification;
 import org.apache.tomcat.util.net.SocketEvent;
 import org.apache.tomcat.util.net.SocketWrapperBase;
+import org.jspecify.annotations.Nullable;
 
-/** Tomcat's socket endpoint, extended to lend connections to event loops. Tomcat ignores a connection while it is lent. */
+/** Tomcat's socket endpoint, extended to lend connections to the fast path. Tomcat ignores a connection while it is lent. */
 public final class LendingEndpoint extends BoundedEndpoint {
     /** A lent connection without buffers costs this many times less than a request on a thread. */
     private static final int LENT_PER_ACTIVE_REQUEST = 4;
 
     private final Set<SocketWrapperBase<NioChannel>> lent = ConcurrentHashMap.newKeySet();
-    private volatile List<EventLoop> loops = List.of();
+    /** The connections of {@link WaitingRequest}s. Each future completes when its request is over. */
+    private final Map<SocketWrapperBase<NioChannel>, CompletableFuture<Boolean>> waiting = new ConcurrentHashMap<>();
+
+    private volatile @Nullable Borrowers borrowers;
     private volatile boolean asksForCertificates;
 
-    /** An empty list stops the lending. */
-    void lendTo(List<EventLoop> borrowers) {
+    record Borrowers(List<EventLoop> loops, Routes routes, ServletContext context) {}
+
+    void lendTo(Borrowers chosen) {
         asksForCertificates = isSSLEnabled() && findSslHostConfigs()[0].getCertificateVerification() != CertificateVerification.NONE;
-        loops = borrowers;
+        borrowers = chosen;
+    }
+
+    /** Completes when the waiting requests are over. */
+    CompletableFuture<?> stopLending() {
+        borrowers = null;
+        return CompletableFuture.allOf(waiting.values().toArray(CompletableFuture<?>[]::new));
     }
 
     boolean asksForCertificates() {
@@ -35,7 +50,7 @@ public final class LendingEndpoint extends BoundedEndpoint {
      * requests on a connection.
      */
     boolean isLending() {
-        return !loops.isEmpty() && getMaxKeepAliveRequests() < 0 && !isPaused();
+        return borrowers != null && getMaxKeepAliveRequests() < 0 && !isPaused();
     }
 
     /** Whether so many connections are lent that they must not keep their buffers between requests. */
@@ -45,7 +60,7 @@ public final class LendingEndpoint extends BoundedEndpoint {
 
     @Override
     protected boolean isLent(SocketWrapperBase<NioChannel> wrapper) {
-        return lent.contains(wrapper);
+        return lent.contains(wrapper) || waiting.containsKey(wrapper);
     }
 
     @Override
@@ -59,8 +74,8 @@ public final class LendingEndpoint extends BoundedEndpoint {
     }
 
     private boolean tryToLend(SocketWrapperBase<NioChannel> wrapper) {
-        List<EventLoop> borrowers = loops;
-        if (borrowers.isEmpty() || lent.size() / LENT_PER_ACTIVE_REQUEST >= limits().activeRequests() || !isBetweenRequests(wrapper)) {
+        Borrowers now = borrowers;
+        if (now == null || lent.size() / LENT_PER_ACTIVE_REQUEST >= limits().activeRequests() || !isBetweenRequests(wrapper)) {
             return false;
         }
         LentSocket socket = new LentSocket(this, wrapper);
@@ -74,11 +89,49 @@ public final class LendingEndpoint extends BoundedEndpoint {
         }
         Connection.of(wrapper).ifPresent(Connection::widenInput);
         lent.add(wrapper);
-        if (borrowers.get(Math.floorMod(wrapper.hashCode(), borrowers.size())).borrow(socket, input)) {
+        if (now.loops().get(Math.floorMod(wrapper.hashCode(), now.loops().size())).borrow(socket, input)) {
             return true;
         }
         lent.remove(wrapper);
         return false;
+    }
+
+    @Override
+    protected boolean serve(SocketWrapperBase<NioChannel> wrapper) {
+        try {
+            return tryToServe(wrapper);
+        } catch (IOException _) {
+            closeLent(wrapper);
+            return true;
+        } catch (RuntimeException | Error e) {
+            closeLent(wrapper);
+            throw e;
+        }
+    }
+
+    private boolean tryToServe(SocketWrapperBase<NioChannel> wrapper) throws IOException {
+        LentSocket socket = new LentSocket(this, wrapper);
+        if (!isLending() || !isBetweenRequests(wrapper) || socket.peek() != LentSocket.Input.WAITING_REQUEST) {
+            return false;
+        }
+        // In this order, so that stopLending misses no request.
+        waiting.put(wrapper, new CompletableFuture<>());
+        Borrowers now = borrowers;
+        if (now == null) {
+            release(wrapper);
+            return false;
+        }
+        new WaitingRequest(wrapper, socket, socket.take(now.context())).start(now.routes());
+        return true;
+    }
+
+    private void release(SocketWrapperBase<NioChannel> wrapper) {
+        CompletableFuture<Boolean> over = waiting.remove(wrapper);
+        if (over == null) {
+            lent.remove(wrapper);
+        } else {
+            over.complete(true);
+        }
     }
 
     private static boolean isBetweenRequests(SocketWrapperBase<NioChannel> wrapper) {
@@ -93,7 +146,7 @@ public final class LendingEndpoint extends BoundedEndpoint {
         if (idle) {
             Connection.of(wrapper).ifPresent(this::rest);
         }
-        lent.remove(wrapper);
+        release(wrapper);
         if (idle) {
             wrapper.registerReadInterest();
         } else if (!processSocket(wrapper, SocketEvent.OPEN_READ, true)) {
@@ -105,7 +158,7 @@ public final class LendingEndpoint extends BoundedEndpoint {
         // Closing a TLS connection can wait for the client, which a loop must not do.
         Thread.startVirtualThread(() -> {
             wrapper.close();
-            lent.remove(wrapper);
+            release(wrapper);
         });
     }
 }

@@ -56,15 +56,14 @@ final class LentConnection {
         switch (input) {
             case NOTHING, HEAD -> {}
             case SIMPLE_REQUEST -> current = loop.enqueue(this, socket);
-            case FOR_TOMCAT -> end(socket::giveBack);
+            case FOR_TOMCAT, WAITING_REQUEST -> end(socket::giveBack);
             case CLOSED -> end(socket::close);
         }
     }
 
     void begin(PendingReply.Handler routes) throws IOException {
         LoopRequest request = Objects.requireNonNull(current);
-        LoopResponse response = new LoopResponse(request);
-        RequestIds.echo(request, response);
+        LoopResponse response = socket.responseTo(request);
         PendingReply reply;
         try (RequestScope _ = RequestScope.open(RequestIds.of(request))) {
             reply = routes.begin(request, response);
@@ -75,14 +74,14 @@ final class LentConnection {
     private void answer(PendingReply reply, LoopRequest request, LoopResponse response) throws IOException {
         if (!reply.inMemory().getAsBoolean()) {
             offLoop(response, () -> {
-                response.sendLargeBodyBy(body -> socket.writeThrough(request, response, body));
+                response.streamTo(socket.blockingOutput());
                 finish(reply, request);
-                socket.write(request, response, true);
+                response.end();
             });
             return;
         }
         finish(reply, request);
-        if (socket.write(request, response, false)) {
+        if (socket.write(response)) {
             sent(response);
         } else {
             offLoop(response, socket::flush);

@@ -1,12 +1,14 @@
 package io.canvass.kv.server.fast;
 
 import java.io.IOException;
+import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.SocketChannel;
 import java.security.cert.X509Certificate;
 import java.util.Objects;
 
 import io.canvass.kv.http.request.ClientConnection;
+import io.canvass.kv.http.request.RequestIds;
 import io.canvass.kv.server.connection.Connection;
 import jakarta.servlet.ServletContext;
 import org.apache.tomcat.util.net.NioChannel;
@@ -24,6 +26,7 @@ final class LentSocket {
         /** The headers of a simple request whose body is incomplete. Many clients send the headers and the body separately. */
         HEAD,
         SIMPLE_REQUEST,
+        WAITING_REQUEST,
         FOR_TOMCAT,
         CLOSED
     }
@@ -59,6 +62,16 @@ final class LentSocket {
         } catch (IOException _) {
             return Input.CLOSED;
         }
+        return classify(ended);
+    }
+
+    /** Like {@link #read}, but reads only if the buffer is empty. */
+    Input peek() {
+        return wrapper.getSocketBufferHandler().isReadBufferEmpty() ? read() : classify(false);
+    }
+
+    private Input classify(boolean ended) {
+        SocketBufferHandler buffers = wrapper.getSocketBufferHandler();
         buffers.configureReadBufferForRead();
         ByteBuffer in = buffers.getReadBuffer();
         if (!in.hasRemaining()) {
@@ -66,7 +79,7 @@ final class LentSocket {
         }
         head = SimpleRequest.parse(in.array(), in.arrayOffset() + in.position(), in.remaining(), hosts);
         if (head != null && head.totalBytes() == in.remaining()) {
-            return Input.SIMPLE_REQUEST;
+            return head.mayWait() ? Input.WAITING_REQUEST : Input.SIMPLE_REQUEST;
         }
         // Tomcat's TLS layer needs an empty buffer for its next read.
         return head == null || ended || isTls() ? Input.FOR_TOMCAT : Input.HEAD;
@@ -79,7 +92,7 @@ final class LentSocket {
         byte[] body = new byte[taken.totalBytes() - taken.headBytes()];
         in.position(in.position() + taken.headBytes()).get(body);
         dropBuffersIfCrowded();
-        LoopRequest request = new LoopRequest(taken, body, wrapper.getRemoteAddr(), context);
+        LoopRequest request = new LoopRequest(taken, body, wrapper, context);
         ClientConnection.attach(request, (NioSocketWrapper) wrapper);
         X509Certificate[] chain = endpoint.asksForCertificates() ? wrapper.getSslSupport().getPeerCertificateChain() : null;
         if (chain != null) {
@@ -88,28 +101,27 @@ final class LentSocket {
         return request;
     }
 
-    /** @return whether everything was sent; if not, call {@link #flush} */
-    boolean write(LoopRequest request, LoopResponse response, boolean block) throws IOException {
-        if (!response.isCommitted()) {
-            writeHead(request, response, block);
-            wrapper.write(block, response.body(), 0, response.body().length);
-        }
-        if (!wrapper.flush(block)) {
+    LoopResponse responseTo(LoopRequest request) {
+        LoopResponse response = new LoopResponse(request, endpoint.getKeepAliveTimeout());
+        RequestIds.echo(request, response);
+        return response;
+    }
+
+    /** Does not block. Returns whether everything was sent; if not, call {@link #flush}. */
+    boolean write(LoopResponse response) throws IOException {
+        byte[] first = response.head();
+        byte[] body = response.body();
+        wrapper.write(false, first, 0, first.length);
+        wrapper.write(false, body, 0, body.length);
+        if (!wrapper.flush(false)) {
             return true;
         }
-        Connection.of(wrapper).ifPresent(connection -> connection.holdsUnsent(2L * response.body().length));
+        Connection.of(wrapper).ifPresent(connection -> connection.holdsUnsent(2L * body.length));
         return false;
     }
 
-    private void writeHead(LoopRequest request, LoopResponse response, boolean block) throws IOException {
-        byte[] bytes = response.head(request.getHeader("Connection") == null ? 0 : endpoint.getKeepAliveTimeout());
-        wrapper.write(block, bytes, 0, bytes.length);
-    }
-
-    /** Sends the headers and the body of a response, and blocks like {@link #flush}. */
-    void writeThrough(LoopRequest request, LoopResponse response, ByteBuffer body) throws IOException {
-        writeHead(request, response, true);
-        wrapper.write(true, body);
+    OutputStream blockingOutput() {
+        return new BlockingOutput(wrapper);
     }
 
     /** Call this after each response. As in Tomcat, the idle timeout starts now. */

@@ -9,11 +9,14 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
+import io.canvass.kv.http.request.OpenStreams;
 import jakarta.servlet.ReadListener;
+import jakarta.servlet.ServletConnection;
 import jakarta.servlet.ServletContext;
 import jakarta.servlet.ServletInputStream;
 import jakarta.servlet.http.HttpServletRequest;
 import jakarta.servlet.http.HttpServletRequestWrapper;
+import org.apache.tomcat.util.net.SocketWrapperBase;
 import org.jspecify.annotations.Nullable;
 
 /** Presents a {@link SimpleRequest} to the handlers. Methods that they do not need throw. */
@@ -22,15 +25,17 @@ final class LoopRequest extends HttpServletRequestWrapper {
 
     private final SimpleRequest head;
     private final Body body;
+    private final SocketWrapperBase<?> socket;
     private final String remoteAddress;
     private final ServletContext context;
     private final Map<String, Object> attributes = new HashMap<>(8);
 
-    LoopRequest(SimpleRequest head, byte[] body, String remoteAddress, ServletContext context) {
+    LoopRequest(SimpleRequest head, byte[] body, SocketWrapperBase<?> socket, ServletContext context) {
         super(UNSUPPORTED);
         this.head = head;
         this.body = new Body(body);
-        this.remoteAddress = remoteAddress;
+        this.socket = socket;
+        this.remoteAddress = socket.getRemoteAddr();
         this.context = context;
     }
 
@@ -57,7 +62,12 @@ final class LoopRequest extends HttpServletRequestWrapper {
 
     @Override
     public @Nullable String getQueryString() {
-        return null;
+        return head.query();
+    }
+
+    @Override
+    public ServletConnection getServletConnection() {
+        return socket.getServletConnection(OpenStreams.HTTP_1_1, "");
     }
 
     @Override
@@ -119,6 +129,11 @@ final class LoopRequest extends HttpServletRequestWrapper {
     @Override
     public void setAttribute(String name, Object value) {
         attributes.put(name, value);
+    }
+
+    @Override
+    public void removeAttribute(String name) {
+        attributes.remove(name);
     }
 
     private static final class Body extends ServletInputStream {

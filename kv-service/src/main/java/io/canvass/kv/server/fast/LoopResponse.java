@@ -1,11 +1,12 @@
 package io.canvass.kv.server.fast;
 
 import java.io.IOException;
-import java.nio.ByteBuffer;
+import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Objects;
 
 import jakarta.servlet.ServletOutputStream;
 import jakarta.servlet.WriteListener;
@@ -21,45 +22,82 @@ final class LoopResponse extends HttpServletResponseWrapper {
     /** The size of Tomcat's write buffer. */
     private static final int LARGE_BYTES = 8192;
 
-    /** Sends the response's headers and this body, and may block. */
-    interface Sender {
-        void send(ByteBuffer body) throws IOException;
-    }
+    private static final int UNKNOWN = -1;
 
     /** Names and values, alternating. */
     private final List<String> headers = new ArrayList<>(32);
 
     private final boolean closeRequested;
+    private final int keepAliveMillis;
+    private boolean closeAnnounced;
     private int status = SC_OK;
     private String contentType = "";
     private byte[] body = EMPTY;
-    private int declaredLength;
-    private @Nullable Sender sender;
+    private int bodyLength;
+    private int declaredLength = UNKNOWN;
+    private long sentLength;
+    private @Nullable OutputStream client;
     private boolean committed;
 
-    LoopResponse(LoopRequest request) {
+    LoopResponse(LoopRequest request, int keepAliveMillis) {
         super(UNSUPPORTED);
-        closeRequested = "close".equalsIgnoreCase(request.getHeader("Connection"));
+        String connection = request.getHeader("Connection");
+        this.closeRequested = "close".equalsIgnoreCase(connection);
+        this.keepAliveMillis = connection == null ? 0 : keepAliveMillis;
     }
 
     /**
-     * Sends a large body while the handler writes it. The body is then not copied, and the handler's reservation of memory lasts
-     * until the client has taken it.
+     * Sends a large or flushed body while the handler writes it, which may block. The body is then not copied, and the handler's
+     * reservation of memory lasts until the client has taken it. Call {@link #end} after the handler.
      */
-    void sendLargeBodyBy(Sender blocking) {
-        sender = blocking;
+    void streamTo(OutputStream blocking) {
+        client = blocking;
+    }
+
+    /** Sends the rest of a {@linkplain #streamTo streamed} response. */
+    void end() throws IOException {
+        OutputStream out = Objects.requireNonNull(client);
+        if (!committed) {
+            declaredLength = bodyLength;
+        }
+        sendCollected(out);
+        if (!isEndless() && sentLength != declaredLength) {
+            throw new IOException("The response has " + sentLength + " bytes instead of " + declaredLength);
+        }
+        out.flush();
+    }
+
+    private void sendCollected(OutputStream out) throws IOException {
+        if (!committed) {
+            committed = true;
+            out.write(head());
+            headers.clear();
+        }
+        if (bodyLength > 0) {
+            send(out, body, 0, bodyLength);
+            resetBuffer();
+        }
+    }
+
+    private void send(OutputStream out, byte[] bytes, int offset, int length) throws IOException {
+        out.write(bytes, offset, length);
+        sentLength += length;
+    }
+
+    /** Whether only the end of the connection ends the body. */
+    private boolean isEndless() {
+        return committed && declaredLength == UNKNOWN;
     }
 
     /** Like Tomcat, closes the connection after certain errors. */
     boolean closesConnection() {
         return switch (status) {
             case 400, 408, 411, 413, 414, 500, 501, 503 -> true;
-            default -> closeRequested;
+            default -> closeRequested || closeAnnounced || isEndless();
         };
     }
 
-    /** @param keepAliveMillis the idle timeout to announce, or 0 */
-    byte[] head(int keepAliveMillis) {
+    byte[] head() {
         StringBuilder head = new StringBuilder(512).append("HTTP/1.1 ").append(status).append(" \r\n");
         for (int i = 0; i < headers.size(); i += 2) {
             head.append(headers.get(i)).append(": ").append(singleLine(headers.get(i + 1))).append("\r\n");
@@ -67,12 +105,12 @@ final class LoopResponse extends HttpServletResponseWrapper {
         if (!contentType.isEmpty()) {
             head.append("Content-Type: ").append(contentType).append("\r\n");
         }
-        if (status != SC_NO_CONTENT && status != SC_NOT_MODIFIED) {
-            head.append("Content-Length: ").append(committed ? declaredLength : body.length).append("\r\n");
+        if (!isEndless() && status != SC_NO_CONTENT && status != SC_NOT_MODIFIED) {
+            head.append("Content-Length: ").append(committed ? declaredLength : bodyLength).append("\r\n");
         }
         head.append("Date: ").append(FastHttpDateFormat.getCurrentDate()).append("\r\n");
         if (closesConnection()) {
-            head.append("Connection: close\r\n");
+            head.append(closeAnnounced ? "" : "Connection: close\r\n");
         } else if (keepAliveMillis > 0) {
             head.append("Keep-Alive: timeout=").append(keepAliveMillis / 1000).append("\r\nConnection: keep-alive\r\n");
         }
@@ -84,7 +122,7 @@ final class LoopResponse extends HttpServletResponseWrapper {
     }
 
     byte[] body() {
-        return body;
+        return bodyLength == body.length ? body : Arrays.copyOf(body, bodyLength);
     }
 
     @Override
@@ -99,6 +137,7 @@ final class LoopResponse extends HttpServletResponseWrapper {
 
     @Override
     public void setHeader(String name, String value) {
+        closeAnnounced |= name.equals("Connection") && value.equals("close");
         for (int i = 0; i < headers.size(); i += 2) {
             if (headers.get(i).equalsIgnoreCase(name)) {
                 headers.set(i + 1, value);
@@ -127,6 +166,7 @@ final class LoopResponse extends HttpServletResponseWrapper {
     @Override
     public void resetBuffer() {
         body = EMPTY;
+        bodyLength = 0;
     }
 
     @Override
@@ -134,7 +174,9 @@ final class LoopResponse extends HttpServletResponseWrapper {
         headers.clear();
         status = SC_OK;
         contentType = "";
-        body = EMPTY;
+        closeAnnounced = false;
+        declaredLength = UNKNOWN;
+        resetBuffer();
     }
 
     @Override
@@ -150,13 +192,24 @@ final class LoopResponse extends HttpServletResponseWrapper {
 
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
-            if (sender != null && !committed && body.length == 0 && length > LARGE_BYTES && length == declaredLength) {
-                committed = true;
-                sender.send(ByteBuffer.wrap(bytes, offset, length));
+            if (client != null && length > LARGE_BYTES - bodyLength) {
+                sendCollected(client);
+                send(client, bytes, offset, length);
                 return;
             }
-            body = Arrays.copyOf(body, body.length + length);
-            System.arraycopy(bytes, offset, body, body.length - length, length);
+            if (length > body.length - bodyLength) {
+                body = Arrays.copyOf(body, 2 * bodyLength + length);
+            }
+            System.arraycopy(bytes, offset, body, bodyLength, length);
+            bodyLength += length;
+        }
+
+        @Override
+        public void flush() throws IOException {
+            if (client != null) {
+                sendCollected(client);
+                client.flush();
+            }
         }
 
         @Override

@@ -3,19 +3,29 @@ package io.canvass.kv.server.fast;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 
 import org.jspecify.annotations.Nullable;
 
 /**
- * The rule for which requests take the fast path: a well-formed HTTP/1.1 GET, PUT or DELETE of one key, without a query, and
- * without anything that Tomcat would decode, act on or refuse.
+ * The rule for which requests take the fast path: a well-formed HTTP/1.1 request without anything that Tomcat would decode,
+ * act on or refuse. It is a GET, PUT or DELETE of one key without a query, or it may wait.
  *
+ * @param target the path and the query
  * @param headers names and values, alternating
  * @param contentLength -1 if the header is absent
+ * @param mayWait whether it is a watch, a long poll or a wait for a lock or an election
  */
-record SimpleRequest(String method, String path, List<String> headers, int headBytes, int contentLength) {
+record SimpleRequest(String method, String target, List<String> headers, int headBytes, int contentLength, boolean mayWait) {
     /** The request line, headers and body together must be smaller than Tomcat's read buffer. */
     static final int MAX_BYTES = 8000;
+
+    /** A larger request would cost more memory while it waits than its budget counts. */
+    private static final int MAX_WAITING_BYTES = 4000;
+
+    private static final Pattern WAITING = Pattern.compile(String.join("|",
+            "GET /v1(/(locks|elections)(64)?/[^?]+)?/watch(\\?.+)?",
+            "(GET /v1/kv|PUT /v1/(locks|elections))(64)?/[^?]+\\?(.+&)?wait=.*"));
 
     private static final int MAX_HEADERS = 32;
     private static final List<String> METHODS = List.of("GET", "PUT", "DELETE");
@@ -27,7 +37,18 @@ record SimpleRequest(String method, String path, List<String> headers, int headB
             List.of("Transfer-Encoding", "TE", "Expect", "Upgrade", "Cookie", "Prefer", "Origin", "Sec-Fetch-Site");
     private static final String VERSION = " HTTP/1.1\r\n";
     private static final boolean[] PATH = alphanumericOr("/-_.~:@,=+");
+    private static final boolean[] QUERY = alphanumericOr("/-_.~:@,=+&%*");
     private static final boolean[] NAME = alphanumericOr("-_");
+
+    String path() {
+        int mark = target.indexOf('?');
+        return mark < 0 ? target : target.substring(0, mark);
+    }
+
+    @Nullable String query() {
+        int mark = target.indexOf('?');
+        return mark < 0 ? null : target.substring(mark + 1);
+    }
 
     int totalBytes() {
         return headBytes + Math.max(0, contentLength);
@@ -42,16 +63,21 @@ record SimpleRequest(String method, String path, List<String> headers, int headB
         String text = new String(bytes, offset, Math.min(length, MAX_BYTES), StandardCharsets.ISO_8859_1);
         int methodEnd = skip(text, 0, NAME);
         int method = METHODS.indexOf(text.substring(0, methodEnd));
-        if (method < 0 || !(text.startsWith(" /v1/kv/", methodEnd) || text.startsWith(" /v1/kv64/", methodEnd))) {
+        if (method < 0 || !text.startsWith(" /v1/", methodEnd)) {
             return null;
         }
         int pathEnd = skip(text, methodEnd + 1, PATH);
         String path = text.substring(methodEnd + 1, pathEnd);
-        if (!text.startsWith(VERSION, pathEnd) || path.contains("//") || path.contains("/.")) {
+        int targetEnd = text.startsWith("?", pathEnd) ? skip(text, pathEnd + 1, QUERY) : pathEnd;
+        if (!text.startsWith(VERSION, targetEnd) || path.contains("//") || path.contains("/.")) {
+            return null;
+        }
+        boolean oneKey = targetEnd == pathEnd && (path.startsWith("/v1/kv/") || path.startsWith("/v1/kv64/"));
+        if (!oneKey && !WAITING.matcher(text).region(0, targetEnd).matches()) {
             return null;
         }
         List<String> headers = new ArrayList<>();
-        int at = pathEnd + VERSION.length();
+        int at = targetEnd + VERSION.length();
         while (!text.startsWith("\r\n", at)) {
             int colon = skip(text, at, NAME);
             int end = skipPrintable(text, colon);
@@ -62,13 +88,15 @@ record SimpleRequest(String method, String path, List<String> headers, int headB
             headers.add(text.substring(skipSpaces(text, colon + 1), end).trim());
             at = end + 2;
         }
-        SimpleRequest request = checkHeaders(METHODS.get(method), path, headers, at + 2, hosts);
+        String target = oneKey ? path : text.substring(methodEnd + 1, targetEnd);
+        SimpleRequest request = checkHeaders(METHODS.get(method), target, headers, at + 2, !oneKey, hosts);
+        int limit = oneKey ? MAX_BYTES : MAX_WAITING_BYTES;
         // Extra bytes belong to a pipelined request.
-        return request != null && length <= request.totalBytes() && request.totalBytes() <= MAX_BYTES ? request : null;
+        return request != null && length <= request.totalBytes() && request.totalBytes() <= limit ? request : null;
     }
 
     private static @Nullable SimpleRequest checkHeaders(
-            String method, String path, List<String> headers, int headBytes, HostCheck hosts) {
+            String method, String target, List<String> headers, int headBytes, boolean mayWait, HostCheck hosts) {
         boolean hasHost = false;
         boolean hasConnection = false;
         int contentLength = -1;
@@ -93,7 +121,7 @@ record SimpleRequest(String method, String path, List<String> headers, int headB
             }
         }
         return hasHost && (contentLength <= 0 || method.equals("PUT"))
-                ? new SimpleRequest(method, path, headers, headBytes, contentLength)
+                ? new SimpleRequest(method, target, headers, headBytes, contentLength, mayWait)
                 : null;
     }
 

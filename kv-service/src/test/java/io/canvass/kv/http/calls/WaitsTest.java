@@ -13,6 +13,7 @@ import java.util.concurrent.CompletableFuture;
 
 import com.google.protobuf.ByteString;
 import io.canvass.kv.api.ApiTest;
+import io.canvass.kv.api.HttpPath;
 import io.canvass.kv.api.LocalStore;
 import io.canvass.kv.api.TestServer;
 import io.canvass.kv.api.Wire;
@@ -78,9 +79,13 @@ class WaitsTest {
         }
 
         Socket begin(TestServer server, String otherBody) throws IOException {
+            return begin(server, HttpPath.FAST, otherBody);
+        }
+
+        Socket begin(TestServer server, HttpPath path, String otherBody) throws IOException {
             int places = places(server);
             Socket socket = new Wire(server.port()).connect();
-            socket.getOutputStream().write((line + " HTTP/1.1\r\nHost: test\r\n" + headers
+            socket.getOutputStream().write((line + " HTTP/1.1\r\nHost: test\r\n" + path.header() + headers
                             + "Content-Type: application/json\r\nContent-Length: " + otherBody.length() + "\r\n\r\n" + otherBody)
                     .getBytes(StandardCharsets.US_ASCII));
             await().until(() -> places(server) > places);
@@ -129,18 +134,21 @@ class WaitsTest {
     @EnumSource
     void aDisconnectFreesTheSlot(Kind kind) throws IOException {
         int before = kind.places(shared);
-        kind.begin(shared).close();
-        await().atMost(SECONDS).until(() -> kind.places(shared) == before);
+        for (HttpPath path : HttpPath.values()) {
+            kind.begin(shared, path, kind.body).close();
+            await(path.name()).atMost(SECONDS).until(() -> kind.places(shared) == before);
+        }
     }
 
-    @Test
-    void shutdownEndsEveryWaitWithAReason() throws Exception {
+    @ParameterizedTest
+    @EnumSource
+    void shutdownEndsEveryWaitWithAReason(HttpPath path) throws Exception {
         TestServer server = TestServer.start(PATIENT, "--server.shutdown=graceful",
                 "--spring.lifecycle.timeout-per-shutdown-phase=60s");
         hold(server);
         Map<Kind, Socket> open = new EnumMap<>(Kind.class);
         for (Kind kind : Kind.values()) {
-            open.put(kind, kind.begin(server));
+            open.put(kind, kind.begin(server, path, kind.body));
         }
         CompletableFuture<Void> stopped =
                 CompletableFuture.runAsync(server::stop, task -> Thread.ofVirtual().start(task));

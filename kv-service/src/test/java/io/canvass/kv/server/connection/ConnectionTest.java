@@ -23,6 +23,12 @@ class ConnectionTest {
     /** Leaves input in the socket, as Tomcat does while the process is paused. */
     private static final class PausedEndpoint extends BoundedEndpoint {
         private final CompletableFuture<Connection> readable = new CompletableFuture<>();
+        private volatile boolean lent;
+
+        @Override
+        protected boolean isLent(SocketWrapperBase<NioChannel> wrapper) {
+            return lent;
+        }
 
         @Override
         public boolean processSocket(SocketWrapperBase<NioChannel> wrapper, SocketEvent event, boolean dispatch) {
@@ -58,6 +64,16 @@ class ConnectionTest {
         assertThat(connection.channel().read(ByteBuffer.allocate(1))).isOne();
         assertThat(connection.closeIfIdle()).as("closed without input").isTrue();
         assertThat(Clients.readToEnd(client)).isZero();
+    }
+
+    /** The turn of an earlier request can list it as idle after its next request has arrived. */
+    @Test
+    void aLentConnectionIsNotIdle() throws Exception {
+        Clients.send(client, "G");
+        Connection connection = endpoint.readable.get();
+        assertThat(connection.channel().read(ByteBuffer.allocate(1))).isOne();
+        endpoint.lent = true;
+        assertThat(connection.closeIfIdle()).isFalse();
     }
 
     @Test

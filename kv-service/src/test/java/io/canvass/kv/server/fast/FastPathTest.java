@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
@@ -40,6 +41,7 @@ import static org.awaitility.Awaitility.await;
 class FastPathTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String GET = request("GET /v1/kv/a", "");
+    private static final String POLL = request("GET /v1/kv/a?wait=2ms", "").replace("Host:", "If-None-Match: *\r\nHost:");
     private static final String PUT = request("PUT /v1/kv/a", "value");
 
     private static TestServer fast;
@@ -100,6 +102,28 @@ class FastPathTest {
         assertThat(fast.store().commands()).hasSize(1);
     }
 
+    /** A stream ends because its client has half-closed the connection. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            200 | GET /v1/watch?prefix=a&initial=true&progress=60s | Connection: keep-alive       | ''
+            200 | GET /v1/watch?key=%61&progress=60s               | Accept: application/x-ndjson | ''
+            200 | GET /v1/elections/e/watch?progress=60s           | Connection: close            | ''
+            400 | GET /v1/watch                                    | X-Request-Id: mine           | ''
+            406 | GET /v1/watch?prefix=                            | Accept: text/html            | ''
+            200 | GET /v1/kv/large?wait=1s&format=json             | If-None-Match: "0"           | ''
+            201 | PUT /v1/locks/l?wait=1s                          | Content-Type: application/json | {"owner":"a","ttl":"9m"}
+            400 | PUT /v1/elections/e?wait=1s                      | Content-Type: application/json | {"owner":
+            """)
+    void aRequestThatMayWaitGetsTheSameBytesOnBothPaths(int status, String line, String header, String body) throws IOException {
+        for (TestServer server : List.of(fast, tomcat)) {
+            server.store().seed(Bytes.ofUtf8("a"), new byte[10]);
+            server.store().seed(Bytes.ofUtf8("large"), new byte[50_000]);
+        }
+        String sent = request(line, body).replace("Host:", header + "\r\nHost:");
+        assertThat(SimpleRequest.parse(sent.getBytes(ISO_8859_1), 0, sent.length(), new HostCheck())).returns(true, SimpleRequest::mayWait);
+        assertThat(exchange(fast, true, sent, 0)).startsWith("HTTP/1.1 " + status).isEqualTo(exchange(tomcat, true, sent, 0));
+    }
+
     @Test
     void aReadDoesNotShareAConfirmationThatStartedBeforeItArrived() throws IOException {
         CompletableFuture<Void> earlier = new CompletableFuture<>();
@@ -156,6 +180,10 @@ class FastPathTest {
                 send(socket, GET);
                 assertThat(receive(socket).status()).isIn(200, 201);
                 assertThat(receive(socket).text()).isEqualTo(value);
+                send(socket, POLL);
+                send(socket, GET);
+                assertThat(receive(socket).status()).isEqualTo(304);
+                assertThat(receive(socket).text()).isEqualTo(value);
                 assertThat(call(socket, GET).text()).isEqualTo(value);
             }
         } finally {
@@ -185,7 +213,27 @@ class FastPathTest {
         }
     }
 
-    /** Sends the text in two parts, half-closes, and returns all response bytes with dates and generated ids masked. */
+    @Test
+    void aGracefulStopWaitsForALongPoll() throws IOException {
+        TestServer server = TestServer.guarded("--server.shutdown=graceful");
+        server.store().seed(Bytes.ofUtf8("a"), new byte[1]);
+        try (Socket socket = new Wire(server.port()).connect()) {
+            send(socket, POLL.replace("2ms", "1m"));
+            await().atMost(TIMEOUT).until(() -> server.hub().openCount() == 1);
+            CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+            server.bean(FastPath.class).stop(() -> stopped.complete(true));
+            assertThat(exchange(server, false, POLL, 0)).as("Tomcat takes new requests").startsWith("HTTP/1.1 304");
+            assertThat(stopped).isNotDone();
+
+            server.store().remove("a");
+            assertThat(receive(socket).status()).isEqualTo(404);
+            assertThat(stopped).succeedsWithin(TIMEOUT);
+        } finally {
+            server.stop();
+        }
+    }
+
+    /** Sends the text in two parts, half-closes, and returns all response bytes with times and generated ids masked. */
     private static String exchange(TestServer server, boolean reused, String text, int split) throws IOException {
         ByteArrayOutputStream received = new ByteArrayOutputStream();
         try (Socket socket = new Wire(server.port()).connect()) {
@@ -206,7 +254,10 @@ class FastPathTest {
                 // A server that closes without reading everything causes a reset after its response.
             }
         }
-        return received.toString(ISO_8859_1).replaceAll("Date: [^\r]*", "Date: DATE").replaceAll("\\b[0-9A-Z]{26}\\b", "ID");
+        return received.toString(ISO_8859_1)
+                .replaceAll("Date: [^\r]*", "Date: DATE")
+                .replaceAll("\"expiresInMs\":[0-9]+", "EXPIRY")
+                .replaceAll("\\b[0-9A-Z]{26}\\b", "ID");
     }
 
     private static String request(String line, String body) {

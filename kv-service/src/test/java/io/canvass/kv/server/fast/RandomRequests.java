@@ -10,6 +10,10 @@ final class RandomRequests {
     private static final List<String> ODD_KEYS = List.of(
             "", "a/", "a//b", "a/./b", "a/../b", "../x", ".a", "a.", "a%2Fb", "a%00", "a%", "a;b", "a b", "a+b", "a:@,=~", "é", "a?",
             "a?prev=true", "a?format=json", "a?x", "a#b", "a\\b", "k".repeat(1025));
+    /** None of these waits for long. */
+    private static final List<String> WAITS = List.of(
+            "?wait=0s", "?wait=1ms", "?format=json&wait=0s", "?wait=0s&consistency=local", "?wait=", "?wait=%", "?wait=%30s", "?wait=0s&x",
+            "?wait=0s&wait=0s", "?wait=0s#", "?wait=[", "?wait=0s?", "?wait=0s&revision=1");
     private static final List<String> ODD_HOSTS = List.of(
             "", "a_b:80", "-a", "a..b", "a:", "a:x", "a:65536", "a:99999999999", "[::1]:1", "[::1", "1.2.3.4", "1.2.3.999", "a b", "a/b");
     private static final List<String> HEADERS = List.of(
@@ -32,13 +36,18 @@ final class RandomRequests {
 
     String next() {
         String method = pick(rarely() ? List.of("HEAD", "POST", "get", "OPTIONS") : List.of("GET", "GET", "PUT", "PUT", "DELETE"));
+        boolean waits = method.equals("GET") && random.nextBoolean();
         StringBuilder request = new StringBuilder(method)
                 .append(rarely() ? " /v1/kv64/" : " /v1/kv/")
                 .append(pick(rarely() ? ODD_KEYS : List.of("a", "b", "YQ", "app/c")))
+                .append(waits ? pick(WAITS) : "")
                 .append(rarely() ? " HTTP/1.0" : " HTTP/1.1")
                 .append("\r\nHost: ").append(rarely() ? pick(ODD_HOSTS) : "localhost").append("\r\n");
         if (!rarely()) {
             request.append(pick(credentials)).append("\r\n");
+        }
+        if (waits && !rarely()) {
+            request.append(pick(List.of("If-None-Match: *\r\n", "If-None-Match: \"0\"\r\n")));
         }
         while (random.nextInt(3) == 0) {
             request.append(pick(HEADERS)).append("\r\n");
