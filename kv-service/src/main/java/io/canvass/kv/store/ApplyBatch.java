@@ -52,7 +52,7 @@ final class ApplyBatch implements AutoCloseable {
     private final long indexBefore;
     /** Whether the store, including this batch's changes, is at format 2 or later. */
     private boolean hasSystemRows;
-    /** The store's format, including this batch's changes; 0 until it is read or raised. */
+    /** The store's format, including this batch's changes. */
     private long knownFormat;
     private long revision;
     private long compactRevision;
@@ -69,6 +69,7 @@ final class ApplyBatch implements AutoCloseable {
         systemBefore = stored.map(SystemState::encode);
         system = stored.orElseGet(SystemState::new);
         hasSystemRows = stored.isPresent();
+        knownFormat = database.newestFormat();
         indexBefore = before.appliedIndex();
         revision = before.revision();
         compactRevision = before.compactRevision();
@@ -92,9 +93,8 @@ final class ApplyBatch implements AutoCloseable {
      */
     void raiseFormat(long format) throws RocksDBException {
         boolean withAuth = format >= KeyLayout.SECURITY_FORMAT;
-        // The system row, which is already in memory, shows whether the store has reached format 2 or 3. Most commands
-        // therefore do not need to read the format row.
-        if (!hasSystemRows || (withAuth && !system.withAuth) || (format > KeyLayout.SECURITY_FORMAT && format > format())) {
+        // The system row shows whether the store has reached format 2 or 3.
+        if (!hasSystemRows || (withAuth && !system.withAuth) || (format > KeyLayout.SECURITY_FORMAT && format > knownFormat)) {
             knownFormat = format;
             hasSystemRows = true;
             system.withAuth |= withAuth;
@@ -104,16 +104,7 @@ final class ApplyBatch implements AutoCloseable {
 
     /** Whether the log has a command of {@link Commands#ETCD_VERSION}. */
     boolean hasEtcdFormat() {
-        return system.withResults && format() >= KeyLayout.ETCD_FORMAT;
-    }
-
-    private long format() {
-        if (knownFormat == 0) {
-            knownFormat = database.get(database.meta(), database.latest(), KeyLayout.FORMAT_KEY)
-                    .map(KeyLayout::number)
-                    .orElse(KeyLayout.OLDEST_FORMAT);
-        }
-        return knownFormat;
+        return system.withResults && knownFormat >= KeyLayout.ETCD_FORMAT;
     }
 
     long stateHash() {
@@ -386,7 +377,7 @@ final class ApplyBatch implements AutoCloseable {
             database.recent().applied(keys, revision);
         }
         if (hasSystemRows) {
-            database.systemStateWritten(systemAfter);
+            database.systemStateWritten(systemAfter, knownFormat);
         }
         return after;
     }

@@ -51,6 +51,8 @@ final class Database implements AutoCloseable {
     private final Object reclaiming = new Object();
     private Optional<byte[]> systemRow = Optional.empty();
     private boolean systemRowKnown;
+    /** 0 until it is read. */
+    private long newestFormat;
 
     private Database(RocksDB rocks, List<ColumnFamilyHandle> handles) {
         this.rocks = rocks;
@@ -305,8 +307,17 @@ final class Database implements AutoCloseable {
         return systemRow.map(SystemState::decode);
     }
 
-    void systemStateWritten(byte[] row) {
+    /** Like {@link #newestSystemState}, for the store's format. */
+    long newestFormat() {
+        if (newestFormat == 0) {
+            newestFormat = get(meta(), latest, KeyLayout.FORMAT_KEY).map(KeyLayout::number).orElse(KeyLayout.OLDEST_FORMAT);
+        }
+        return newestFormat;
+    }
+
+    void systemStateWritten(byte[] row, long format) {
         systemRow = Optional.of(row);
+        newestFormat = format;
     }
 
     /** The revision up to which compacted history has been deleted. */

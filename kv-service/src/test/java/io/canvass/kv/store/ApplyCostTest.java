@@ -12,6 +12,8 @@ import java.util.stream.Stream;
 
 import com.sun.management.ThreadMXBean;
 import io.canvass.kv.store.ApplyJobs.Job;
+import io.canvass.proto.kv.v1.Command;
+import io.canvass.proto.kv.v1.FirstRevision;
 import io.canvass.raft.storage.RocksLibrary;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -70,6 +72,25 @@ class ApplyCostTest {
         Cost large = measure(job, job.usual());
         assertThat(large.steps()).as("steps").isLessThanOrEqualTo(MAX_GROWTH * small.steps() + SPARE_STEPS);
         assertThat(large.allocatedBytes()).as("allocated bytes").isLessThanOrEqualTo(MAX_GROWTH * small.allocatedBytes());
+    }
+
+    @Test
+    void rewritingARecentKeyReadsNoRow() {
+        KvStore store = KvStore.open(folder.resolve("recent"));
+        try {
+            Command newFormat = Command.newBuilder().setFirstRevision(FirstRevision.getDefaultInstance()).build();
+            TestLog.applyAll(store, List.of(newFormat, TestLog.put("key", "first")));
+            assertThat(store.versionInUse()).isEqualTo(Commands.ETCD_VERSION);
+            counters.setPerfLevel(PerfLevel.ENABLE_COUNT);
+            PerfContext counts = counters.getPerfContext();
+            counts.reset();
+
+            TestLog.applyAll(store, List.of(TestLog.put("key", "second")));
+
+            assertThat(counts.getFromMemtableCount()).isZero();
+        } finally {
+            store.closeWithoutFlush();
+        }
     }
 
     @Tag("long")
