@@ -70,6 +70,13 @@ final class LeaderState {
         return peers.get(key.nodeId());
     }
 
+    boolean isAhead(ReplicaKey one, ReplicaKey other) {
+        Progress first = peer(one);
+        Progress second = peer(other);
+        return first != null && second != null
+                && (first.match() > second.match() || first.readAcknowledged() > second.readAcknowledged());
+    }
+
     /**
      * Updates the tracked peers to match the configuration appended at this index. Returns the peers that are not in
      * that configuration.

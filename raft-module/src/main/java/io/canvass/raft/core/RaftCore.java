@@ -385,6 +385,11 @@ public final class RaftCore {
         return state.role() instanceof Role.Leader leader ? leader.replication().leaderState().leaving() : List.of();
     }
 
+    /** Whether this replica leads, and one peer has confirmed an entry or a read that the other has not. */
+    public boolean isAhead(ReplicaKey one, ReplicaKey other) {
+        return state.role() instanceof Role.Leader leader && leader.replication().leaderState().isAhead(one, other);
+    }
+
     /** Whether a committed configuration has removed this replica. */
     public boolean isRemoved() {
         return state.isRemoved();

@@ -104,7 +104,7 @@ final class CoreLoop implements Runnable {
         this.store = store;
         this.transport = transport;
         this.outbox = new Outbox(transport, snapshots, listener);
-        this.pacer = new Pacer(config.raft(), outbox::add);
+        this.pacer = new Pacer(config.raft(), core::isAhead, outbox::add);
         this.connections = connections;
         this.membership = new RemovalNotifier(applier, board, listener);
         this.journal = new ElectionJournal(

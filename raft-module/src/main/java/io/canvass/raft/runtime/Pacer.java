@@ -5,6 +5,7 @@ import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiPredicate;
 import java.util.function.Consumer;
 
 import io.canvass.raft.core.Configuration;
@@ -28,6 +29,7 @@ final class Pacer {
 
     private final RaftConfig config;
     private final long intervalNanos;
+    private final BiPredicate<ReplicaKey, ReplicaKey> isAhead;
     private final Consumer<Effect.Send> out;
 
     /** Empty unless this replica leads. */
@@ -38,15 +40,17 @@ final class Pacer {
     private List<Configuration.Member> voters = List.of();
     private List<Configuration.Member> observers = List.of();
     private long deadlineNanos = Outcome.NEVER;
-    private long epoch;
 
     private final class Follower {
+        final ReplicaKey key;
         final HeldAppends heartbeats = new HeldAppends(config, out);
         final HeldAppends data = new HeldAppends(config, out);
         long dueNanos = Long.MIN_VALUE;
         long hasReadersUntilNanos = Long.MIN_VALUE;
-        long match;
-        long readSequence;
+
+        Follower(ReplicaKey key) {
+            this.key = key;
+        }
 
         void release(long now) {
             if (isHeld()) {
@@ -67,7 +71,7 @@ final class Pacer {
         /** If so, a needed voter is slow or gone, and the majority depends on this follower. */
         private boolean hasOvertaken() {
             for (Follower voter : needed) {
-                if (voter.match < match || voter.readSequence < readSequence) {
+                if (isAhead.test(key, voter.key)) {
                     return true;
                 }
             }
@@ -75,8 +79,10 @@ final class Pacer {
         }
     }
 
-    Pacer(RaftConfig config, Consumer<Effect.Send> out) {
+    /** @param isAhead see {@link io.canvass.raft.core.RaftCore#isAhead} */
+    Pacer(RaftConfig config, BiPredicate<ReplicaKey, ReplicaKey> isAhead, Consumer<Effect.Send> out) {
         this.config = config;
+        this.isAhead = isAhead;
         this.out = out;
         long longest = config.heartbeatNanos() / INTERVALS_PER_HEARTBEAT;
         this.intervalNanos = Math.min(longest / COMMIT_DELAYS_PER_INTERVAL, config.commitDelayNanos()) * COMMIT_DELAYS_PER_INTERVAL;
@@ -84,9 +90,6 @@ final class Pacer {
 
     /** Passes the message on, now or within one interval. */
     void send(Effect.Send send, long now) {
-        if (send.message() instanceof Message.AppendRequest request) {
-            epoch = request.epoch();
-        }
         Follower follower = followers.get(send.to().nodeId());
         if (follower != null && !needed.contains(follower) && send.message() instanceof Message.AppendRequest request) {
             (send.lane() == Lane.DATA ? follower.data : follower.heartbeats).add(send, request);
@@ -100,17 +103,9 @@ final class Pacer {
 
     void received(ReplicaKey from, Message message, long now) {
         Follower follower = followers.get(from.nodeId());
-        if (follower == null) {
-            return;
-        }
-        if (message instanceof Message.ReadIndexRequest) {
+        if (follower != null && message instanceof Message.ReadIndexRequest) {
             // Its reads wait until it has applied the log.
             follower.hasReadersUntilNanos = now + config.electionTimeoutNanos();
-        } else if (message instanceof Message.AppendResponse response
-                && response.epoch() == epoch
-                && response.result() instanceof Message.AppendResult.Matched matched) {
-            follower.match = Math.max(follower.match, matched.index());
-            follower.readSequence = Math.max(follower.readSequence, response.readSequence());
         }
     }
 
@@ -135,12 +130,12 @@ final class Pacer {
         clear();
         voters = configuration.voters();
         observers = configuration.observers();
-        List<String> order = new ArrayList<>(voters.stream().map(voter -> voter.key().nodeId()).toList());
-        int own = order.indexOf(config.self().nodeId());
+        List<Configuration.Member> order = new ArrayList<>(voters);
+        int own = voters.stream().map(voter -> voter.key().nodeId()).toList().indexOf(config.self().nodeId());
         if (own >= 0) {
             Collections.rotate(order, -own);
-            observers.forEach(observer -> order.add(observer.key().nodeId()));
-            order.stream().skip(1).forEach(id -> followers.put(id, new Follower()));
+            order.addAll(observers);
+            order.stream().skip(1).forEach(member -> followers.put(member.key().nodeId(), new Follower(member.key())));
             followers.values().stream().limit(configuration.majority() - 1L).forEach(needed::add);
         }
     }

@@ -37,6 +37,7 @@ class PacerTest {
     private final List<AppendRequest> sent = new ArrayList<>();
     private Pacer pacer = pacer(CONFIG);
     private long now;
+    private boolean spareIsAhead;
 
     @BeforeEach
     void beginSteadyLoad() {
@@ -88,28 +89,17 @@ class PacerTest {
         assertThat(sent).extracting(request -> request.entries().size()).containsExactly(half, 1);
     }
 
-    @ParameterizedTest
-    @CsvSource({"1, 0", "0, 1"})
-    void nothingIsHeldWhileTheSpareFollowerIsAhead(long match, long readSequence) {
+    @Test
+    void nothingIsHeldWhileTheSpareFollowerIsAhead() {
         send(append(SPARE, 1, 2, 2, 10));
-        answer(SPARE, match, readSequence);
-        // The other lane may answer an older request later.
-        answer(SPARE, 0, 0);
+        spareIsAhead = true;
         review(3);
         send(append(SPARE, 1, 3, 3, 10));
         assertThat(sent).hasSize(2);
 
-        answer(NEEDED, match, readSequence);
+        spareIsAhead = false;
         send(append(SPARE, 1, 4, 4, 10));
         assertThat(sent).hasSize(2);
-    }
-
-    @Test
-    void aResponseOfAnEarlierEpochDoesNotHideASlowVoter() {
-        pacer.received(NEEDED, new Message.AppendResponse(0, node(2), 1, 900, 0, new Message.AppendResult.Matched(900), 0), now);
-        answer(SPARE, 1, 1);
-        send(append(SPARE, 1, 2, 2, 10));
-        assertThat(sent).hasSize(1);
     }
 
     @Test
@@ -160,7 +150,8 @@ class PacerTest {
     }
 
     private Pacer pacer(RaftConfig config) {
-        return new Pacer(config, send -> sent.add((AppendRequest) send.message()));
+        return new Pacer(config, (one, other) -> spareIsAhead && one.equals(SPARE) && other.equals(NEEDED),
+                send -> sent.add((AppendRequest) send.message()));
     }
 
     private void useUpTheBurst(ReplicaKey follower) {
@@ -176,10 +167,6 @@ class PacerTest {
 
     private void send(AppendRequest request) {
         pacer.send(new Effect.Send(request.to(), request.entries().isEmpty() ? Lane.CONTROL : Lane.DATA, 1, request, 0), now);
-    }
-
-    private void answer(ReplicaKey from, long match, long readSequence) {
-        pacer.received(from, new Message.AppendResponse(1, node(2), 1, readSequence, 0, new Message.AppendResult.Matched(match), 0), now);
     }
 
     private static AppendRequest heartbeat(ReplicaKey to, long match) {
