@@ -92,12 +92,10 @@ final class ApplyBatch implements AutoCloseable {
      * open the store. The leader accepts a command that needs a new format only when all members support it.
      */
     void raiseFormat(long format) throws RocksDBException {
-        boolean withAuth = format >= KeyLayout.SECURITY_FORMAT;
-        // The system row shows whether the store has reached format 2 or 3.
-        if (!hasSystemRows || (withAuth && !system.withAuth) || (format > KeyLayout.SECURITY_FORMAT && format > knownFormat)) {
+        if (format > knownFormat) {
             knownFormat = format;
             hasSystemRows = true;
-            system.withAuth |= withAuth;
+            system.withAuth |= format >= KeyLayout.SECURITY_FORMAT;
             writes.put(database.meta(), KeyLayout.FORMAT_KEY, KeyLayout.number(format));
         }
     }
