@@ -63,6 +63,7 @@ final class LeaderReads {
     }
 
     void readFor(ReplicaKey from, Lane lane, long correlation, Message.ReadIndexRequest request) {
+        sender.servesReads(from);
         Asker.Peer asker = new Asker.Peer(from, lane, correlation, request.readId());
         if (waiting >= state.config.maxPendingReads()) {
             fail(asker);

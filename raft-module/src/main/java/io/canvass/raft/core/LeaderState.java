@@ -35,6 +35,7 @@ final class LeaderState {
                 peers.put(member.key().nodeId(), progressOf(member, configuration));
             }
         }
+        chooseSpares(configuration);
         ownEpochStart = log.lastIndex() + 1;
     }
 
@@ -70,11 +71,29 @@ final class LeaderState {
         return peers.get(key.nodeId());
     }
 
-    boolean isAhead(ReplicaKey one, ReplicaKey other) {
-        Progress first = peer(one);
-        Progress second = peer(other);
-        return first != null && second != null
-                && (first.match() > second.match() || first.readAcknowledged() > second.readAcknowledged());
+    /** The voters after the leader ask first in a failover, so they make the majority and have the longest logs. The others are spare. */
+    private void chooseSpares(Configuration configuration) {
+        peers.values().forEach(peer -> peer.pace(null));
+        List<String> order = new ArrayList<>(configuration.voters().stream().map(voter -> voter.key().nodeId()).toList());
+        int own = order.indexOf(state.self().nodeId());
+        if (own >= 0 && state.config.commitDelayNanos() > 0) {
+            Collections.rotate(order, -own);
+            List<String> needed = order.subList(0, configuration.majority());
+            peers.values().stream()
+                    .filter(peer -> !peer.isRemoved() && !needed.contains(peer.key().nodeId()))
+                    .forEach(peer -> peer.pace(new Pace(state.config)));
+        }
+    }
+
+    /** If so, that voter is slow or gone, and the majority depends on the spare follower. */
+    boolean isAheadOfANeededVoter(Progress spare) {
+        for (Progress peer : peers.values()) {
+            boolean needed = peer.isVoter() && peer.pace() == null;
+            if (needed && (spare.match() > peer.match() || spare.readAcknowledged() > peer.readAcknowledged())) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -97,6 +116,7 @@ final class LeaderState {
                 .filter(peer -> next.members().stream().noneMatch(member -> member.key().matches(peer.key())))
                 .toList();
         removed.forEach(peer -> peer.removedBy(index));
+        chooseSpares(next);
         return removed;
     }
 

@@ -18,8 +18,13 @@ final class LogSender {
         this.leader = leader;
     }
 
-    long commitNoticeNanos() {
-        return commitNoticeNanos;
+    /** When {@link #onTime} is next due. */
+    long deadlineNanos() {
+        long deadline = commitNoticeNanos;
+        for (Progress peer : leader.peers()) {
+            deadline = Math.min(deadline, peer.turnNanos());
+        }
+        return deadline;
     }
 
     void pumpAll() {
@@ -34,8 +39,49 @@ final class LogSender {
         }
     }
 
-    /** Sends the peer as much as its mode and the in-flight limits allow. */
+    /** Sends the peer what it lacks. A spare follower may have to wait for its turn, and then gets one larger append. */
     void pump(Progress peer) {
+        Pace pace = peer.pace();
+        boolean hasNews = peer.mode() == Progress.Mode.REPLICATE && (peer.lacksRound() || peer.next() <= log.lastIndex());
+        if (pace != null && hasNews && !pace.takeTurn(state.now()) && !leader.isAheadOfANeededVoter(peer) && lacksLittle(peer)) {
+            peer.waiting(true);
+        } else {
+            pumpNow(peer);
+        }
+    }
+
+    /** Whether the unsent entries are far from filling an append, and from leaving memory. */
+    private boolean lacksLittle(Progress peer) {
+        if (peer.next() < log.firstCachedIndex() || log.lastIndex() - peer.next() >= LogTail.MAX_APPLIED_ENTRIES / 2) {
+            return false;
+        }
+        long bytes = 0;
+        for (long index = peer.next(); index <= log.lastIndex(); index++) {
+            bytes += log.inMemoryEntry(index).sizeBytes();
+        }
+        return 2 * bytes < Math.min(config.maxAppendBytes(), config.maxTailBytes());
+    }
+
+    /** Sends what waits for a turn. */
+    void endWaits() {
+        leader.peers().stream().filter(Progress::isWaiting).forEach(this::pumpNow);
+    }
+
+    /** A follower's reads wait until it has applied the log, so it must not wait for turns. */
+    void servesReads(ReplicaKey follower) {
+        Progress peer = leader.peer(follower);
+        if (peer != null && peer.pace() instanceof Pace pace) {
+            pace.liftUntil(state.now() + config.electionTimeoutNanos());
+            pump(peer);
+        }
+    }
+
+    /** Sends the peer as much as its mode and the in-flight limits allow. */
+    private void pumpNow(Progress peer) {
+        peer.waiting(false);
+        if (peer.lacksRound()) {
+            heartbeat(peer);
+        }
         if (peer.mode() == Progress.Mode.SNAPSHOT) {
             return;
         }
@@ -63,7 +109,7 @@ final class LogSender {
     }
 
     private boolean lacksCommit(Progress peer) {
-        return peer.isIdle() && peer.commitSent() < Math.min(log.commitIndex(), peer.match());
+        return peer.isIdle() && !peer.isWaiting() && peer.commitSent() < Math.min(log.commitIndex(), peer.match());
     }
 
     /**
@@ -106,6 +152,7 @@ final class LogSender {
     private void heartbeat(Progress peer) {
         long known = peer.match() < log.base().index() ? 0 : peer.match();
         peer.commitSent(Math.min(log.commitIndex(), known));
+        peer.lacksRound(false);
         append(peer, Lane.CONTROL, log.position(known), List.of());
     }
 
@@ -151,8 +198,9 @@ final class LogSender {
         return peer != null && peer.session() == read.session() && peer.isReadingLog();
     }
 
-    /** Once the commit delay has passed, sends the commit index to the peers that still lack it. */
-    void noticeCommits() {
+    /** Serves the peers whose turn has come. Once the commit delay has passed, sends the commit index to those that still lack it. */
+    void onTime() {
+        leader.peers().stream().filter(peer -> state.now() >= peer.turnNanos()).forEach(this::pump);
         if (state.now() >= commitNoticeNanos) {
             commitNoticeNanos = Outcome.NEVER;
             leader.peers().stream().filter(this::lacksCommit).forEach(this::heartbeat);
@@ -194,7 +242,14 @@ final class LogSender {
 
     /** Sends a heartbeat to every peer. The responses confirm the reads that the current read sequence number covers. */
     void heartbeatAll() {
-        leader.peers().forEach(this::heartbeat);
+        for (Progress peer : leader.peers()) {
+            if (peer.pace() != null && peer.mode() == Progress.Mode.REPLICATE) {
+                peer.lacksRound(true);
+                pump(peer);
+            } else {
+                heartbeat(peer);
+            }
+        }
     }
 
     // ---- snapshots, for peers that need entries that the leader has compacted

@@ -3,6 +3,8 @@ package io.canvass.raft.core;
 import java.util.ArrayDeque;
 import java.util.Deque;
 
+import org.jspecify.annotations.Nullable;
+
 /**
  * The leader's view of one peer's log. Invariant: {@code match < next}. Owned by {@link LeaderState}.
  *
@@ -67,6 +69,13 @@ final class Progress {
     private long lostNanos = ReplicaState.EpochMemory.NEVER;
 
     private long readAcknowledged;
+    /** Whether a round of read confirmation has begun since the last heartbeat. */
+    private boolean lacksRound;
+
+    /** Null unless the peer is a spare follower. */
+    private @Nullable Pace pace;
+    /** Whether entries or a round wait for the peer's next turn. */
+    private boolean waiting;
 
     Progress(Configuration.Member member, boolean voter, long next, long session, long now) {
         this.member = member;
@@ -178,6 +187,35 @@ final class Progress {
 
     long readAcknowledged() {
         return readAcknowledged;
+    }
+
+    boolean lacksRound() {
+        return lacksRound;
+    }
+
+    void lacksRound(boolean lacks) {
+        lacksRound = lacks;
+    }
+
+    @Nullable Pace pace() {
+        return pace;
+    }
+
+    void pace(@Nullable Pace other) {
+        pace = other;
+    }
+
+    void waiting(boolean waits) {
+        waiting = waits;
+    }
+
+    boolean isWaiting() {
+        return waiting;
+    }
+
+    /** When the peer's wait ends. */
+    long turnNanos() {
+        return waiting && pace != null ? pace.turnNanos() : Outcome.NEVER;
     }
 
     long commitSent() {

@@ -201,6 +201,10 @@ public final class RaftCore {
 
     /** Keeps the entries that a peer will need after installing its snapshot, unless the retention limit forces them out. */
     private void onCompact(Input.Compact compact) {
+        if (state.role() instanceof Role.Leader leader) {
+            // Otherwise a spare follower could need a snapshot for entries that only waited for its turn.
+            leader.replication().sender().endWaits();
+        }
         boolean wanted = state.role() instanceof Role.Leader leader
                 && leader.replication().sender().isNeededAfterSnapshot(compact.upTo());
         state.log.compact(wanted ? compact.must() : compact.upTo());
@@ -383,11 +387,6 @@ public final class RaftCore {
     /** Removed members that the leader still has to notify. Empty on other replicas. */
     public List<Configuration.Member> leaving() {
         return state.role() instanceof Role.Leader leader ? leader.replication().leaderState().leaving() : List.of();
-    }
-
-    /** Whether this replica leads, and one peer has confirmed an entry or a read that the other has not. */
-    public boolean isAhead(ReplicaKey one, ReplicaKey other) {
-        return state.role() instanceof Role.Leader leader && leader.replication().leaderState().isAhead(one, other);
     }
 
     /** Whether a committed configuration has removed this replica. */

@@ -120,6 +120,7 @@ public final class Replication {
     // ---- leadership transfer
 
     void transfer(Input.TransferTo asked) {
+        sender.endWaits();
         handover.ask(asked);
     }
 
@@ -152,7 +153,7 @@ public final class Replication {
 
     void onTime() {
         handover.onTime();
-        sender.noticeCommits();
+        sender.onTime();
         if (state.now() < nextHeartbeatNanos) {
             return;
         }
@@ -285,7 +286,7 @@ public final class Replication {
         }
         boolean canBeLost = !state.isSoleVoter();
         long quorumDeadline = canBeLost ? leader.quorumContactNanos() + config.electionTimeoutNanos() : Outcome.NEVER;
-        long own = Math.min(nextHeartbeatNanos, Math.min(sender.commitNoticeNanos(), handover.deadlineNanos()));
+        long own = Math.min(nextHeartbeatNanos, Math.min(sender.deadlineNanos(), handover.deadlineNanos()));
         return Math.min(own, quorumDeadline);
     }
 }

@@ -58,7 +58,6 @@ final class CoreLoop implements Runnable {
 
     private final List<Effect.Persist> writes = new ArrayList<>();
     private final Outbox outbox;
-    private final Pacer pacer;
     private final ClientRequests clients;
     private final MemberRequests operators = new MemberRequests();
     private final Connections connections;
@@ -104,7 +103,6 @@ final class CoreLoop implements Runnable {
         this.store = store;
         this.transport = transport;
         this.outbox = new Outbox(transport, snapshots, listener);
-        this.pacer = new Pacer(config.raft(), core::isAhead, outbox::add);
         this.connections = connections;
         this.membership = new RemovalNotifier(applier, board, listener);
         this.journal = new ElectionJournal(
@@ -157,7 +155,7 @@ final class CoreLoop implements Runnable {
             LOG.error("Internal invariant violated, stopping the replica", e);
             halt("Internal invariant violated: " + e.getMessage());
         }
-        long deadline = Math.min(nextDeadline, Math.min(earlyPreVote.deadlineNanos(), pacer.deadlineNanos()));
+        long deadline = Math.min(nextDeadline, earlyPreVote.deadlineNanos());
         return ended ? SharedLoop.ENDED : Math.min(MAX_WAIT_NANOS, deadline - now());
     }
 
@@ -258,7 +256,6 @@ final class CoreLoop implements Runnable {
             return;
         }
         long now = now();
-        pacer.received(in.from(), in.message(), now);
         step(new Input.Received(now, in.from(), in.lane(), in.correlation(), in.message()));
         board.heard(in.from(), now);
         if (in.message() instanceof Message.SnapshotResponse response) {
@@ -385,7 +382,7 @@ final class CoreLoop implements Runnable {
                     compaction.wrote(write.log());
                 }
             }
-            case Effect.Send send -> pacer.send(send, now());
+            case Effect.Send send -> outbox.add(send);
             case Effect.ReadLog read -> readLog(read);
             case Effect.Apply apply -> {
                 apply(apply);
@@ -402,7 +399,6 @@ final class CoreLoop implements Runnable {
                 board.publish(core, now());
                 listener.roleChanged(changed.role(), changed.epoch(), changed.leader());
                 if (changed.role() != RoleName.LEADER) {
-                    pacer.clear();
                     commits.forget();
                     snapshots.endAll();
                 }
@@ -452,9 +448,6 @@ final class CoreLoop implements Runnable {
             writes.clear();
         }
         snapshots.writeNote();
-        if (core.role() instanceof Role.Leader) {
-            pacer.review(core.configuration(), now());
-        }
         outbox.flush();
         clients.count();
     }

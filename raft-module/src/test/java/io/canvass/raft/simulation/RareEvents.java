@@ -32,9 +32,6 @@ final class RareEvents implements Observer {
     /** For each replica, the round that was open when it heard from a leader. */
     private final Map<Integer, RoundId> endedByContact = new HashMap<>();
 
-    /** The append with entries that the core made last for each peer. */
-    private final Map<ReplicaKey, Effect.Send> newestAppends = new HashMap<>();
-
     RareEvents(Simulation simulation) {
         this.simulation = simulation;
         this.tally = simulation.tally();
@@ -46,11 +43,6 @@ final class RareEvents implements Observer {
         if (send.message() instanceof Message.AppendRequest append) {
             int peer = simulation.replica(send.to().nodeId()).number();
             sessions.merge(new Way(from.number(), from.life(), peer), append.session(), Math::max);
-            Effect.Send made = newestAppends.get(send.to());
-            if (made != null && made.correlation() == send.correlation() && made.message() instanceof Message.AppendRequest part
-                    && part.epoch() == append.epoch() && part.entries().size() < append.entries().size()) {
-                tally.count(Tally.Count.APPENDS_JOINED);
-            }
         } else if (send.message() instanceof Message.VoteResponse answer
                 && answer.preVote()
                 && answer.refusal() == VoteRefusal.JUST_STARTED) {
@@ -58,12 +50,21 @@ final class RareEvents implements Observer {
         }
     }
 
+    /** Apart from a heartbeat, only a spare follower's turn makes a timer send entries. */
+    private void turns(Step step) {
+        Set<ReplicaKey> served = new HashSet<>();
+        for (Effect effect : step.outcome().effects()) {
+            if (effect instanceof Effect.Send send && send.message() instanceof Message.AppendRequest append
+                    && served.add(send.to()) && append.entries().size() > 1) {
+                tally.count(Tally.Count.APPENDS_JOINED);
+            }
+        }
+    }
+
     @Override
     public void stepped(Step step) {
-        for (Effect effect : step.outcome().effects()) {
-            if (effect instanceof Effect.Send send && send.message() instanceof Message.AppendRequest append && !append.entries().isEmpty()) {
-                newestAppends.put(send.to(), send);
-            }
+        if (step.input() instanceof Input.TimeReached) {
+            turns(step);
         }
         snapshots(step);
         if (!(step.input() instanceof Input.Received received)) {
